@@ -145,7 +145,7 @@ let store: [Target] = [
 
 let domain: [Target] = [
     .module("DomainCore", in: "Sources/Domain/Core", ["KVStore"]),
-    .module("Domain", in: "Sources/Domain/Domain", ["DomainCore", "KVStore"] + capabilityModules),
+    .module("Domain", in: "Sources/Domain/AllCapabilities", ["DomainCore", "KVStore"] + capabilityModules),
     .module("IDGen", ["DomainCore", "KVStore"]),
     .module("ChildProcesses", ["CSpawn"]),
     .module("MailParsing", ["CGMime", "CLibXML", .nio("Posix")]),
@@ -157,8 +157,8 @@ let domain: [Target] = [
 /// The web layer. Each feature has its routes, pages and templates, and names the features and capabilities below it.
 let api: [Target] = [
     .module(
-        "APIKit",
-        in: "Sources/API/Kit",
+        "APIRequestHandling",
+        in: "Sources/API/RequestHandling",
         [
             "COpenSSL", "CZlib", "DomainAPIKeys", "DomainAccounts", "DomainConfiguration",
             .httpTypes, .hummingbird(), .jwt, .lifecycle, .locks, .logging, .nio("Core"), .nio("HTTP1"), .nio("Posix"),
@@ -166,30 +166,30 @@ let api: [Target] = [
         ],
         plugins: ["EmbedPageFiles"]
     ),
-    .web("Core", on: ["Kit"]),
-    .web("Store", on: ["Core"], uses: ["Backup"], ["BackupFormat", "KVService"]),
+    .web("SharedServices", on: ["RequestHandling"]),
+    .web("Store", on: ["SharedServices"], uses: ["Backup"], ["BackupFormat", "KVService"]),
     .web(
-        "Platform",
-        on: ["Core"],
+        "SiteServices",
+        on: ["SharedServices"],
         uses: ["Attachments", "Charities", "Guests"],
         ["ChildProcesses", "CQREncode", "PDF"]
     ),
-    .web("Documentation", on: ["Platform"]),
-    .web("Positions", on: ["Platform"], uses: ["Positions"]),
-    .web("Spreadsheets", on: ["Platform"], uses: ["Commitments", "Queries"], ["CArchive", "CLibXML"]),
-    .pages("Frame", on: ["Platform"], [.mustache]),
-    .pages("Giving", on: ["Frame"], uses: ["Commitments", "Dispatch", "Documents"], ["CCmark"]),
+    .web("Documentation", on: ["SiteServices"]),
+    .web("Positions", on: ["SiteServices"], uses: ["Positions"]),
+    .web("Spreadsheets", on: ["SiteServices"], uses: ["Commitments", "Queries"], ["CArchive", "CLibXML"]),
+    .pages("PageFramework", on: ["SiteServices"], [.mustache]),
+    .pages("Giving", on: ["PageFramework"], uses: ["Commitments", "Dispatch", "Documents"], ["CCmark"]),
     .pages("Tickets", on: ["Giving"], uses: ["Queries"]),
     .pages("Accounts", on: ["Giving"], uses: ["PersonalData"]),
     .pages("Books", on: ["Giving", "Spreadsheets"]),
     .pages("Organizers", on: ["Accounts", "Books", "Tickets"], uses: ["Analytics"]),
-    .pages("Office", on: ["Frame"], uses: ["Meetings", "Reports", "Support"], ["MailParsing"]),
+    .pages("Office", on: ["PageFramework"], uses: ["Meetings", "Reports", "Support"], ["MailParsing"]),
     .pages("Dispatch", on: ["Giving", "Positions"]),
     .pages("Console", on: ["Giving", "Office", "Store"]),
     .web("FastPath", on: ["Giving", "Positions", "Store"]),
     .module(
         "API",
-        in: "Sources/API/API",
+        in: "Sources/API/HTTPServer",
         [
             "APIConsole", "APIDispatch", "APIDocumentation", "APIFastPath", "APIOrganizers", "Domain",
             .hummingbird("Core"), .hummingbird("TLS"), .nioExtras("HTTPTypesHTTP1"), .nioSSL,
@@ -214,19 +214,17 @@ let programs: [Target] = [
     ),
     .module(
         "GalactlBackup",
-        in: "Sources/Control/Backup",
         ["BackupFormat", "CCurl", "CLZ4", "DomainCore", .argumentParser, .crypto]
     ),
     .module(
-        "GalactlKit",
-        in: "Sources/Control/Kit",
+        "GalactlCommands",
         [
             "BuildInfo", "CSpawn", "GalaCertificates", "GalaClient", "GalactlBackup", "Outbound",
             .httpClient, .nio("HTTP1"), .nioSSL,
         ]
     ),
     .program("gala", ["GalaServer"]),
-    .program("galactl", ["Domain", "GalactlKit"]),
+    .program("galactl", ["Domain", "GalactlCommands"]),
     .program("galasim", ["DomainSimulation", "NamespaceSimulation", "Simulation", .argumentParser]),
     .module("Programs", ["gala", "galactl"] + unusedProducts),
     .module("BuildInfo", [], plugins: ["GenerateBuildInfo"]),
@@ -270,7 +268,7 @@ let testTools: [Target] = [
         "bench-users",
         in: "Tools/BenchUsers",
         [
-            "APIKit", "Domain", "EmbeddedNode", "GalaCertificates", "GalaNode", "IDGen", "KVStore", "Raft",
+            "APIRequestHandling", "Domain", "EmbeddedNode", "GalaCertificates", "GalaNode", "IDGen", "KVStore", "Raft",
             .argumentParser, .logging,
         ]
     ),
@@ -318,8 +316,8 @@ let tests: [Target] = [
     .tests("PDF", ["CQREncode", "PDF"]),
     .tests("Outbound", ["GalaServer", "ModelStore", .hummingbird("Testing")]),
     .tests("Gala", ["GalaServer"]),
-    .tests("Galactl", ["DomainHarness", "GalactlKit", "TestTier"]),
-    .webTests("Kit", [.nio("Embedded")]),
+    .tests("Galactl", ["DomainHarness", "GalactlCommands", "TestTier"]),
+    .webTests("RequestHandling", [.nio("Embedded")]),
     .webTests("Store"),
     .webTests("Accounts"),
     .webTests("Giving"),
@@ -328,8 +326,8 @@ let tests: [Target] = [
     .webTests("Office", ["TestTier"]),
     .webTests("Dispatch", ["TestTier"]),
     .webTests("Console"),
-    .webTests("Server", ["EtcdGateway", "GalaCertificates"]),
-    .tests("API", in: "Tests/API/API", ["APITestSupport"], exclude: ["Responses/Scripts"]),
+    .webTests("HTTPServer", ["EtcdGateway", "GalaCertificates"]),
+    .tests("API", in: "Tests/API/CrossFeature", ["APITestSupport"], exclude: ["Responses/Scripts"]),
 ]
 
 let package = Package(
@@ -438,7 +436,7 @@ enum Build: String {
 
     /// `-O`: the modules on the path of a store operation, a wallet donation or a scan, and the simulators.
     static let hotModules: Set = [
-        "API", "APIKit", "BackupFormat", "DomainCore", "DomainDonations", "DomainLedger", "DomainPositions",
+        "API", "APIRequestHandling", "BackupFormat", "DomainCore", "DomainDonations", "DomainLedger", "DomainPositions",
         "DomainQueries", "EtcdGateway", "GalaNode", "IDGen", "KVService", "KVStore", "Raft", "RaftHarness",
         "Simulation", "TransactionExplorer",
     ]
@@ -450,7 +448,8 @@ enum Build: String {
         "APITestSupport", "APITickets", "DomainAnalytics", "DomainAttachments", "DomainCharities", "DomainCommitments",
         "DomainDispatch", "DomainDocuments", "DomainEvents", "DomainGuests", "DomainHarness", "DomainMeetings",
         "DomainPayments", "DomainPersonalData", "DomainRecurringGifts", "DomainReports", "DomainSimulation",
-        "DomainSupport", "DomainTickets", "EmbeddedNode", "GalaCertificates", "GalaClient", "GalaServer", "GalactlKit",
+        "DomainSupport", "DomainTickets", "EmbeddedNode", "GalaCertificates", "GalaClient", "GalaServer",
+        "GalactlCommands",
         "NamespaceSimulation", "PaymentSandbox", "RaftScripts", "SimulationTestSupport", "TestAssertions", "galasim",
     ]
 

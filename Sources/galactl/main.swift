@@ -1,4 +1,4 @@
 import Domain
-import GalactlKit
+import GalactlCommands
 
 await runGalactl(capabilities: Capabilities.all)

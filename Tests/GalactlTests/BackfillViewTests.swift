@@ -1,7 +1,7 @@
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct BackfillViewTests {
     private let done = BackfillView(name: "a", level: 3, state: "readable", percent: 100, rows: nil, lastError: nil)

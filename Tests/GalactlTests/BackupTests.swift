@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct BackupTests {
     /// A cluster that keeps the rows of every timestamp that it has given out.

@@ -11,7 +11,7 @@ import Testing
 @testable import DomainDonors
 @testable import DomainTickets
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// The backup of release `a32339c`, which has used every capability, serves as the rehearsal.
 @Suite struct CarryOverTests {

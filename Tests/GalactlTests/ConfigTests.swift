@@ -3,7 +3,7 @@ import NIOHTTP1
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite(.timeLimit(.minutes(1))) struct ConfigTests {
     private static let held = #"{"name": "effects", "value": "hold", "default": "run", "comment": "A\u001bcopy"}"#

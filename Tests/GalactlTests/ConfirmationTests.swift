@@ -3,7 +3,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite(.timeLimit(.minutes(1))) struct ConfirmationTests {
     private func typing(_ lines: String..., say: @escaping (String) -> Void = { _ in }) -> Dialogue {

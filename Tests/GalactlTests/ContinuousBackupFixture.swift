@@ -9,7 +9,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// A model, and a destination in a temporary folder.
 final class ContinuousBackupFixture {

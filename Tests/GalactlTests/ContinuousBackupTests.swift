@@ -9,7 +9,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct ContinuousBackupTests {
     @Test(arguments: [false, true], [4, 5])

@@ -6,7 +6,7 @@ import Synchronization
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite(.timeLimit(.minutes(1))) struct CredentialsTests {
     private final class Flag: Sendable {

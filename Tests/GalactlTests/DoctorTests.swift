@@ -2,7 +2,7 @@ import ArgumentParser
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct DoctorTests {
     private static let notFound = (404, #"{"type": "urn:gala:problem:not-found", "code": "not-found"}"#)

@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct GalactlTests {
     @Test func keysArePercentEncodedInURLs() {

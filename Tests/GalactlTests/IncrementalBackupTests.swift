@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct IncrementalBackupTests {
     /// Makes a backup, checks it against the cluster, and returns the number of pages of all keys that it has read.

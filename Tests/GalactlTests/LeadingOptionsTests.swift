@@ -2,7 +2,7 @@ import ArgumentParser
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct LeadingOptionsTests {
     /// Reorders a space-separated command line as the tool does.

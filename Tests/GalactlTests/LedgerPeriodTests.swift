@@ -1,7 +1,7 @@
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct LedgerPeriodTests {
     private static func entry(

@@ -1,7 +1,7 @@
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite(.timeLimit(.minutes(1))) struct ListPagingTests {
     /// Serves pages of JSON items at any path. A cursor is the number of its page.

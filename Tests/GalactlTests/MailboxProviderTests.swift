@@ -2,7 +2,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct MailboxProviderTests {
     private let own = "ada@example.org"

@@ -3,7 +3,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct MoneyCommandTests {
     private func run(_ arguments: [String], _ nodes: ScriptedNode...) async throws {

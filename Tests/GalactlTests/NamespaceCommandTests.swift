@@ -3,7 +3,7 @@ import Foundation
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct NamespaceCommandTests {
     private static func export(keys: Int) -> String {

@@ -4,7 +4,7 @@ import GalaCertificates
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// The directory that `node join` and `node replace` write.
 @Suite struct NodeFilesTests {

@@ -3,7 +3,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct PartitionMoveTests {
     /// Moves partition 2 from node 1 to node 4, against a node that always reports the given voters and no moves.

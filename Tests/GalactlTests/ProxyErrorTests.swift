@@ -3,7 +3,7 @@ import NIOHTTP1
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// A proxy can respond with any status, whether or not it has delivered the request.
 @Suite struct ProxyErrorTests {

@@ -5,7 +5,7 @@ import KVStore
 import ModelStore
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// The backup of release `a32339c`, in a temporary folder.
 struct ReleasedBackup {

@@ -14,7 +14,7 @@ import Testing
 @testable import DomainPayments
 @testable import DomainSupport
 @testable import DomainTickets
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// The table declarations against the rows in the backup of release `a32339c`, which hand-written code has stored.
 @Suite struct ReleasedRowsTests {

@@ -2,7 +2,7 @@ import ArgumentParser
 import TestAssertions
 import Testing
 
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite(.timeLimit(.minutes(1))) struct RemainingKeyOptionsTests {
     /// The node ignores the filter, as those of earlier releases do.

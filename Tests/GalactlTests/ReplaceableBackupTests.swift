@@ -6,7 +6,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// A backup is verified only if it can replace the machine, and nothing but damage is called damage.
 @Suite struct ReplaceableBackupTests {

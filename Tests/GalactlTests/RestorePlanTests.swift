@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct RestorePlanTests {
     /// Returns the text of the failure that some work must end with.

@@ -3,7 +3,7 @@ import Foundation
 import GalaCertificates
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// Two machines of one cluster. Only the first has been set up, and its secrets have changed since the cluster began.
 final class SettingsFixture {

@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 /// Every procedure gives a node the cluster's present settings, and nothing that is another node's own.
 @Suite struct SettingsTemplateTests {

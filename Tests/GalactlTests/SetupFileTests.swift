@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct SetupFileTests {
     /// An installation in a temporary folder. Commands for services are only recorded.

@@ -3,7 +3,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite(.timeLimit(.minutes(1))) struct SignOutTests {
     private static let user =

@@ -3,7 +3,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct UpgradeTests {
     private func view(_ level: Int?, _ known: [Int?], _ upgrade: ClusterView.Upgrade?) -> ClusterView {

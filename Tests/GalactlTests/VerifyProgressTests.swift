@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import GalactlBackup
-@testable import GalactlKit
+@testable import GalactlCommands
 
 @Suite struct VerifyProgressTests {
     private static let progress = #"{"pass":1,"keys":5,"percent":50,"breachCount":0}"#

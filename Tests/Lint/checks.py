@@ -6,7 +6,7 @@ import re
 import sys
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2] / "Sources"
-CATALOG = SOURCES / "API/Core/Health/CheckCatalog.swift"
+CATALOG = SOURCES / "API/SharedServices/Health/CheckCatalog.swift"
 CHECK = re.compile(r'\b(SetupCheck|ReadinessCheck|check)\(\s*"([a-z-]+)",')
 
 

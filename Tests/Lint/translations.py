@@ -14,7 +14,7 @@ from collections import Counter
 from pathlib import Path
 
 PAGES = Path(__file__).resolve().parents[2] / "Sources/API"
-COPIES = PAGES / "Frame/Pages/ServiceMessages+Texts.swift"
+COPIES = PAGES / "PageFramework/Languages/ServiceMessages+Texts.swift"
 MESSAGE_SOURCES = {"API", "Domain", "Outbound", "PaymentSandbox"}
 INTERPOLATION = r"\\\((?:[^()\n]|\((?:[^()\n]|\([^()\n]*\))*\))*\)"
 LITERAL = re.compile(rf'"((?:{INTERPOLATION}|\\[^(\n]|[^"\\\n])*)"')

@@ -9,7 +9,7 @@ import sys
 NAMES = ("LICENSE", "LICENCE", "COPYING", "NOTICE")
 # Parts of other projects inside a package have files of their own.
 DEPTH = 4
-PASSWORD_LIST = pathlib.Path(__file__).resolve().parents[2] / "Sources/API/Kit/Sessions/Assets/common-passwords.txt"
+PASSWORD_LIST = pathlib.Path(__file__).resolve().parents[2] / "Sources/API/RequestHandling/Passwords/Assets/common-passwords.txt"
 
 
 def texts(package):

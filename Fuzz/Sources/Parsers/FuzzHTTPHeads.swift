@@ -4,7 +4,7 @@ import NIOEmbedded
 import NIOHTTP1
 
 @testable import APIFastPath
-@testable import APIKit
+@testable import APIRequestHandling
 
 /// The fast path must read each head that it accepts as NIO's parser does, or a request could hide in another's body.
 enum FuzzHTTPHeads: FuzzTarget {

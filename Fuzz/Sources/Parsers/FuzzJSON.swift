@@ -1,7 +1,7 @@
 import FuzzSupport
 import NIOCore
 
-@testable import APIKit
+@testable import APIRequestHandling
 
 /// Idempotency keys rely on the canonical form, so it must be valid JSON and a fixed point.
 enum FuzzJSON: FuzzTarget {

@@ -1,7 +1,7 @@
 import Domain
 import FuzzSupport
 
-@testable import APIFrame
+@testable import APIPageFramework
 
 /// The input is parsed as a `Content-Type` line and a body, and is then uploaded as a file, which must arrive unchanged.
 enum FuzzMultipart: FuzzTarget {

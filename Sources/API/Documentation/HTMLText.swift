@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// An HTML builder. Everything except markup goes through ``escaped(_:)``.
 struct HTMLText {

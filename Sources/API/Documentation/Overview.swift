@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Conventions that apply to all routes, for the OpenAPI document and the HTML reference. Backticks mark inline code,
 /// and a four-space indent marks a code block.

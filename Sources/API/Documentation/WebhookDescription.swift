@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// A type of request that Gala sends to webhooks.
 package struct WebhookDescription: Sendable {

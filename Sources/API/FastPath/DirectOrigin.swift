@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 
 /// Where the fast-path request in flight came from. Only logs need the client's address, and most requests are not
 /// logged, so a proxy's headers are parsed on demand.

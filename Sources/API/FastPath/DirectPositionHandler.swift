@@ -1,5 +1,5 @@
-package import APIKit
 import APIPositions
+package import APIRequestHandling
 package import DomainPositions
 import HTTPTypes
 import NIOCore

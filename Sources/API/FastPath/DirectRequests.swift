@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 package import NIOCore
 
 /// The fast path: serves the most frequent authenticated requests directly on the connection's event loop. These are

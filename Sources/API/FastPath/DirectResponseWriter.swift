@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 import HTTPTypes
 import Hummingbird
 package import Logging

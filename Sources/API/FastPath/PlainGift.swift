@@ -1,6 +1,6 @@
 import APIGiving
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// Parses a typical wallet donation directly from the body's bytes, without building a JSON tree.
 ///

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 import Domain
 import HTTPTypes
 import Hummingbird

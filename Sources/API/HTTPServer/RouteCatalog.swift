@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import Domain
 
 /// The route groups of all capabilities, in the order of the documentation's chapters.

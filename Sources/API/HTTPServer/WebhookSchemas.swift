@@ -1,5 +1,5 @@
 import APIDocumentation
-import APIKit
+import APIRequestHandling
 import Domain
 
 /// The payloads of the opt-in webhook types, and the documentation of all types.

@@ -1,4 +1,4 @@
-package import APIFrame
+package import APIPageFramework
 
 package enum OrganizersFeature: PageFeature {
     package static let files = EmbeddedFiles.all

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 package import DomainPositions
 import NIOCore
 

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 
 /// The domain services that the key-value service and the cluster's administration use.
 package protocol CorePlatform: AnyObject, Sendable {

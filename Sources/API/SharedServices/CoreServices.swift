@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// The dependencies of the routes below the site.
 package struct CoreServices: Sendable {

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// A group of routes with its documentation, set-up checks and metrics.
 package protocol RouteChapter: Sendable {

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// The site's part in the routes that administer the cluster.
 package protocol SiteHooks: Sendable {

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 import Synchronization
 
 /// The dependencies of the capabilities' routes.

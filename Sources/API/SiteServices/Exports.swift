@@ -1,5 +1,5 @@
 // Every feature of the site builds on these targets. It imports any other capability itself.
-@_exported public import APICore
+@_exported public import APISharedServices
 @_exported public import DomainAPIKeys
 @_exported public import DomainAccounts
 @_exported public import DomainAttachments

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 package import DomainNotifications
 
 extension Language: NamedCase { package var name: String { rawValue } }

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 import DomainNotifications
 
 /// A phone number with its country code.

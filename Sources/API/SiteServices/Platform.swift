@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// The services of the site on one node: the way from routes and pages into the domain layer.
 ///

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// The problem kinds that more than one feature returns. The capability that owns one lists it in its `problems`.
 extension ProblemKind {

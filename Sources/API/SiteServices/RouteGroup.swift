@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// A capability that has routes. Declare the conformance in the capability's own folder; no list needs an edit.
 package protocol RouteProvider: ProblemProvider {

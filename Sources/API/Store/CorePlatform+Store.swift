@@ -1,4 +1,4 @@
-import APICore
+import APISharedServices
 package import KVService
 
 extension CorePlatform {

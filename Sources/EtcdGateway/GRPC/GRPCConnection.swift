@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import NIOCore
 import NIOHPACK
 import NIOHTTP2

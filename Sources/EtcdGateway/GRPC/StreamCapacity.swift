@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 
 /// The number of streams that one connection may have open.
 ///

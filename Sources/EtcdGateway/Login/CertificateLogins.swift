@@ -1,4 +1,4 @@
-package import APICore
+package import APISharedServices
 package import FoundationEssentials
 import GalaCertificates
 import Synchronization

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import KVStore
 
 /// A watch in JSON: one request, a message that confirms it, and then one for each commit.

@@ -1,7 +1,7 @@
 import TestAssertions
 import Testing
 
-@testable import APIKit
+@testable import APIRequestHandling
 
 @Suite struct CommonPasswordsTests {
     @Test func theEmbeddedListIsCompleteAndOmitsItsCredit() {

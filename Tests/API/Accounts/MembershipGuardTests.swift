@@ -9,7 +9,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Consent to a membership, and the end of access with a membership or a session.

@@ -7,7 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIAccounts
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 @Suite struct SecondFactorTests {

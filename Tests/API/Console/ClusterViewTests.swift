@@ -2,7 +2,7 @@ import TestAssertions
 import Testing
 
 @testable import APIConsole
-@testable import APIPlatform
+@testable import APISiteServices
 
 @Suite struct ClusterViewTests {
     /// Returns the view of four nodes, of which node 2 is down, and of one partition with the given voters.

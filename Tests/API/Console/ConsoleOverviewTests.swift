@@ -8,7 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIConsole
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 @Suite struct ConsoleOverviewTests {

@@ -9,8 +9,8 @@ import Testing
 
 @testable import API
 @testable import APIAccounts
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct MailOperationTests {

@@ -11,8 +11,8 @@ import Testing
 
 @testable import API
 @testable import APIConsole
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 @testable import DomainCore
 

@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import APIDispatch
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// The pages of dispatch and reports, with lists that are longer than one page.

@@ -8,7 +8,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Unless a test says otherwise, a bill is 1,500 plus 122 tax, with a commission of 225.

@@ -8,7 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIDispatch
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// The managers' board, requests for callers, and who may offer a service.

@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
+@testable import APIPageFramework
 @testable import APITestSupport
 
 /// Finds texts that are not marked for translation, by their words: each word on a page must occur in a translation or

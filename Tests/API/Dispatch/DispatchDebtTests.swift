@@ -7,8 +7,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Nobody owes an amount that they did not see or confirm, and an admin can end any debt.

@@ -3,8 +3,8 @@ import HTTPTypes
 import TestAssertions
 import Testing
 
-@testable import APIPlatform
 @testable import APIPositions
+@testable import APISiteServices
 @testable import APITestSupport
 
 extension DispatchAPI {

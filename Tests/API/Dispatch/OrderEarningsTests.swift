@@ -8,8 +8,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// An order costs 100.00 plus 20.00 tax, of which the associate earns 85.00.

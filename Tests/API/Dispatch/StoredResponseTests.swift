@@ -5,8 +5,8 @@ import ModelStore
 import TestAssertions
 import Testing
 
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// A request that has succeeded under an idempotency key.

@@ -6,7 +6,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(1))) struct AbandonedLoginTests {

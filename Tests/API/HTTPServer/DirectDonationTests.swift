@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// A donation that needs only one commit takes the fast path, on the connection's thread. Its responses must be

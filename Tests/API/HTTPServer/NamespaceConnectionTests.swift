@@ -7,8 +7,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// The fast path and server-sent events of namespaces.

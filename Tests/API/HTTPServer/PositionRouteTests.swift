@@ -6,9 +6,9 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
 @testable import APIPositions
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore

@@ -2,7 +2,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 
 @Test(
     arguments: [

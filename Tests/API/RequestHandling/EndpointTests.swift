@@ -3,7 +3,7 @@ import TestAssertions
 import Testing
 
 @testable import APIGiving
-@testable import APIKit
+@testable import APIRequestHandling
 
 @Suite struct EndpointTests {
     /// Scopes are part of stored idempotency keys, so a retry after an upgrade must produce the same bytes.

@@ -3,7 +3,7 @@ import HTTPTypes
 import TestAssertions
 import Testing
 
-@testable import APIFrame
+@testable import APIPageFramework
 @testable import APITestSupport
 
 @Suite struct PageBrandTests {

@@ -6,7 +6,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
+@testable import APIPageFramework
 @testable import APITestSupport
 
 @Suite struct PageFrameTests {
@@ -87,7 +87,7 @@ import Testing
         var found: Set<String> = []
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder.standardized.path) {
             let parts = path.split(separator: "/")
-            // APIKit embeds its own files, which are not for pages.
+            // APIRequestHandling embeds its own files, which are not for pages.
             guard parts.count == 4, parts[0] != "Kit", ["Assets", "Templates", "Translations"].contains(parts[2])
             else { continue }
             let name = "\(parts[2])/\(parts[3])"

@@ -6,8 +6,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
-@testable import APIKit
+@testable import APIPageFramework
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 @Suite struct ResponseCompressionTests {

@@ -5,7 +5,7 @@ import NIOCore
 import TestAssertions
 import Testing
 
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 @Suite struct ResponseFramingTests {

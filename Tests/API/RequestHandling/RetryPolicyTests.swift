@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
+@testable import APIPageFramework
 
 @Suite struct RetryPolicyTests {
     /// Returns the error of a request whose attempts end with `ends` in order. Nil is a success, and the last element

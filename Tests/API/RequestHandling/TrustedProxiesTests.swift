@@ -2,7 +2,7 @@ import Raft
 import TestAssertions
 import Testing
 
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Which address counts as the client's. Nothing here connects to anything.

@@ -3,7 +3,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 
 /// The cache is keyed by part of a token, but a hit requires the whole token to match.
 @Suite struct VerifiedTokensTests {

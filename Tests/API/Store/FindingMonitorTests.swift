@@ -9,7 +9,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore

@@ -8,8 +8,8 @@ import Testing
 
 @testable import API
 @testable import APIGiving
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APIStore
 @testable import APITestSupport
 

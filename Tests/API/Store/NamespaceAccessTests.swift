@@ -6,7 +6,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Every route of a namespace, with every kind of API key.

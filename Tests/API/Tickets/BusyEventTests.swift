@@ -6,8 +6,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
 @testable import APIGiving
+@testable import APIPageFramework
 @testable import APITestSupport
 @testable import APITickets
 

@@ -8,7 +8,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// A guest has bought three seats of $12 by card, and then plans change.

@@ -9,7 +9,7 @@ import json
 import time
 
 from Backup.following import ContinuousBackup
-from Edge.exim import Exim
+from Integrations.exim import Exim
 from harness import Client, Cluster, check, eventually, faketime, manual, say, wait_for
 
 EXAMPLE_CODE = "5f0c21d7"

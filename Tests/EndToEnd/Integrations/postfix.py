@@ -9,7 +9,7 @@ import re
 import shutil
 import smtplib
 
-from Edge.exim import NOBODY, SENDER
+from Integrations.exim import NOBODY, SENDER
 from harness import ROOT, Cluster, Failed, eventually, random_key, reserve_port, write_json
 
 # There is no SMTP client among the services, and no name is resolved, so no mail can leave the machine.

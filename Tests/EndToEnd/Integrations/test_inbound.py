@@ -14,7 +14,7 @@ import time
 from typing import Any
 
 import pytest
-from Edge.exim import SENDER, Exim
+from Integrations.exim import SENDER, Exim
 from harness import (
     ROOT,
     Client,

@@ -8,7 +8,7 @@ import struct
 import time
 
 import pytest
-from Edge.test_doctor import sign_again
+from Integrations.test_doctor import sign_again
 from harness import Client, Cluster, Sandbox, check, wait_for
 from Nodes.procedures import mount_tmpfs
 

@@ -2,7 +2,7 @@
 
 import collections
 
-from Edge.exim import Exim
+from Integrations.exim import Exim
 from harness import Client, Cluster, Host, check, eventually, gift
 
 DONORS = ("ada", "ben", "cleo")

@@ -6,8 +6,8 @@ import os
 import random
 
 import pytest
-from Edge.postfix import Postfix
-from Edge.test_inbound import SECRET, Agent, letter
+from Integrations.postfix import Postfix
+from Integrations.test_inbound import SECRET, Agent, letter
 from harness import Cluster, check, eventually, write_json
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="Postfix needs root")

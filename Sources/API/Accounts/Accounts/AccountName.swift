@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 
 /// Names an account in a request body, by exactly one of `username` and `email`.
 enum AccountName: Sendable {

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 extension AccountsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [.overview, .invitations, .settings, .personalData]

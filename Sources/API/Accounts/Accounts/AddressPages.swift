@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import HTTPTypes
 
 /// Confirming an email address or phone number, and undoing a change of address.

@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 import HTTPTypes
 
 /// Confirming email addresses and phone numbers, and undoing a change of address.

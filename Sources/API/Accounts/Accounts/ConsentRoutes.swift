@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// The caller's invitations of all kinds.
 package struct ConsentRoutes: PlatformRouteGroup {

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// Adding and removing a second factor, and replacing its recovery codes.
 struct SecondFactorPages: PlatformPageGroup {

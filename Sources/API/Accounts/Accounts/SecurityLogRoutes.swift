@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// `/v1/security-log`: sensitive actions and refused logins.
 struct SecurityLogRoutes: RouteGroup {

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The parts of the settings page about confirmed addresses and the second factor.
 struct SecurityView: Sendable {

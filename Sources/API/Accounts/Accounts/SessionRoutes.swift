@@ -1,6 +1,6 @@
 import APIGiving
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 import HTTPTypes
 
 /// `/v1/sessions`: login, token refresh and logout.

@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 import Hummingbird
 
 /// The `Idempotency-Key` of a sign-up. There is no caller yet, so it is scoped to the requested user name.

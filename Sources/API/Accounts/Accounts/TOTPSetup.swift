@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// The parameters for an authenticator app, in Google Authenticator's key URI format.
 package struct TOTPSetup: Sendable {

@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// Request and response schemas for users, as seen by themselves and by admins.
 package enum UserSchemas {

@@ -1,7 +1,7 @@
-import APIFrame
 import APIGiving
-package import APIKit
-package import APIPlatform
+import APIPageFramework
+package import APIRequestHandling
+package import APISiteServices
 import HTTPTypes
 import Hummingbird
 

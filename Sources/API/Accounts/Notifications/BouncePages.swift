@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// Lets users clear the bounce mark of their address. The button is on the settings page.
 struct BouncePages: SimplePageGroup {

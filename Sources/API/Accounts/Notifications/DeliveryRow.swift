@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// A delivery, for the partial `delivery-rows`. It names no recipient: a receipt's time could identify an anonymous donor.
 struct DeliveryRow: Sendable {

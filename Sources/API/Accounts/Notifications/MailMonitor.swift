@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// Reports the cluster's waiting mail to `galactl doctor` and in metrics.
 actor MailMonitor {

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 import ServiceLifecycle
 
 /// Runs on every node, and keeps its ``MailSetup`` current.

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 extension NotificationsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 extension NotificationsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [

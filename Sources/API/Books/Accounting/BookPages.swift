@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import APISpreadsheets
 
 /// A period of the books with its export, the closing of a month, the first day, and the account codes.

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The payouts of the gateway and of the platform, and an organization's lines in an automatic one.
 struct BookPayoutPages: OrganizerPageGroup {

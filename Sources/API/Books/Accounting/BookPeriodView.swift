@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The view of the template `books`.
 struct BookPeriodView: Sendable {

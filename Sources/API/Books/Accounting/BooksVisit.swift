@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// A treasurer's visit to the books of the organization in the path.
 package struct BooksVisit: Sendable {

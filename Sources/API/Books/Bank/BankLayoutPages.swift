@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// Asks how to read a statement, and about lines that it may repeat, before its lines go to the table. Afterwards,

@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// What the statements and the books do not have in common, for the partials `bank-missing`, `bank-remainders` and
 /// `bank-remainder`.

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The fields of one row of the bank's table. A field that the row's decision hides has no effect.
 struct BankRowFields {

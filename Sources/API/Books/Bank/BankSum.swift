@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The sum of one kind of decision, in one currency and direction. `bank.js` keeps it up to date by the same rule.
 struct BankSum: Sendable {

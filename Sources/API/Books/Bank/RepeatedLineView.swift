@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// A line that equals one of an adjacent statement, with the tick box that makes it another payment.
 struct RepeatedLineView: Sendable {

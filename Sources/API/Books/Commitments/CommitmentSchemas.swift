@@ -1,6 +1,6 @@
 import APIGiving
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 package import DomainCommitments
 
 /// Request and response schemas for commitments.

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// A text input that suggests the known donors, for the partial `donor-field`.
 ///

@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// What a donor's pages show besides the sums and the gifts.
 struct DonorProfileView: Sendable {

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// Merges and separates donors, moves their gifts, and stops their recurring gifts.

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 struct DonorRecordRoutes: SimpleRouteGroup {
     static let title = "Donor records"

@@ -1,5 +1,5 @@
-package import APIFrame
-import APIPlatform
+package import APIPageFramework
+import APISiteServices
 
 extension DonorsCapability: PageProvider {
     private static let root = "/organizations/{organization}"

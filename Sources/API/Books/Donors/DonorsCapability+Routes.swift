@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 extension DonorsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [

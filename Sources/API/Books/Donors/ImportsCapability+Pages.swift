@@ -1,5 +1,5 @@
-package import APIFrame
-import APIPlatform
+package import APIPageFramework
+import APISiteServices
 
 extension ImportsCapability: PageProvider {
     package static let menuEntries: [MenuEntry] = [

@@ -1,7 +1,7 @@
-import APIFrame
 import APIGiving
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The members of the API and the fields of the partial `tax-terms-fields`, wherever staff record a gift.
 extension TaxTerms {

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// A Gift Aid declaration, for staff and for its donor.
 struct DeclarationView: Sendable {

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// Preparing, making and withdrawing Gift Aid claims.
 struct GiftAidClaimPages: OrganizerPageGroup {

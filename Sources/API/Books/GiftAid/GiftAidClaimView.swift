@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import APISpreadsheets
 
 /// A claim or its preview, for the partial `gift-aid-lines`.

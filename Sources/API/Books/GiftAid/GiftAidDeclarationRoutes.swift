@@ -1,6 +1,6 @@
 import APIGiving
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 
 package struct GiftAidDeclarationRoutes: PlatformRouteGroup {
     static let title = "Gift Aid declarations"

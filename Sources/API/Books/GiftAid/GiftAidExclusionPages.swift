@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The gifts that staff keep out of Gift Aid claims.
 struct GiftAidExclusionPages: OrganizerPageGroup {

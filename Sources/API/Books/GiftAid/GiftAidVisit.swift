@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// A manager's visit to the Gift Aid pages of the organization in the path.
 package struct GiftAidVisit: Sendable {

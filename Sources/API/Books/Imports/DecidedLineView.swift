@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The view of the template `line-decision`.
 struct DecidedLineView: Sendable {

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// Asks whether a typed name is a known donor's before a gift creates another. See the partial `donor-question`.
 struct DonorQuestion: Sendable {

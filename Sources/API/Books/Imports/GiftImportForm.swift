@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The form of a preview. It keeps only what differs from the stored import, because a correction reads the whole file
 /// again.

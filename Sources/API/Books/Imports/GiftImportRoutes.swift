@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 import APISpreadsheets
 import HTTPTypes
 import Hummingbird

@@ -1,5 +1,5 @@
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 
 package enum GiftImportSchemas {
     @Sendable static func correction(_ body: inout Body) -> GiftImports.Correction {

@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The tick boxes of a preview.
 extension GiftImportView {

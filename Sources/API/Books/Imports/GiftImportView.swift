@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// The view of the templates `gift-import-preview` and `gift-import`.

@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// How a file is read, for the partials `import-questions` and `import-columns`.
 struct ImportLayoutView: Sendable {

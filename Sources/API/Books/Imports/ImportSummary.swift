@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// A row in a list of imports, for the partial `import-summary`.

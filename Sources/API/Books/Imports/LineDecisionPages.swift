@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// Lists the decisions about the lines of a list of gifts, and changes one. It also reopens a statement's line.

@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// The proposals for an import's lines, and the decisions about them.
 enum LineDecisionSchemas {

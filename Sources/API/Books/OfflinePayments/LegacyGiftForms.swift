@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The forms with which earlier releases changed an offline gift. Sending one changes the payment without a preview,
 /// and opening one leads to its successor.

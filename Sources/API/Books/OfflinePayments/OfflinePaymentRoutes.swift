@@ -1,6 +1,6 @@
 import APIGiving
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 struct OfflinePaymentRoutes: SimpleRouteGroup {
     static let title = "Offline payments"

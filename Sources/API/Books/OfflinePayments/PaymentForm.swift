@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The three forms of an offline payment. The raw values are in their paths and in their templates' names.
 enum PaymentForm: String, CaseIterable, Sendable {

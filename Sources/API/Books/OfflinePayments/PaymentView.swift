@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The partial `offline-payment-movements`, and the heading of a payment's forms.
 struct PaymentView: Sendable {

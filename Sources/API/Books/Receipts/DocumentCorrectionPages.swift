@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The wrong documents whose holders have not been notified.
 struct DocumentCorrectionPages: OrganizerPageGroup {

@@ -1,5 +1,5 @@
 import APIGiving
-import APIPlatform
+import APISiteServices
 import APISpreadsheets
 
 extension DonorExport {

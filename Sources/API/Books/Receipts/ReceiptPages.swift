@@ -1,7 +1,7 @@
-import APIFrame
 import APIGiving
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// An organization's register, and the page of one document.

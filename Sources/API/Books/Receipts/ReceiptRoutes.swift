@@ -1,6 +1,6 @@
 import APIGiving
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 import APISpreadsheets
 import HTTPTypes
 import Hummingbird

@@ -1,6 +1,6 @@
 import APIGiving
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 package enum ReceiptSchemas {
     package static let name = TextRule.text(1...ContactDetails.nameCharacters)

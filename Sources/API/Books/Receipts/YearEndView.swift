@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// What the partial `year-end` shows of a year that has been checked.
 struct YearEndView: Sendable {

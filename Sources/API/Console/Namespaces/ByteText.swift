@@ -1,4 +1,4 @@
-import APIFrame
+import APIPageFramework
 
 /// Shows sizes and arbitrary bytes as text, and reads that text back.
 enum ByteText {

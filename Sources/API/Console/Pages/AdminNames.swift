@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import KVStore
 
 /// The names of users, for admins only: unlike others, they see a name without its owner's consent.

@@ -1,5 +1,5 @@
 import APIOffice
-import APIPlatform
+import APISiteServices
 import DomainSupport
 import KVStore
 

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The cluster status for the template `console-nodes`: one row per node, one column per partition.
 struct ClusterView: Sendable {

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import APIStore
 
 /// The console's first page, and the findings of `galactl doctor` for this node. Both open during an outage.

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// A check's result or an incident, for the partial `console-finding`.
 struct FindingRow: Sendable {

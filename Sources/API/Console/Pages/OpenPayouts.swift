@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Finds the payouts that wait for an admin.
 ///

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// The latest results of this node's set-up checks. They call the payment provider, so a page view must not run them.
 actor SetupCheckCache {

@@ -1,6 +1,6 @@
 import APIGiving
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 import DomainDispatch
 import HTTPTypes
 import KVStore

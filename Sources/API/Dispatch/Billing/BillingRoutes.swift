@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 package import DomainDispatch
 
 /// The routes for the money of orders.

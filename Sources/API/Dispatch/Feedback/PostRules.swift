@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 
 /// Text that a stranger wrote, and that the sender cannot ask them to correct. Whitespace at its ends is dropped, and
 /// control characters become spaces.

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 
 /// A phone number that a person dials. Unlike one for text messages, it needs no country code.
 struct ContactNumber: ReadFromText {

@@ -1,6 +1,6 @@
 import APIGiving
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 package import DomainDispatch
 import HTTPTypes
 

@@ -1,6 +1,6 @@
-package import APIKit
-package import APIPlatform
 import APIPositions
+package import APIRequestHandling
+package import APISiteServices
 package import DomainDispatch
 import DomainPositions
 

@@ -1,6 +1,6 @@
-import APIKit
-import APIPlatform
 import APIPositions
+import APIRequestHandling
+import APISiteServices
 import DomainDispatch
 import DomainPositions
 import HTTPTypes

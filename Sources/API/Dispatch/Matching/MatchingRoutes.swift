@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 package import DomainDispatch
 
 /// What services, associates, requests and offers contribute to the dispatch routes.

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 import DomainDispatch
 
 /// The rules of the members that routes and pages read.

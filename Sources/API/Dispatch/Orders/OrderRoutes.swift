@@ -1,6 +1,6 @@
-package import APIKit
-import APIPlatform
 import APIPositions
+package import APIRequestHandling
+import APISiteServices
 package import DomainDispatch
 import DomainPositions
 import HTTPTypes

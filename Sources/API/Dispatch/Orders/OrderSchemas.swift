@@ -1,7 +1,7 @@
 import APIGiving
-package import APIKit
-package import APIPlatform
 import APIPositions
+package import APIRequestHandling
+package import APISiteServices
 package import DomainDispatch
 import DomainPositions
 import NIOCore

@@ -1,7 +1,7 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
 import APIPositions
+import APIRequestHandling
+import APISiteServices
 import DomainDispatch
 import KVStore
 

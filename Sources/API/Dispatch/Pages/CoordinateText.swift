@@ -1,4 +1,4 @@
-import APIFrame
+import APIPageFramework
 import DomainPositions
 
 /// Reads coordinates as people type or paste them: decimal degrees, degrees with minutes and seconds, `geo:` URIs

@@ -1,6 +1,6 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
 import APIPositions
+import APISiteServices
 import DomainDispatch
 import KVStore
 

@@ -1,7 +1,7 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
 import APIPositions
+import APISiteServices
 import DomainDispatch
 import KVStore
 

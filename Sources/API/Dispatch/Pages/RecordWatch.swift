@@ -1,5 +1,5 @@
-import APIFrame
-import APIKit
+import APIPageFramework
+import APIRequestHandling
 import KVStore
 
 /// Keeps a page in step with the record that it shows.

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// The German form for donations states the amount in words.
 package enum GermanNumerals {

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 package import PDF
 
 extension [Receipt] {

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 import PDF
 
 /// The texts of a receipt's PDF file, so that its page shows the same.

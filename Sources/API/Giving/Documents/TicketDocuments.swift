@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import DomainDocuments
 import PDF
 

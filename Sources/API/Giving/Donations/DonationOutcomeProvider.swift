@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// A capability whose requests make donations, but respond with a resource of their own.
 package protocol DonationOutcomeProvider: Capability {

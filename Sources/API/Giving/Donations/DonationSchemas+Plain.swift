@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 extension DonationSchemas {
     /// Returns the same JSON as ``donation`` for a donation just paid from a wallet. Returns nil for other donations,

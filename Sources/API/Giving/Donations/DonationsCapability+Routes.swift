@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 extension DonationsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [DonationRoutes.self, PledgeRoutes.self, PDFRoutes.self]

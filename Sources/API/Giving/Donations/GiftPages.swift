@@ -1,6 +1,6 @@
-package import APIFrame
-import APIKit
-import APIPlatform
+package import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import HTTPTypes
 import Hummingbird
 import KVStore

@@ -1,5 +1,5 @@
-package import APIFrame
-package import APIPlatform
+package import APIPageFramework
+package import APISiteServices
 import KVStore
 
 extension Platform {

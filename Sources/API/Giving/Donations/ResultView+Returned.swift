@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 extension ResultView {
     /// Describes a gift of which money went back. Returns nil if its causes have all of it.

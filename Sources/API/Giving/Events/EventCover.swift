@@ -1,5 +1,5 @@
-import APIFrame
-package import APIPlatform
+import APIPageFramework
+package import APISiteServices
 
 /// The URLs of an event's picture or, if it has none, of its drawn scene.
 package struct EventCover: Sendable {

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The details of an event, and the currency that a request has named with the goal.
 struct EventInput: Sendable {

@@ -1,5 +1,5 @@
-package import APIFrame
-package import APIPlatform
+package import APIPageFramework
+package import APISiteServices
 
 /// What the pages of a cause and of an event have in common, for the partials `event-cover` and `event-story`.
 package struct EventPresentation: Sendable {

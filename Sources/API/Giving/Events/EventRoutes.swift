@@ -1,6 +1,6 @@
-import APIFrame
-package import APIKit
-import APIPlatform
+import APIPageFramework
+package import APIRequestHandling
+import APISiteServices
 import HTTPTypes
 
 /// `/v1/events`. Events are public. Their organizers can update, close and cancel them.

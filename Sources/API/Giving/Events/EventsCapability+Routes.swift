@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 extension EventsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// Why an event is not on the start page, for the template `listing-note`.
 package struct ListingNote: Sendable {

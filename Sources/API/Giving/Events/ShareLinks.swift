@@ -1,5 +1,5 @@
-import APIFrame
-package import APIPlatform
+import APIPageFramework
+package import APISiteServices
 
 /// An event's public URL and links that pass it on, for the partial `share`. They are plain links, so the page loads
 /// nothing from the networks.

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import CCmark
 
 /// Renders an event's story, which is CommonMark, as HTML.

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 package import KVStore
 
 /// Follows a list for one client from a cursor. Delivers each entry once, in commit order, on any node.

@@ -1,5 +1,5 @@
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 package import KVStore
 
 /// Shares one read of a list's changes among all clients of this node that follow the list.

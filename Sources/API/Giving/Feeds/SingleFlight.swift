@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 package import KVStore
 
 /// Deduplicates concurrent calls with the same key: the work runs once, and all callers share its result.

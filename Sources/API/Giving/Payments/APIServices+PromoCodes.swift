@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 extension APIServices {
     /// Limits wrong promo codes per user. Tickets and dispatch share the quota.

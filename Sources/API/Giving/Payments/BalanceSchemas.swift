@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// An event's balance with its payable amounts.
 struct BalanceReport: Sendable {

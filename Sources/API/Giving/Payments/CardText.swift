@@ -1,6 +1,6 @@
-package import APIFrame
-import APIKit
-package import APIPlatform
+package import APIPageFramework
+import APIRequestHandling
+package import APISiteServices
 
 /// Why a payment ended without a charge, in the payer's terms.
 struct DeclineText: Sendable {

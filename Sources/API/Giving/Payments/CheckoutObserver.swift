@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// A capability that opens the gateway's page for something other than a payment.
 protocol CheckoutObserver: Capability {

@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 
 /// `{"type": "checkout", "returnUrl": "https://…"}`. The value is the URL.
 struct CheckoutSourceRule: Rule {

@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 
 /// Reports gateway errors that need an operator.
 extension Payments {

@@ -1,6 +1,6 @@
-package import APIFrame
-import APIKit
-package import APIPlatform
+package import APIPageFramework
+import APIRequestHandling
+package import APISiteServices
 import HTTPTypes
 import Hummingbird
 import KVStore

@@ -1,5 +1,5 @@
-import APIFrame
-package import APIPlatform
+import APIPageFramework
+package import APISiteServices
 import KVStore
 
 /// What became of a payment, in sentences for the payer.

@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// Response schemas for payments and refunds.
 package enum PaymentSchemas {

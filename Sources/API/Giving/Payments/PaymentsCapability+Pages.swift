@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 extension PaymentsCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 extension PaymentsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [

@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 extension Platform {
     /// Handles the gateway's callbacks that trigger reconciliation early, and those that count declines.

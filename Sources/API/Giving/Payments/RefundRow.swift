@@ -1,5 +1,5 @@
-package import APIFrame
-package import APIPlatform
+package import APIPageFramework
+package import APISiteServices
 package import KVStore
 
 /// A refund and the state of its money, for organizers. The partial `refund-rows` shows a list of them.

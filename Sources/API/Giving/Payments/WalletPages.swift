@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-package import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+package import APISiteServices
 import HTTPTypes
 import Hummingbird
 import KVStore

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The status of the recurring gift that a gift belongs to, for the template `series`.
 struct GiftSeries: Sendable {

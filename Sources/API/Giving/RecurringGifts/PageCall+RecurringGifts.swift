@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// The list of recurring gifts is also the page of each of them, so guests see it too, cut down to what their pass opens.

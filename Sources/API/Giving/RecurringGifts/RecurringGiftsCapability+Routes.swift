@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 extension RecurringGiftsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [RecurringGiftRoutes.self]

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// A recurring gift in a list, for the template `recurring`.

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Counts the requests for one kind of page, to tell which events are busy on this node.
 ///

@@ -1,5 +1,5 @@
-import APIFrame
-package import APIPlatform
+import APIPageFramework
+package import APISiteServices
 package import KVStore
 import Synchronization
 

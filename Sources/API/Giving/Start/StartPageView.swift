@@ -1,5 +1,5 @@
-import APIFrame
-package import APIPlatform
+import APIPageFramework
+package import APISiteServices
 
 /// An organization's own picture, words and sponsors, for the partials `welcome` and `sponsors`.
 package struct StartPageView: Sendable {

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import Domain
 
 /// One node's results of the checks of `galactl doctor`, except those that call a provider.

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import Domain
 
 /// Finds out what became of a request with an idempotency key. Pass a response through ``StoredResponses`` before

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import Domain
 import HTTPTypes
 import Hummingbird
@@ -14,7 +14,7 @@ final class ReplayMiddleware: RouterMiddleware {
     typealias Context = APIContext
 
     /// By method and path template.
-    private let operations: [String: APIKit.Operation]
+    private let operations: [String: APIRequestHandling.Operation]
     private let stored: StoredResponses
     private let platform: Platform
     private let dependencies: RouteDependencies
@@ -57,7 +57,7 @@ final class ReplayMiddleware: RouterMiddleware {
     /// Returns nil unless an earlier copy of a refused request has taken effect.
     private func replay(
         ofRefused request: Request,
-        _ operation: APIKit.Operation,
+        _ operation: APIRequestHandling.Operation,
         _ context: APIContext
     ) async throws -> Response? {
         let found: RequestKey?
@@ -91,7 +91,7 @@ final class ReplayMiddleware: RouterMiddleware {
 
     private func replay(
         _ key: RequestKey,
-        _ operation: APIKit.Operation,
+        _ operation: APIRequestHandling.Operation,
         _ context: APIContext,
         _ snapshot: Snapshot
     ) async throws -> Response? {

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import Hummingbird
 
 /// Finds the route of a path that does not come from the router, such as a stored `Location`.

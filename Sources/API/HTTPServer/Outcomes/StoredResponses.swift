@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import Domain
 import HTTPTypes
 import Hummingbird
@@ -141,7 +141,7 @@ final class StoredResponses: Sendable {
     }
 }
 
-extension APIKit.Operation {
+extension APIRequestHandling.Operation {
     /// Whether the operation stores its response under an authenticated caller's idempotency key.
     var storesResponses: Bool { key == .optional || key == .required }
 }

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import DomainMeetings
 
 /// Invites and removes a meeting's attendees, and lists them with their answers for one date.

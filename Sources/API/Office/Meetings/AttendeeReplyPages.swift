@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import DomainMeetings
 
 /// Shows organizers what attendees have written, and lets them enter an answer that they got in another way.

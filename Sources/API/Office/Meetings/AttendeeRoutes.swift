@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 import DomainMeetings
 import HTTPTypes
 import Hummingbird

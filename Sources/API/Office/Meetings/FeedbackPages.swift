@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import DomainMeetings
 
 /// Giving feedback on a meeting, and reading it.

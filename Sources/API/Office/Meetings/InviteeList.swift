@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import DomainMeetings
 
 /// Parses the people to invite, as they are typed, or pasted from a mail program or a spreadsheet:

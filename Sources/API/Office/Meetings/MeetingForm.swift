@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import DomainMeetings
 
 /// The fields of the meeting editor. Agenda, minutes and files have a form of their own.

@@ -1,6 +1,6 @@
-import APIFrame
-package import APIKit
-import APIPlatform
+import APIPageFramework
+package import APIRequestHandling
+import APISiteServices
 import DomainMeetings
 import HTTPTypes
 import Hummingbird

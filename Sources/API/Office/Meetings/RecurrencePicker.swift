@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The fields with which people choose a recurrence rule, for the partial `recurrence-picker`.
 ///

@@ -1,4 +1,4 @@
-import APIFrame
+import APIPageFramework
 import DomainQueries
 import DomainReports
 

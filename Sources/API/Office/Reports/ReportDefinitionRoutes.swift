@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 import DomainQueries
 import DomainReports
 import Hummingbird

@@ -1,5 +1,5 @@
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 import DomainQueries
 package import DomainReports
 import KVStore

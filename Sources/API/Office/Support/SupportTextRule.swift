@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 import DomainSupport
 
 /// A message's text. People paste tables and logs, so tabs become spaces.

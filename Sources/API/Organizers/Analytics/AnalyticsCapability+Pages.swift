@@ -1,4 +1,4 @@
-import APIFrame
+import APIPageFramework
 import DomainAnalytics
 
 extension AnalyticsCapability: PageProvider {

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import DomainCore
 
 /// Drives a feed whose every event is a complete state, so that a client needs no cursor to resume.

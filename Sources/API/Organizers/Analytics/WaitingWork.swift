@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// The routine work that waits for an organization's managers. ``NextSteps`` has what its owner sets up once.

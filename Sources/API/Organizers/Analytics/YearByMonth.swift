@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// One currency's income in this year and the last, for the partial `year-by-month`.
 struct YearByMonth: Sendable {

@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// An event's figures, for the templates `dashboard` and `dashboard-…`. The latter are resent whenever they change.
 struct DashboardView: Sendable {

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The form for an event's story, suggested amounts, thank-you text and short URL.
 enum StoryForm {

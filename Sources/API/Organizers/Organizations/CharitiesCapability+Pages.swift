@@ -1,6 +1,6 @@
 import APIBooks
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 extension CharitiesCapability: PageProvider {

@@ -1,5 +1,5 @@
 import APIBooks
-package import APIPlatform
+package import APISiteServices
 
 extension CharitiesCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// What an owner has yet to set up, for the partial `next-steps`. A step disappears when it is done.

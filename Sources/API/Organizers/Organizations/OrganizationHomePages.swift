@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// An organization's overview for its team, and each manager's choice of notifications.

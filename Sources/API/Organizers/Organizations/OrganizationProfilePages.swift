@@ -1,7 +1,7 @@
 import APIAccounts
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// Creates an organization, and edits its profile.

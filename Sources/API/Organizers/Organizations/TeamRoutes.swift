@@ -1,6 +1,6 @@
 import APIAccounts
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 import HTTPTypes
 
 /// Invitations to an organization's team, its activity log, and its managers' notifications.

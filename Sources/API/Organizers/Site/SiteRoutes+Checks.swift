@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import KVStore
 
 extension SiteRoutes {

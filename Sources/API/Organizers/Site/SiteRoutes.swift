@@ -1,5 +1,5 @@
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 import HTTPTypes
 import KVStore
 

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// A file in a view's `files`, for the partial `file-links`.
 package struct FileLink: Sendable {

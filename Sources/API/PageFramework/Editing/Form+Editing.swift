@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 package import KVStore
 
 /// Forms that edit a record which several people can change. Each field is merged with the ``FormBaseline`` and the

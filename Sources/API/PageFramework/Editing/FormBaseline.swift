@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// The stored values that a form was showing, as one digest for each field that was not empty.
 ///

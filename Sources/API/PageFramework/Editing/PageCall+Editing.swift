@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// Saves a merged form only if the record has not changed since the merge. See ``Form/editing(_:)``.

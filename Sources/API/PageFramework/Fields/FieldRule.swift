@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// A rule whose values people can enter in a form.
 package protocol FieldRule<Value>: Rule {

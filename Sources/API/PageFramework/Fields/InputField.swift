@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// One input of a `Model`: its JSON member, its limits and, optionally, its form field. See ``InputFields``.
 package struct InputField<Model, R: Rule>: Sendable where R.Value: Sendable {

@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// The inputs of a `Model`. Each is declared once, and serves the JSON bodies that create and change a model, their
 /// schemas, the forms, and the forms' fingerprints:

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Formats counts for display: `two places`, `13 tickets`.
 package enum CountText {

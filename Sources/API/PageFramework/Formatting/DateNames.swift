@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// The names of weekdays and months in one language, from CLDR. Weeks start on Monday.
 struct DateNames: Sendable {

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// Converts between instants and local form values, such as `2027-06-12T19:00`, in an event's time zone.
 package enum LocalTime {

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// Formats amounts of money in the page's language.
 package enum MoneyText {

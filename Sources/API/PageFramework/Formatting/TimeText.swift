@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// Formats times for display. An event's times use its time zone. Others use that of the ``PageScope``, and
 /// `page.js` converts them to the browser's zone.

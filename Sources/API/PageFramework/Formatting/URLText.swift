@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 
 /// URL encoding, decoding and validation for links and forms.
 package enum URLText {

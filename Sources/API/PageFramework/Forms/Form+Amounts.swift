@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 extension MoneyText {
     /// Parses user input in the notation of the page's language.

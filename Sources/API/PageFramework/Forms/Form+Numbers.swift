@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 
 /// Integer fields.
 extension Form {

@@ -1,5 +1,5 @@
-package import APIKit
-import APIPlatform
+package import APIRequestHandling
+import APISiteServices
 import Mustache
 
 /// A form's field values and validation errors. Forms are validated by the same rules as API request bodies, and report

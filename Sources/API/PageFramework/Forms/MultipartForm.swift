@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// A `multipart/form-data` body as browsers encode it (RFC 7578, and the HTML standard's algorithm).
 ///

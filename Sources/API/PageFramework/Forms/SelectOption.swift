@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// For the partial `select-option`.
 package struct SelectOption: Sendable {

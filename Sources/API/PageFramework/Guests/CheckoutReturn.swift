@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// The page for a guest who comes back from paying without their cookie, as when a bank's app opens another browser.
 ///

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// What a guest needs to open a page. On a page that declares none, a guest is an anonymous visitor.
 package enum GuestPageAccess: Hashable, Sendable {

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Translates the messages of validation rules and services, which the API defines in English.
 ///

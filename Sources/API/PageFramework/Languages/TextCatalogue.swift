@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// The translations of the pages' texts into one language, keyed by the English text.
 ///

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// An English text whose interpolations become numbered placeholders: `"Give \(amount)"` has the key `Give {1}`.
 package struct TranslatableText: ExpressibleByStringInterpolation, Sendable {

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// The style sheet for a charity's colour. The content security policy forbids inline styles, so it is an asset whose
 /// name contains the colour: `brand-c2185b.css`.

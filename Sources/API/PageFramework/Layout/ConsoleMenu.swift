@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 extension Menu {
     package static let console = Menu("Console")

@@ -1,5 +1,5 @@
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 
 /// A page's entry in a ``Menu``. It also gives the frame to the routes below its path.
 ///

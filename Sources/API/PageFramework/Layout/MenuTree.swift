@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// A link to a page, or to the first page of a section. For the partial `menu-item`.
 struct MenuItem: Sendable {

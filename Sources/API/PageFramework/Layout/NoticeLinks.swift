@@ -1,5 +1,5 @@
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 
 /// A capability whose notifications are about something that has a page.
 package protocol NoticeLinkProvider: Capability {

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 import KVStore
 
 /// The organization behind a cause or event, for the partial `organizer-byline`. The view's field is `organizer`.

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 extension MenuEntry {
     /// The organizer's entries that belong to no single capability.

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// The name, logo, colour and legal links in a page's header and footer.
 package struct PageBrand: Sendable {

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 package import NIOCore
 
 /// The root template context. The view is in `page`, and its names take precedence over the frame's.

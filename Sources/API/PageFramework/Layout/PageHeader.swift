@@ -1,5 +1,5 @@
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 import KVStore
 
 /// The links in a page's header that depend on stored data.

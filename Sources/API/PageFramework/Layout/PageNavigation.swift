@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// The menus of a page. Staff get a ``Sidebar``, and donors a row of tabs. A page outside the menus has neither.
 struct PageNavigation: Sendable {

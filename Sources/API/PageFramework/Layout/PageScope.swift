@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 import KVStore
 import Synchronization
 

@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import FoundationEssentials
 
 /// The pages' templates, translations and assets. The `EmbedPageFiles` plugin embeds them in the executable.

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// Cover images for causes and events. Each combines one of a few scenes with one of a few palettes. The choice is
 /// derived from the event id, so it is stable.

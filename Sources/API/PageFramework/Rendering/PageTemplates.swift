@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import Mustache
 
 /// Renders the pages' Mustache templates (mustache(5)) with Swift values.

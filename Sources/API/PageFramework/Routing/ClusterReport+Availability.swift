@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 extension ClusterReport {
     /// Whether every partition has a live leader. Otherwise reads would wait for their timeouts.

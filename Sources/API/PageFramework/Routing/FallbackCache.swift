@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 import KVStore
 
 /// A per-node cache for public pages. While the store is unavailable, visitors get the last value read, marked with its

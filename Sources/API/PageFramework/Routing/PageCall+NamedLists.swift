@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// Paging on a page with several lists. `?list=` names the one that the cursor belongs to; the others start over.
 extension PageCall {

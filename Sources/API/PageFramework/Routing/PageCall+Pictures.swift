@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 extension PageCall {
     /// Returns the form's file as a small PNG file, or nil if none was chosen. A refusal appears at the field.

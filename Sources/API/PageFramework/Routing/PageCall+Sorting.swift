@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 extension PageCall {
     /// Returns the page selected by `?cursor=` of a list that is shown in another order than it is stored in.

@@ -1,5 +1,5 @@
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 import HTTPTypes
 package import Hummingbird
 import KVStore

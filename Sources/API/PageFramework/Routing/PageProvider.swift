@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 /// A web target that has pages. ``Assembly`` lists it.
 package protocol PageFeature {

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 import KVStore
 
 /// Retries a store request until its outcome is known or the timeout expires.

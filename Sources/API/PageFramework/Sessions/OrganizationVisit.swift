@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 import KVStore
 
 /// A member's visit to the pages of the organization in the path.

@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 extension Sessions {
     /// The credentials of a resumed browser session.

@@ -1,4 +1,4 @@
-public import APIKit
+public import APIRequestHandling
 
 /// Provides the HTTP layer with the status of the node and its cluster. All methods return promptly from memory.
 public protocol ClusterInspector: Sendable {

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// One node's current view of the cluster.
 public struct ClusterReport: Hashable, Sendable {

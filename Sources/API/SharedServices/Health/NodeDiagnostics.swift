@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 
 /// A ``ClusterInspector`` that also checks the node's certificates and connections, for `galactl doctor`.
 ///

@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 import HTTPTypes
 
 extension GatewayUnavailable: ProblemConvertible {

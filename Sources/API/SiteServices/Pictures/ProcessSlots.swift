@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import ChildProcesses
 
 /// Limits how many child processes run at once, and how many requests wait for their turn.

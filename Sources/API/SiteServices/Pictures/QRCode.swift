@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 import CQREncode
 import HTTPTypes
 import Hummingbird

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import DomainQueries
 
 /// One row for each line, with a debit account, a credit account and a positive amount. A balance has one account.

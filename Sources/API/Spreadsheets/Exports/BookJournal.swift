@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// A journal for hledger.
 ///

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 package import DomainCommitments
 
 extension DonorExport {

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 extension DonorExport {
     /// The rows to paste into HMRC's schedule spreadsheet.

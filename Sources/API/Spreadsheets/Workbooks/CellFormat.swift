@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// What a cell's number format says about its number (ECMA-376, part 1, 18.8.30).
 enum CellFormat: Equatable {

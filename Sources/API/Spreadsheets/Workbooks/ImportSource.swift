@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 import NIOPosix
 
 /// Yields an uploaded file as text. CSV passes through as it arrives; a workbook is collected and converted.

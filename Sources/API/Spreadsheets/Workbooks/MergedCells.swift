@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Repeats the value of a merged cell in each row that it spans. A sheet stores it only in the first.
 ///

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Collects the value of a cell or a shared string, without its formula and its phonetic guide.
 struct CellText {

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Converts a sheet of an .xlsx workbook (ECMA-376) to CSV, whose line numbers are the sheet's row numbers.
 ///

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import CArchive
 
 /// The ZIP container of a workbook, read by libarchive. Nothing is written to disk, and no part is held whole.

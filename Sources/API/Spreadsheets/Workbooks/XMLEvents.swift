@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import CLibXML
 
 /// Parses XML piece by piece with libxml2. It refuses a document type, so no entity is ever expanded or fetched.

@@ -1,5 +1,5 @@
-package import APICore
-import APIKit
+import APIRequestHandling
+package import APISharedServices
 import KVService
 
 /// The API keys of namespaces, for routes and pages. Keys of deleted namespaces are hidden, and removed with the next

@@ -1,4 +1,4 @@
-package import APICore
+package import APISharedServices
 import DomainBackup
 import KVStore
 import ServiceLifecycle

@@ -1,5 +1,5 @@
-import APICore
-package import APIKit
+package import APIRequestHandling
+import APISharedServices
 package import DomainBackup
 import HTTPTypes
 package import Hummingbird

@@ -1,5 +1,5 @@
-import APICore
-import APIKit
+import APIRequestHandling
+import APISharedServices
 import KVStore
 
 /// The progress of building new indexes for existing data.

@@ -1,5 +1,5 @@
-import APICore
-package import APIKit
+package import APIRequestHandling
+import APISharedServices
 import HTTPTypes
 import Hummingbird
 import KVStore

@@ -1,5 +1,5 @@
-package import APICore
-import APIKit
+import APIRequestHandling
+package import APISharedServices
 import HTTPTypes
 import Hummingbird
 import KVStore

@@ -1,5 +1,5 @@
-package import APICore
-package import APIKit
+package import APIRequestHandling
+package import APISharedServices
 import HTTPTypes
 package import Hummingbird
 import KVStore

@@ -1,5 +1,5 @@
-package import APICore
-import APIKit
+import APIRequestHandling
+package import APISharedServices
 
 extension ClusterInspector {
     /// Returns all readiness checks of this node, as reported by `/readyz`.

@@ -1,4 +1,4 @@
-import APICore
+import APISharedServices
 import KVService
 import KVStore
 

@@ -1,5 +1,5 @@
-package import APICore
-package import APIKit
+package import APIRequestHandling
+package import APISharedServices
 import Hummingbird
 
 /// `/livez`, `/readyz` and `/metrics`, for monitoring. They expose no user data.

@@ -1,5 +1,5 @@
-package import APICore
-package import APIKit
+package import APIRequestHandling
+package import APISharedServices
 import HTTPTypes
 
 /// `/v1/cluster/checks`: the set-up checks of all route groups.

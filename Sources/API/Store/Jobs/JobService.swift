@@ -1,5 +1,5 @@
-package import APICore
-package import APIKit
+package import APIRequestHandling
+package import APISharedServices
 public import ServiceLifecycle
 
 /// Runs this node's jobs until graceful shutdown. Outbound calls in flight are allowed to finish.

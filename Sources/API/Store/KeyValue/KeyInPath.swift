@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 import KVStore
 
 /// Extracts the key from a path: everything after `/v1/kv/`, percent-decoded, including slashes.

@@ -1,5 +1,5 @@
-import APICore
-import APIKit
+import APIRequestHandling
+import APISharedServices
 import HTTPTypes
 import Hummingbird
 import KVService

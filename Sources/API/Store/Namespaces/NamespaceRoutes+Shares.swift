@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import HTTPTypes
 import Hummingbird
 import KVService

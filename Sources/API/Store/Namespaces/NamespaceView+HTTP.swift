@@ -1,4 +1,4 @@
-package import APIKit
+package import APIRequestHandling
 package import KVService
 package import NIOCore
 

@@ -1,5 +1,5 @@
-package import APICore
-import APIKit
+import APIRequestHandling
+package import APISharedServices
 import NIOConcurrencyHelpers
 
 /// The result of this node's latest ledger verification, for monitoring.

@@ -1,6 +1,6 @@
 import APIGiving
-import APIKit
-package import APIPlatform
+import APIRequestHandling
+package import APISiteServices
 import HTTPTypes
 
 /// Gifts that are added to a purchase of tickets.

@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// Correcting, replacing and mailing guests, for staff and for the host of a table.
 struct GuestChangeRoutes: SimpleRouteGroup {

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import COpenSSL
 
 /// Ed25519, using libcrypto.

@@ -1,6 +1,6 @@
 import APIGiving
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// Limits how fast a user can guess promo codes.
 ///

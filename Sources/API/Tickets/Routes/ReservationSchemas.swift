@@ -1,6 +1,6 @@
 package import APIGiving
-package import APIKit
-package import APIPlatform
+package import APIRequestHandling
+package import APISiteServices
 
 /// Request and response schemas for reservations.
 package enum ReservationSchemas {

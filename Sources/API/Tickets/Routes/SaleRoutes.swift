@@ -1,6 +1,6 @@
-import APIFrame
-package import APIKit
-package import APIPlatform
+import APIPageFramework
+package import APIRequestHandling
+package import APISiteServices
 
 package struct SaleRoutes: PlatformRouteGroup {
     package static let title = "Sales"

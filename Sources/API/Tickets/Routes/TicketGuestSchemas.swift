@@ -1,5 +1,5 @@
-import APIKit
-import APIPlatform
+import APIRequestHandling
+import APISiteServices
 
 /// Request and response schemas for the organizer's questions, the names on tickets and the guest list.
 enum TicketGuestSchemas {

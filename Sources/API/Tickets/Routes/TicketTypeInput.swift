@@ -1,7 +1,7 @@
-import APIFrame
 import APIGiving
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The details of a ticket type, and the currency that a request has named with the price.
 struct TicketTypeInput: Sendable {

@@ -1,6 +1,6 @@
-import APIFrame
-package import APIKit
-import APIPlatform
+import APIPageFramework
+package import APIRequestHandling
+import APISiteServices
 import HTTPTypes
 
 /// Ticket types and their availability.

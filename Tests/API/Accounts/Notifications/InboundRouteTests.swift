@@ -4,8 +4,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
 @testable import APIOffice
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// `/v1/inbound`, which authenticates by a shared secret.

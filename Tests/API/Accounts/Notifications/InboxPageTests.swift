@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore

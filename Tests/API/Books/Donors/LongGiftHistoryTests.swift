@@ -3,7 +3,7 @@ import KVStore
 import TestAssertions
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 @testable import DomainDonations
 

@@ -9,7 +9,7 @@ import Testing
 
 @testable import API
 @testable import APIBooks
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 @testable import DomainCharities
 

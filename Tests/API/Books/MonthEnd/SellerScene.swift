@@ -8,7 +8,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Helping Hands on 10 March 2031. An order costs 100.00 plus 20.00 tax, of which Alan earns 85.00.

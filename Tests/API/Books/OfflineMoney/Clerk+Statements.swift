@@ -2,7 +2,7 @@ import Domain
 import HTTPTypes
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// The uploads of the model's bank statement. A line is an index of that statement.

@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import APIBooks
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 @testable import DomainDonors
 @testable import DomainImports

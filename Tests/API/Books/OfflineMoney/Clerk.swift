@@ -5,8 +5,8 @@ import ModelStore
 import TestAssertions
 import Testing
 
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Keeps the books of a ``ModelCharity`` through the API and the page Bank: late, wrongly or twice, and in the end

@@ -7,7 +7,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// A table costs 2,400.00 and is worth 600.00. No end of its sale may certify more than the difference.

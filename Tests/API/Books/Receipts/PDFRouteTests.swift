@@ -8,7 +8,7 @@ import Testing
 
 @testable import API
 @testable import APIGiving
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 @testable import APITickets
 

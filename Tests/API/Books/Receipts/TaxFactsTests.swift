@@ -9,7 +9,7 @@ import Testing
 
 @testable import API
 @testable import APIDocumentation
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 @Suite struct TaxFactsTests {

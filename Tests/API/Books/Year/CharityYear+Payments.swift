@@ -5,7 +5,7 @@ import PaymentSandbox
 import TestAssertions
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Online money. The sandbox charges 1 % of a payment, and a fee for each dispute that is not won.

@@ -8,7 +8,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Calls every route with every kind of API key.
@@ -73,7 +73,7 @@ import Testing
             }
         }
 
-        var routes: [(Route, APIKit.Operation)] {
+        var routes: [(Route, APIRequestHandling.Operation)] {
             server.service.chapters.flatMap(\.operations).filter { $0.access != .nobody }.map {
                 let pattern = $0.routerPath.replacing("{", with: ":").replacing("}", with: "")
                 return (Route(method: $0.method, pattern: pattern), $0)
@@ -86,7 +86,10 @@ import Testing
         }
 
         /// Expects that the key is refused, and changes nothing, on all routes that are not excepted.
-        func expectRefused(_ key: TestAPIKey, except isExcepted: (Route, APIKit.Operation) -> Bool) async throws {
+        func expectRefused(
+            _ key: TestAPIKey,
+            except isExcepted: (Route, APIRequestHandling.Operation) -> Bool
+        ) async throws {
             let before = server.backend.contents
             for (route, operation) in routes where !isExcepted(route, operation) {
                 try await expectEqual(send(route, key).code, "forbidden", "\(route)")

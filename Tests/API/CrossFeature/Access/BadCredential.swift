@@ -4,7 +4,7 @@ import JWTKit
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// A missing, invalid or insufficiently privileged credential.

@@ -4,8 +4,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
-@testable import APIKit
+@testable import APIPageFramework
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Anybody can get a guest's token for any address, so opening a route or a page to guests must be deliberate.

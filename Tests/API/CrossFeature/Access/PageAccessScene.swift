@@ -7,7 +7,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// An owner with one record of each kind, and the people who must not reach them.

@@ -3,7 +3,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
+@testable import APIPageFramework
 @testable import APITestSupport
 
 /// Opens every page and sends every form as people who have no right to it. See ``PageMatrix``.

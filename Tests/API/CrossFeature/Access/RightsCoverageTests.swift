@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Fails for a new job until it says how its rights end, and for a grant until a test ends it.

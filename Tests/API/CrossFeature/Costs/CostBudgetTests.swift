@@ -7,7 +7,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Pins what the main journeys and pages cost the store. A gift or sale follows one that is not measured, because a

@@ -6,7 +6,7 @@ import Testing
 
 @testable import API
 @testable import APIDocumentation
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Sends a body that violates exactly one rule, for each rule of each schema. It must get a 422 that names the field,

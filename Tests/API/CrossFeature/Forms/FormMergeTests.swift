@@ -1,7 +1,7 @@
 import TestAssertions
 import Testing
 
-@testable import APIFrame
+@testable import APIPageFramework
 
 @Suite struct FormMergeTests {
     private static func stored(_ values: [String: String]) -> Form {

@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
+@testable import APIPageFramework
 @testable import APITestSupport
 
 /// What happens between opening an edit form and its commit.

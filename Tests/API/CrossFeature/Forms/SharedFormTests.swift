@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
+@testable import APIPageFramework
 @testable import APITestSupport
 
 /// Every form that edits a record which several people can change. See ``FormList``.

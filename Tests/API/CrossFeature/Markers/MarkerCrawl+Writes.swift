@@ -6,8 +6,8 @@ import ModelStore
 import TestAssertions
 import Testing
 
-@testable import APIFrame
-@testable import APIKit
+@testable import APIPageFramework
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// The response to a write shows its record, and so does a form that is returned with an error.

@@ -4,8 +4,8 @@ import HTTPTypes
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Reads the whole site as one reader after another, and notes where each finds which markers.

@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Runs `Tests/Support/Markers/scene.txt`. The README beside it lists the commands.

@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Puts a marker into each private field, and searches everything that outsiders can read or are sent.

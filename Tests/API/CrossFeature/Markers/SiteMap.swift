@@ -3,8 +3,8 @@ import HTTPTypes
 import Testing
 
 @testable import API
-@testable import APIFrame
-@testable import APIKit
+@testable import APIPageFramework
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// The router's routes and pages, and the addresses under which a scene's records appear in them.
@@ -13,10 +13,10 @@ struct SiteMap {
         let method: HTTPRequest.Method
         let path: String
         /// Nil for a page.
-        let operation: APIKit.Operation?
+        let operation: APIRequestHandling.Operation?
         let segments: [String]
 
-        init(_ method: HTTPRequest.Method, _ path: String, _ operation: APIKit.Operation? = nil) {
+        init(_ method: HTTPRequest.Method, _ path: String, _ operation: APIRequestHandling.Operation? = nil) {
             self.method = method
             self.path = path
             self.operation = operation

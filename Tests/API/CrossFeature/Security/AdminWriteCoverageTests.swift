@@ -7,8 +7,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
-@testable import APIKit
+@testable import APIPageFramework
+@testable import APIRequestHandling
 @testable import APITestSupport
 @testable import DomainAccounts
 
@@ -71,7 +71,7 @@ import Testing
     }
 }
 
-extension APIKit.Operation {
+extension APIRequestHandling.Operation {
     fileprivate var exception: AdminWriteException? {
         AdminWriteException.all[Endpoint(method: method, path: routerPath)]
     }

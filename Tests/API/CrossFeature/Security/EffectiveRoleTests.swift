@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// A role that is withheld for want of a second factor gives nothing in lists, exports, jobs and mail either.

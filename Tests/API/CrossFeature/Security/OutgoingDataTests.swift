@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Covers the ways other than downloads by which data or a role leaves a strict site.

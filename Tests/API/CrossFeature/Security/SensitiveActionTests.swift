@@ -6,7 +6,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
+@testable import APIPageFramework
 @testable import APITestSupport
 
 /// Performs every sensitive action, first with an old login and then with a recent one.

@@ -7,7 +7,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// A site with mail, whose users are signed in both in a browser and through the API.

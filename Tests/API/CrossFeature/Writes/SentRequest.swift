@@ -1,7 +1,7 @@
 import Domain
 import HTTPTypes
 
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// A request and its response, for repeating it.

@@ -8,7 +8,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Checks that a stored response goes only to a caller who may still read it, in replays and in `/v1/outcomes`.
@@ -258,7 +258,7 @@ import Testing
 
     private static func check(
         _ sent: SentRequest,
-        _ operation: APIKit.Operation,
+        _ operation: APIRequestHandling.Operation,
         by caller: UserID?,
         _ stranger: TestUser,
         _ scene: WriteScene,

@@ -3,12 +3,12 @@ import NIOCore
 
 @testable import API
 @testable import APIDocumentation
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// The documented operations that are not reads.
 struct WriteOperations: Sendable {
-    let all: [APIKit.Operation]
+    let all: [APIRequestHandling.Operation]
     private let segments: [[Substring]]
 
     init(_ server: TestServer) {
@@ -17,7 +17,7 @@ struct WriteOperations: Sendable {
         segments = all.map { $0.path.split(separator: "/") }
     }
 
-    func operation(of step: WriteStep) -> APIKit.Operation? {
+    func operation(of step: WriteStep) -> APIRequestHandling.Operation? {
         let path: Substring = "/v1\(step.target)".prefix { $0 != "?" }
         let wanted: [Substring] = path.split(separator: "/")
         func fits(_ pattern: Substring, _ segment: Substring) -> Bool { pattern == segment || pattern.hasPrefix("{") }
@@ -28,7 +28,7 @@ struct WriteOperations: Sendable {
     }
 }
 
-extension APIKit.Operation {
+extension APIRequestHandling.Operation {
     var methodAndPath: String { "\(method.rawValue) \(path)" }
 
     /// Completes some members of a JSON object with the required ones of the documented example.

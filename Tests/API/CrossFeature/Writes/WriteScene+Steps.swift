@@ -8,9 +8,9 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
 @testable import APIOffice
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 extension WriteScene {
@@ -132,7 +132,10 @@ extension WriteScene {
         return response.json
     }
 
-    private func content(_ text: String, for operation: APIKit.Operation?) throws -> ([UInt8], mediaType: String?) {
+    private func content(
+        _ text: String,
+        for operation: APIRequestHandling.Operation?
+    ) throws -> ([UInt8], mediaType: String?) {
         guard let operation, let mediaType = operation.body?.mediaType else { return ([], nil) }
         if mediaType.hasPrefix("image/") { return (SamplePicture.png, "image/png") }
         let lines = Array(text.replacing(#"\n"#, with: "\n").utf8)

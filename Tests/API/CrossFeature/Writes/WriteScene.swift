@@ -6,8 +6,8 @@ import ModelStore
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Walks a tree of steps. The store is reverted after each branch, so a step sees only what its ancestors have written.

@@ -2,7 +2,7 @@ import Domain
 import Foundation
 import HTTPTypes
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 extension ModelRun {

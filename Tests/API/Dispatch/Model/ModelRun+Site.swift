@@ -1,7 +1,7 @@
 import Domain
 import HTTPTypes
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 extension ModelRun {

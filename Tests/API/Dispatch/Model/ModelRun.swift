@@ -6,8 +6,8 @@ import ModelStore
 import PaymentSandbox
 import Testing
 
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore

@@ -11,10 +11,10 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
 @testable import APIGiving
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIPageFramework
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct BusyCauseTests {

@@ -4,9 +4,9 @@ import NIOConcurrencyHelpers
 import TestAssertions
 import Testing
 
-@testable import APIFrame
 @testable import APIGiving
-@testable import APIKit
+@testable import APIPageFramework
+@testable import APIRequestHandling
 
 @Suite(.timeLimit(.minutes(5))) struct FeedBroadcastTests {
     /// Each state is a number, and was read at that timestamp. A state above 100 is hidden.

@@ -2,7 +2,7 @@ import HTTPTypes
 import Hummingbird
 import NIOCore
 
-@testable import APIKit
+@testable import APIRequestHandling
 
 /// Follows a feed without a connection.
 struct FeedViewer {

@@ -6,8 +6,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
-@testable import APIPlatform
+@testable import APIPageFramework
+@testable import APISiteServices
 @testable import APITestSupport
 
 @Suite struct OrganizerPageTests {

@@ -8,10 +8,10 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
 @testable import APIGiving
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIPageFramework
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// The donation pages, in a browser without scripts.

@@ -8,7 +8,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 @testable import APITickets
 

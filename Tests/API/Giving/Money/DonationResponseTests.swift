@@ -5,7 +5,7 @@ import Testing
 
 @testable import API
 @testable import APIGiving
-@testable import APIKit
+@testable import APIRequestHandling
 
 /// The fast encoder and the schema must produce the same donation response.
 @Suite struct DonationResponseTests {

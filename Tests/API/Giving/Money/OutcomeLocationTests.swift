@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Every unknown outcome comes with a `Location` that resolves it.

@@ -6,7 +6,7 @@ import Testing
 @testable import API
 @testable import APIFastPath
 @testable import APIGiving
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// The fast parser of donation bodies must agree with the full parser.

@@ -4,7 +4,7 @@ import PaymentSandbox
 import TestAssertions
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 @Suite struct FeeRouteTests {

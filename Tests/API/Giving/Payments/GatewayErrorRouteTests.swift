@@ -7,8 +7,8 @@ import Testing
 
 @testable import API
 @testable import APIGiving
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Gateway errors are reported to the party that can act on them.

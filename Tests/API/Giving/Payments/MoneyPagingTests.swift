@@ -1,4 +1,4 @@
-import APIKit
+import APIRequestHandling
 import Domain
 import DomainHarness
 import HTTPTypes
@@ -6,7 +6,7 @@ import PaymentSandbox
 import TestAssertions
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// The pages about money reach every row of their lists.

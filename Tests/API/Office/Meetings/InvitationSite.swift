@@ -4,9 +4,9 @@ import KVStore
 import TestAssertions
 import Testing
 
-@testable import APIKit
 @testable import APIOffice
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// A meeting of Olga's, to which the user Ada and the guest Gus are invited.

@@ -4,8 +4,8 @@ import KVStore
 import TestAssertions
 import Testing
 
-@testable import APIKit
 @testable import APIOffice
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// What attendees and organizers learn from each other. The model's clock starts on Sunday, 15 June 2025.

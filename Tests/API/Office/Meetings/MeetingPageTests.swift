@@ -3,8 +3,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
 @testable import APIOffice
+@testable import APIPageFramework
 @testable import APITestSupport
 
 /// Meetings in a browser without scripts. The model's clock starts on Sunday, 15 June 2025.

@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// The model's clock starts on Sunday, 15 June 2025.

@@ -5,7 +5,7 @@ import ModelStore
 import TestAssertions
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// Consent, identity, ended rights, quotas and erasure in meetings. Every user's real name is "Buy now".

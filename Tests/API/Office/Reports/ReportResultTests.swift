@@ -5,7 +5,7 @@ import HTTPTypes
 import TestAssertions
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 /// The zone, the period and the warnings of a result, wherever it is shown.

@@ -5,8 +5,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
-@testable import APIKit
+@testable import APIPageFramework
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Files in the pages' forms.

@@ -7,8 +7,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore

@@ -7,8 +7,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
 @testable import APIOffice
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Mail and chat messages that open and join support cases.

@@ -6,9 +6,9 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
 @testable import APIOffice
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
 
 @Suite struct SupportCaseTests {

@@ -4,10 +4,10 @@ import HummingbirdTesting
 import NIOConcurrencyHelpers
 
 @testable import API
-@testable import APIFrame
 @testable import APIGiving
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIPageFramework
+@testable import APIRequestHandling
+@testable import APISiteServices
 
 /// A second set of a server's pages, whose shared states follow a clock that the test moves.
 struct BusyPages<State: SharedState>: Sendable {

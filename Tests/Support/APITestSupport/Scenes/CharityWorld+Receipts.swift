@@ -6,7 +6,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 
 /// A document in an organization's register of receipts.
 struct RegisterRow: Equatable {

@@ -8,8 +8,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
 @testable import APIPositions
+@testable import APISiteServices
 
 /// Mia's organization with an event, a meeting and a service, and the stranger Zelda, whose data is easy to recognize.
 struct ConsentScene: Sendable {

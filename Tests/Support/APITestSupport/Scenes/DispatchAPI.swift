@@ -9,8 +9,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
 @testable import APIPositions
+@testable import APISiteServices
 @testable import APIStore
 @testable import DomainCore
 

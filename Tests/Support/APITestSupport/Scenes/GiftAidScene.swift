@@ -7,7 +7,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 
 /// A British charity with a cause in pounds, on 10 June 2026.
 struct GiftAidScene {

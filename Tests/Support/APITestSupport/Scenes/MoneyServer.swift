@@ -10,8 +10,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 
 /// The API with the money services on a model store, and a fixed set of callers.
 final class MoneyServer: Sendable {

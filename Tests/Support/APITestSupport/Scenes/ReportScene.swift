@@ -3,8 +3,8 @@ import HTTPTypes
 import TestAssertions
 import Testing
 
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 @testable import DomainCore
 
 extension TestServer.Client {

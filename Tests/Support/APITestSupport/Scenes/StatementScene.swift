@@ -10,8 +10,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 
 /// Olga's approved organization with the event Roofs, and Dora, who pays. It reads pages, files and mails as they do.
 struct StatementScene {

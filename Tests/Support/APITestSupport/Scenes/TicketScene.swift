@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITickets
 
 /// An event with tickets, created through the API and visited in a browser without scripts.

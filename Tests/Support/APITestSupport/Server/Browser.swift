@@ -8,7 +8,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIFrame
+@testable import APIPageFramework
 
 /// A browser without scripts. It keeps cookies, follows redirects and submits forms with their default values.
 final class Browser: Sendable {

@@ -7,7 +7,7 @@ import Testing
 
 @testable import API
 @testable import APIDocumentation
-@testable import APIKit
+@testable import APIRequestHandling
 
 /// Validates the status, problem code and body of every response in a test against the OpenAPI document.
 struct Contract: Sendable {

@@ -1,7 +1,7 @@
 import HTTPTypes
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 
 extension HTTPService {
     /// Every method of every API resource, including those that return 405, but without `HEAD`.

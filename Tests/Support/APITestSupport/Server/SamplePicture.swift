@@ -1,7 +1,7 @@
 import FoundationEssentials
 import HTTPTypes
 
-@testable import APIPlatform
+@testable import APISiteServices
 
 enum SamplePicture {
     /// One translucent pixel.

@@ -1,6 +1,6 @@
 import ModelStore
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APIStore
 @testable import DomainCore
 

@@ -1,6 +1,6 @@
 import Domain
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APIStore
 
 extension TestServer {

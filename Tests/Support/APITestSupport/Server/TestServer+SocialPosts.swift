@@ -1,7 +1,7 @@
 import Domain
 import HTTPTypes
 
-@testable import APIKit
+@testable import APIRequestHandling
 
 extension TestServer {
     static let socialKey = Array("the key of the social gateway".utf8)

@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
+@testable import APIRequestHandling
 
 /// A user who has signed up and logged in.
 struct TestUser: Sendable {

@@ -12,8 +12,8 @@ import TestAssertions
 import Testing
 
 @testable import API
-@testable import APIKit
-@testable import APIPlatform
+@testable import APIRequestHandling
+@testable import APISiteServices
 
 /// The whole API on a model store, with a manual clock, an admin account and an unprivileged one.
 ///

@@ -1,7 +1,7 @@
-import APIFrame
 import APIGiving
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// Writes to donors or ticket holders, and lists the messages.

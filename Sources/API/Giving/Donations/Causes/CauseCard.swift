@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-package import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+package import APISiteServices
 
 /// A cause's progress towards its goal, drawn as a cord of twenty lamps.
 package struct CauseProgress: Sendable {

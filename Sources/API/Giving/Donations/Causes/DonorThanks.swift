@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The row above a cause's latest gifts that names recent donors who asked for it. They agreed to show their name, not
 /// their amount, so the names are not next to the gifts.

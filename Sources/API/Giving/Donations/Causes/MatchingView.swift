@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// What sponsors have matched and still match, for the template `matching`.
 struct MatchingView: Sendable {

@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 import KVStore
 
 /// Batches reads of event totals. An event's money is spread over several partitions, and the cost of a read is mostly

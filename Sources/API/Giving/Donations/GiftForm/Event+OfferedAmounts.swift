@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 extension Event {
     /// The organizer's suggested amounts, or else the default ones.

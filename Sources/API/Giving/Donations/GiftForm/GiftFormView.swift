@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The donation form on a cause's page, for the template `gift-form`.
 struct GiftFormView: Sendable {

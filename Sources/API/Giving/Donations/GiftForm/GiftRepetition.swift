@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// A capability that repeats donations. Without one, the donation form offers single gifts only.
 protocol GiftRepetitionProvider: Capability {

@@ -1,6 +1,6 @@
-package import APIFrame
-import APIKit
-package import APIPlatform
+package import APIPageFramework
+import APIRequestHandling
+package import APISiteServices
 package import KVStore
 
 /// The declaration on the gift form, for the partial `gift-aid-fields`.

@@ -1,6 +1,6 @@
-package import APIFrame
-import APIKit
-package import APIPlatform
+package import APIPageFramework
+import APIRequestHandling
+package import APISiteServices
 
 extension TaxDetails {
     /// The fields of the partial `home-address-fields`, and the company.

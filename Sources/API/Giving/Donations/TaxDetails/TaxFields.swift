@@ -1,6 +1,6 @@
-package import APIFrame
-import APIKit
-package import APIPlatform
+package import APIPageFramework
+import APIRequestHandling
+package import APISiteServices
 import KVStore
 
 /// What a payer can state for tax documents, for the partial `tax-fields`. Every form that takes a gift has it.

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// A scan result in type large enough to read at arm's length, for the template `verdict`.
 struct ScanResultView: Sendable {

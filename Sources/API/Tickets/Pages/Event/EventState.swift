@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// The data of an event's page that is the same for all visitors and languages, read from one snapshot.

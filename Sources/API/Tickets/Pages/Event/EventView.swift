@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// The public view of an event, for the template `event`.

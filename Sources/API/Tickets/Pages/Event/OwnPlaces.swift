@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// The places at one event that a visitor holds or is waiting for, with their account or as a guest.

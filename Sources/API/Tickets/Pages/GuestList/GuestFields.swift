@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// The inputs for one guest in a form with many, for the partial `guest-row-fields`.
 struct GuestFields: Sendable {

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// The guests of one order on a page of the guest list.
 struct GuestListParty: Sendable {

@@ -1,7 +1,7 @@
-import APIFrame
 import APIGiving
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 
 /// Takes many guests at once, pasted or from a file: for one party, or for the whole event.
 struct GuestNamePages: OrganizerPageGroup {

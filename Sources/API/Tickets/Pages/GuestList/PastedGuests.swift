@@ -1,4 +1,4 @@
-import APIPlatform
+import APISiteServices
 
 /// Guests as staff paste or upload them: one a line, with cells between tabs, commas or semicolons.
 ///

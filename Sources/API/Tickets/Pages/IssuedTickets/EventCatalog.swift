@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 /// Events and their ticket types, loaded once for a page that shows several tickets.
 struct EventCatalog: Sendable {

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// A holder's tickets, for the partial `ticket-list`.

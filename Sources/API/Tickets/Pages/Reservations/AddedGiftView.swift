@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// The gift that a buyer adds to a purchase, for the template `added-gift`.

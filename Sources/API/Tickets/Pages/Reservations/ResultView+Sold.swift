@@ -1,6 +1,6 @@
-import APIFrame
 import APIGiving
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 
 extension ResultView {
     /// Describes a reservation that was paid and has no valid ticket now. Returns nil for every other one.

@@ -1,4 +1,4 @@
-package import APIPlatform
+package import APISiteServices
 
 extension Reservation {
     /// Returns the holder's name as shown to organizers.

@@ -1,6 +1,6 @@
-import APIFrame
-import APIKit
-import APIPlatform
+import APIPageFramework
+import APIRequestHandling
+import APISiteServices
 import KVStore
 
 /// Adds a guest or a table, and collects the payment of one that pays later.

@@ -1,5 +1,5 @@
-import APIFrame
-import APIPlatform
+import APIPageFramework
+import APISiteServices
 import KVStore
 
 /// An event's waitlist, for its organizers.

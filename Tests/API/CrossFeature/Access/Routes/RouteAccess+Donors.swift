@@ -4,7 +4,7 @@ import KVStore
 import TestAssertions
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 @testable import DomainDonors
 

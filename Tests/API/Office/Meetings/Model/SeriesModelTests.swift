@@ -5,7 +5,7 @@ import TestAssertions
 import TestTier
 import Testing
 
-@testable import APIPlatform
+@testable import APISiteServices
 @testable import APITestSupport
 
 @Suite struct SeriesModelTests {
