@@ -55,6 +55,7 @@ lint: python ## check formats, types, translations, templates and the manual
 	sh Tests/Lint/test-style.sh
 	sh Tests/Lint/python.sh
 	SWIFT='$(SWIFT)' python3 Tests/Lint/layers.py
+	python3 Tests/Lint/statements.py
 	python3 Tests/Lint/checks.py
 	SWIFT='$(SWIFT)' python3 Tests/Lint/versions.py
 	python3 Tests/Lint/safeguards.py
