@@ -22,13 +22,13 @@ extension Snapshot {
     /// Returns the donor that a document's gift belongs to now. Nil for tickets, and if the donor is deleted.
     func donor(of receipt: Receipt) async throws -> Donor? {
         if let id = receipt.donor { return try await donor(id, of: receipt.organization) }
-        guard let gift = try await onlineGift(of: receipt) else { return try await holder(of: receipt) }
+        guard let gift = try await onlineGift(of: receipt) else { return try await addressedDonor(of: receipt) }
         return try await donors(of: [gift], in: receipt.organization)[0]
     }
 
     /// Returns the donor that a document was issued to (its addressee), even if its gift has been moved or separated
     /// since.
-    func holder(of receipt: Receipt) async throws -> Donor? {
+    func addressedDonor(of receipt: Receipt) async throws -> Donor? {
         var ids = [receipt.addressee, receipt.donor].compactMap(\.self)
         if ids.isEmpty, let gift = try await onlineGift(of: receipt),
             let payer = try await payerRecord(of: gift, in: receipt.organization)
@@ -52,7 +52,7 @@ extension Snapshot {
         if receipt.kind == .tickets, let payer = receipt.payer {
             return DocumentHolder(email: try await disclose(.acting(payer)).email)
         }
-        guard let donor = try await holder(of: receipt), try await !isMisaddressed(receipt, for: donor) else {
+        guard let donor = try await addressedDonor(of: receipt), try await !isMisaddressed(receipt, for: donor) else {
             return DocumentHolder()
         }
         return DocumentHolder(donor: donor, email: donor.details.email)
@@ -71,7 +71,7 @@ extension Snapshot {
         if let proxy = receipt.proxy, let email = try await disclose(.acting(proxy)).email,
             !holders.contains(where: { $0.email == email })
         {
-            holders.append(DocumentHolder(donor: try await holder(of: receipt), email: email, proxy: proxy))
+            holders.append(DocumentHolder(donor: try await addressedDonor(of: receipt), email: email, proxy: proxy))
         }
         return holders.isEmpty ? [try await addressee(of: receipt)] : holders
     }
@@ -101,7 +101,7 @@ extension Snapshot {
     /// Returns the valid document that replaces a cancelled one, or nil if there is none or it is not for this holder.
     func replacement(of receipt: Receipt, for holder: DocumentHolder) async throws -> Receipt? {
         let latest = try await latestVersion(of: receipt)
-        guard !receipt.isValid, latest.isValid, try await self.holder(of: latest)?.id == holder.donor?.id else {
+        guard !receipt.isValid, latest.isValid, try await self.addressedDonor(of: latest)?.id == holder.donor?.id else {
             return nil
         }
         return holder.donor != nil || receipt.hasSameHolder(as: latest) ? latest : nil

@@ -200,7 +200,7 @@ extension Receipts {
     /// Replaces a cancelled statement if its donor has gifts left in that year. Runs its own transaction. Idempotent.
     fileprivate func reissueStatement(after cancelled: Receipt, _ snapshot: Snapshot) async throws {
         guard let year = cancelled.period?.year, try await !snapshot.latestVersion(of: cancelled).isValid,
-            let donor = try await snapshot.holder(of: cancelled), donor.name != nil
+            let donor = try await snapshot.addressedDonor(of: cancelled), donor.name != nil
         else { return }
         do {
             _ = try await statement(ofDonor: donor.id, from: cancelled.organization, year: year)

@@ -142,7 +142,7 @@ extension Receipts {
         let snapshot = try await database.snapshot()
         let drafter = try await ReceiptDrafter(of: id, snapshot)
         let events = try await snapshot.statementEvents(known.lines.map(\.event))
-        let holder = try await snapshot.holder(of: known)?.id
+        let holder = try await snapshot.addressedDonor(of: known)?.id
         let donor = try await snapshot.donor(of: known)?.id
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             let old = try await validReceipt(number, of: id, for: user, txn)

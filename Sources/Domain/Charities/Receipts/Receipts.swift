@@ -14,7 +14,7 @@ package import KVStore
 /// Four roles surround a document. One person has the first three, until staff merge or separate donors or move a gift:
 ///
 /// - The *donor* is the ``Donor`` that the gift belongs to now: `Snapshot.donor(of:)`.
-/// - The *addressee* is the donor that the document was issued to: `Snapshot.holder(of:)`. Copies go there:
+/// - The *addressee* is the donor that the document was issued to: `Snapshot.addressedDonor(of:)`. Copies go there:
 ///   `Snapshot.addressee(of:)`. ``Receipt/addressee`` is set only where the gift's own record or payer is not that
 ///   donor.
 /// - A *holder* is anyone to whom the document was sent, and who must learn of its cancellation:
@@ -115,7 +115,7 @@ package struct Receipts: Sendable {
     /// - Parameter proxy: The user who receives the receipt on the donor's behalf.
     package func markMailed(_ receipt: Receipt, to proxy: UserID?) async throws {
         guard receipt.issuedAt != nil, receipt.isValid, !receipt.isMailed || proxy != nil else { return }
-        let holder = try await database.snapshot().holder(of: receipt)?.mailRecord
+        let holder = try await database.snapshot().addressedDonor(of: receipt)?.mailRecord
         _ = try await database.transact { txn in
             var writer = try await RegisterWriter(of: receipt.organization, in: txn)
             try await writer.markDelivered(receipt.issuedNumber, by: nil, to: holder, through: proxy)
