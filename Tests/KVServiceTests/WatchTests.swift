@@ -99,7 +99,7 @@ import Testing
         for (number, watcher) in watchers.enumerated() {
             let seen = try await watcher.value
             let all = (0..<10).map { "\(number % 4)/key=\($0)" }
-            expect(number < 10 ? all.starts(with: seen) : all == seen)
+            expectEqual(number < 10 ? Array(all.prefix(seen.count)) : all, seen)
         }
     }
 

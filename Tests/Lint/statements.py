@@ -15,14 +15,20 @@ RELEASES = ROOT / "Tests/Releases"
 
 STRING_OR_COMMENT = re.compile(r'""".*?"""|#"[^\n]*?"#|"(?:\\.|[^"\\\n])*"|//[^\n]*', re.DOTALL)
 # Leaves out the pattern of `if case` and the type of a variable, which both look like the left side of an assignment.
-TUPLE_ASSIGNMENT = re.compile(r"^(?! *(?:if|guard) case| *(?:\w+ )*(?:let|var) \w+: )[^\n]*\) =\s+(?:try |await )*\(", re.M)
+TUPLE_ASSIGNMENT = re.compile(
+    r"^(?! *(?:if|guard) case| *(?:\w+ )*(?:let|var) \w+: )[^\n]*\) =\s+(?:try |await )*\(", re.MULTILINE
+)
 SCHEMA_MEMBERS = re.compile(r'^ *\[?\.\w+\(""[^\n]*\$0[^\n]*\}, \.\w+\(""', re.MULTILINE)
 INTERNAL_IMPORT = re.compile(r"\binternal import ")
 
 
 def without_texts(source: str) -> str:
     """Removes comments and the contents of string literals, and keeps the line numbers."""
-    return STRING_OR_COMMENT.sub(lambda text: ("" if text[0].startswith("//") else '""') + "\n" * text[0].count("\n"), source)
+
+    def emptied(text: re.Match[str]) -> str:
+        return "" if text[0].startswith("//") else '""' + "\n" * text[0].count("\n")
+
+    return STRING_OR_COMMENT.sub(emptied, source)
 
 
 def is_tuple_literal(code: str, start: int) -> bool:

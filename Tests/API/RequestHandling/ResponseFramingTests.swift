@@ -65,7 +65,11 @@ import Testing
         let budget = MemoryBudget(limitBytes: limitBytes)
         let body = try await BodySpool.measure(Self.body(pages: pages), within: budget) { false }
         expectEqual(body.contentLength, 20 * Self.pageBytes)
-        expect(pages.count == 1 ? budget.held >= 20 * Self.pageBytes : budget.held == 0)
+        if pages.count == 1 {
+            expectComparison(budget.held, >=, 20 * Self.pageBytes)
+        } else {
+            expectEqual(budget.held, 0)
+        }
         let isSame = try await Self.content(of: body) == Self.content(of: Self.body(pages: [20]))
         expect(isSame)
     }
