@@ -9,8 +9,8 @@ import json
 import time
 
 from Backup.following import ContinuousBackup
-from Integrations.exim import Exim
 from harness import Client, Cluster, check, eventually, faketime, manual, say, wait_for
+from Integrations.exim import Exim
 
 EXAMPLE_CODE = "5f0c21d7"
 MIN_MINUTES = 9.5

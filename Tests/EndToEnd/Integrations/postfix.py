@@ -9,8 +9,8 @@ import re
 import shutil
 import smtplib
 
-from Integrations.exim import NOBODY, SENDER
 from harness import ROOT, Cluster, Failed, eventually, random_key, reserve_port, write_json
+from Integrations.exim import NOBODY, SENDER
 
 # There is no SMTP client among the services, and no name is resolved, so no mail can leave the machine.
 MAIN = """

@@ -14,7 +14,6 @@ import time
 from typing import Any
 
 import pytest
-from Integrations.exim import SENDER, Exim
 from harness import (
     ROOT,
     Client,
@@ -25,6 +24,7 @@ from harness import (
     write_json,
 )
 from harness.host import Result
+from Integrations.exim import SENDER, Exim
 
 SECRET = "the secret of this trial's mail server"
 FIXTURES = ROOT / "Tests/MailParsingTests/Fixtures"

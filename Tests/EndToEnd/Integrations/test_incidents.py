@@ -8,8 +8,8 @@ import struct
 import time
 
 import pytest
-from Integrations.test_doctor import sign_again
 from harness import Client, Cluster, Sandbox, check, wait_for
+from Integrations.test_doctor import sign_again
 from Nodes.procedures import mount_tmpfs
 
 GRACE_SECONDS = 5

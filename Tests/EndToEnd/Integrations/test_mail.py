@@ -2,8 +2,8 @@
 
 import collections
 
-from Integrations.exim import Exim
 from harness import Client, Cluster, Host, check, eventually, gift
+from Integrations.exim import Exim
 
 DONORS = ("ada", "ben", "cleo")
 GIFTS_PER_DONOR = 4

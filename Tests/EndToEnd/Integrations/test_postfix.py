@@ -6,9 +6,9 @@ import os
 import random
 
 import pytest
+from harness import Cluster, check, eventually, write_json
 from Integrations.postfix import Postfix
 from Integrations.test_inbound import SECRET, Agent, letter
-from harness import Cluster, check, eventually, write_json
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="Postfix needs root")
 
