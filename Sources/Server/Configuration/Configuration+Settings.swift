@@ -44,11 +44,7 @@ extension Configuration {
             logLevel: check.level(),
             outgoing: check.outgoing(),
             gateway: check.gateway(),
-            tickets: TicketSettings(
-                holdSeconds: check.int(.ticketsHoldSeconds, in: 1...86_400, or: 600) ?? 0,
-                paymentSeconds: check.int(.ticketsPaymentSeconds, in: 1...86_400, or: 900) ?? 0,
-                offerSeconds: check.int(.ticketsOfferSeconds, in: 1...2_592_000, or: 86_400) ?? 0
-            ),
+            tickets: check.ticketSettings(),
             policy: check.securityPolicy(),
             localValues: check.localValues(),
             ownAddress: ownAddress?.isWildcard == true ? nil : ownAddress,
@@ -65,6 +61,16 @@ extension Configuration {
         etcd = check.etcd(of: self)
         memoryBytes = check.memoryBytes()
         if !check.violations.isEmpty { throw InvalidConfiguration(check.violations) }
+    }
+}
+
+extension SettingsValidator {
+    /// The defaults are those of the run-time settings with the same names.
+    fileprivate mutating func ticketSettings() -> TicketSettings {
+        let hold = int(.ticketsHoldSeconds, in: 1...86_400, or: Setting.ticketHoldSeconds.defaultValue)
+        let payment = int(.ticketsPaymentSeconds, in: 1...86_400, or: Setting.ticketPaymentSeconds.defaultValue)
+        let offer = int(.ticketsOfferSeconds, in: 1...2_592_000, or: Setting.ticketOfferSeconds.defaultValue)
+        return TicketSettings(holdSeconds: hold ?? 0, paymentSeconds: payment ?? 0, offerSeconds: offer ?? 0)
     }
 }
 
