@@ -49,6 +49,7 @@ extension GeoPoint {
     @Sendable package static func read(_ body: inout Body) -> GeoPoint {
         let latitude = body.required("latitude", .latitude, "WGS 84, rounded to 6 decimals.")
         let longitude = body.required("longitude", .longitude, "WGS 84, rounded to 6 decimals.")
+        // For an invalid member, `required` has recorded an error and returned a valid placeholder.
         guard let point = GeoPoint(latitude: latitude, longitude: longitude) else {
             preconditionFailure("the rules admit only valid coordinates")
         }

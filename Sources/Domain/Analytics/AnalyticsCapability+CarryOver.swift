@@ -1,5 +1,6 @@
 package import DomainCore
 
+/// What going live copies from a rehearsal into the live cluster. The dropped tables are sums of its test money.
 extension AnalyticsCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] { CarriedTable.unchanged("event-counter-state") }
 

@@ -18,7 +18,7 @@ import KVStore
 ///   its emails, one page of recipients at a time.
 ///
 /// An organization's donor records and offline gifts are in the organization's bucket, and ``DonorBook`` writes them. A
-/// donation's own commit writes nothing here. Jobs do that afterwards:
+/// donation's own commit writes nothing here. Jobs do that afterwards, each in a ``Home`` (a range of buckets):
 ///
 ///     donation is paid ─▶ job in the donor's home ─▶ GiftsReceived in the organization's home
 ///                         (IndexedDonation)          (donor records, receipts)
@@ -26,7 +26,7 @@ import KVStore
 /// Until those jobs have run, ``DonorReader`` derives the missing records from the donations.
 ///
 /// Only an organization's managers and owners may see its donors, and an anonymous donation is never connected with a
-/// donor. Higher capabilities follow changes as a ``DonorBookObserver`` or a ``ReceivedGiftObserver``.
+/// donor. Dependent capabilities follow changes as a ``DonorBookObserver`` or a ``ReceivedGiftObserver``.
 package enum DonorsCapability: NotificationProvider, SettingsProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let context = DonorContext(
@@ -60,8 +60,9 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
         [OfflineGiftRule(), OfflineSumRule(), DonorRecordRule()]
     }
 
-    /// These subjects can be deleted, and are stored under an organization, which a request record does not name. So
-    /// their rules accept any subject, and the key is only a placeholder.
+    /// Verification checks that the subject of each idempotent request exists. These subjects can be deleted, and a
+    /// request's record does not name their organization. So their rules accept any subject, and the key is only a
+    /// placeholder.
     package static let requestSubjects = [
         RequestSubject.Kind.offlineGift, .changedOfflinePayment, .contact, .organizerMessage,
     ].map { RequestSubjectRule(deletable: $0) { DonorKeys.rows(.offlineGifts, of: $0) } }

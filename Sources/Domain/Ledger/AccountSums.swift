@@ -1,8 +1,8 @@
 import DomainCore
 import KVStore
 
-/// Checks each account's entries against its counter at the end of each bucket, and the totals of each currency at the
-/// end of the scan.
+/// Checks each account's entries against its counter (the stored balance) at the end of each bucket, and the totals of
+/// each currency at the end of the scan.
 struct AccountSums: GlobalVerificationRule {
     private struct Balance: Hashable {
         let account: LedgerAccount
@@ -12,7 +12,8 @@ struct AccountSums: GlobalVerificationRule {
     private var bucket: Bucket?
     private var counters: [Balance: Int64] = [:]
     private var sums: [Balance: Int128] = [:]
-    /// The sum of the debits that were allowed to overdraw. Nothing else explains a balance below the floor.
+    /// The sum of the debits that were allowed to overdraw. Nothing else explains a balance below the floor,
+    /// which is the least that an account may have.
     private var overdrafts: [Balance: Int128] = [:]
     private var currencies: [Currency: VerificationReport.CurrencySums] = [:]
 

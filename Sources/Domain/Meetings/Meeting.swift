@@ -24,7 +24,7 @@ package struct MeetingID: Identifier {
 /// - An edit of "this and following" *splits* the series. This record ends before that occurrence, and a new meeting
 ///   with the same attendees continues it (``next``). A ``MeetingSeries`` joins these *parts* for a reader.
 ///
-/// An answer remembers the ``sequence`` at which it was given, and is outdated once the meeting has a newer time.
+/// An answer (RSVP) remembers the ``sequence`` at which it was given, and is outdated by a newer time of the meeting.
 /// Answers, feedback and reminders are stored in other records, so they do not change this record's version.
 package struct Meeting: Record, Hashable {
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -90,7 +90,8 @@ package struct Meeting: Record, Hashable {
     package var next: MeetingID?
     /// Whether an ``AttendeeCopyJob`` is still copying the attendees of ``previous``.
     var awaitsAttendees = false
-    /// When an edit last moved the start into the past.
+    /// When an edit last moved the start into the past. It replaces ``createdAt`` as the time at which the start was
+    /// entered, so that a mistyped start can be corrected again.
     var backdatedAt: Instant?
     /// Set by an admin. Attendees can then neither read the meeting nor get emails about it.
     package var isHidden = false

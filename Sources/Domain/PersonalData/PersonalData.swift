@@ -15,15 +15,17 @@ import KVStore
 ///
 /// 1. ``beginErasure(of:by:passwordHash:)`` deletes the account and its guest users in one commit, unless a capability
 ///    reports a conflict. The same commit schedules an ``ErasureJob``.
-/// 2. A *pass* runs the ``ErasureSteps`` of all capabilities, the highest capability first. Each commit stores a step's
-///    changes with its cursor. The request runs the first commits itself, and the job runs the rest.
+/// 2. A *pass* runs the ``ErasureSteps`` of all capabilities, each before those that it depends on. Each commit stores
+///    a step's changes with its cursor. The request runs the first commits itself, and the job runs the rest.
 /// 3. After a delay, a last pass removes what was written by requests and jobs that were running at the first commit.
 package struct PersonalData: Sendable {
     /// The sections of an export, in order.
     package let sections: [ExportSection]
     let registry: ServiceRegistry
     let steps: ErasureSteps
+    /// Each checks that a user may be erased, and returns a capability's changes for the first commit.
     private let beginnings: [@Sendable (UserID, Snapshot) async throws -> JobChanges]
+    /// Each returns the ids of records that an admin's export must not mention.
     private let concealments: [@Sendable (UserID, Snapshot) async throws -> Set<UInt64>]
 
     var services: Services { registry.services }
@@ -109,10 +111,11 @@ package struct PersonalData: Sendable {
     /// Deletes a user's account in one commit, which also schedules the job that erases the rest. For a user who is
     /// already erased, it starts another pass.
     ///
-    /// - Parameter passwordHash: The hash that the user's password was checked against, or nil for an admin's request.
+    /// - Parameter passwordHash: The hash that the user's password was checked against. Nil if an admin or a guest
+    ///   user makes the request.
     /// - Returns: The revocation of the user's tokens, which the node should apply immediately.
-    /// - Throws: `not-found`, `upgrade-not-finished`, `unauthenticated` if the password has changed, a conflict that a
-    ///   capability reports, or a store error.
+    /// - Throws: `not-found`, `upgrade-not-finished` below feature level 3, `unauthenticated` if the password has
+    ///   changed, a conflict that a capability reports, or a store error.
     package func beginErasure(
         of user: UserID,
         by requester: UserID,

@@ -7,6 +7,7 @@ extension AccountsCapability: PageProvider {
 
 extension MenuEntry {
     static let overview = MenuEntry(trKey("Overview"), "/me", in: .account, rank: 0)
+    /// Lists invitations to a team, to work as a helper, to a meeting, and tickets that others have given.
     static let invitations = MenuEntry(trKey("Invitations"), "/me/invitations", in: .account, rank: 45) { context in
         guard let user = context.actor?.user else { return false }
         return try await Invitations(context.platform.registry).mayExist(for: user)

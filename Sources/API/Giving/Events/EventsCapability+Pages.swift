@@ -10,7 +10,7 @@ extension EventsCapability: PageProvider {
 }
 
 extension EventsCapability: NoticeLinkProvider {
-    /// Only an event's owners get notifications about it.
+    /// Links to the organizers' page of the event.
     static func link(to subject: NoticeSubject, kind: String) -> String? {
         subject.type == "event" ? "/organize/\(subject.id)" : nil
     }

@@ -11,7 +11,8 @@ struct StoryMarkup {
 
     /// Deeper quotations, lists and emphasis lose their tags.
     private static let depthLimit = 12
-    /// Links become text past this size, because references can repeat one long URL thousands of times.
+    /// Links become text once the HTML has this size, because Markdown's reference links can repeat one long URL
+    /// thousands of times.
     private static let linkedBytesLimit = 200 << 10
 
     private var html = ""

@@ -10,7 +10,7 @@ struct RecurringRow: Sendable {
         let text: String
     }
 
-    /// The most recently started gift.
+    /// The latest donation that the recurring gift has started.
     struct Latest: Sendable {
         let address: String
         let at: Moment
@@ -18,7 +18,7 @@ struct RecurringRow: Sendable {
     }
 
     let id: String
-    /// The record version that the donor sees.
+    /// The record's version, which forms send back so that a concurrent change is detected.
     let version: String
     let names: String
     let amount: String
@@ -35,7 +35,7 @@ struct RecurringRow: Sendable {
     let button: Button?
     let isChangeable: Bool
 
-    /// - Parameter last: The most recently started gift.
+    /// - Parameter last: The latest donation that the recurring gift has started.
     init(
         _ stored: Stored<RecurringGift>,
         last: Stored<Donation>,

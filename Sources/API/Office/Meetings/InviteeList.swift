@@ -9,10 +9,10 @@ import DomainMeetings
 /// A word with an `@` inside is an address, and one that begins with `@` is a username. Any other word is never a
 /// username: it may be a part of a name, and would then invite a stranger's account.
 ///
-/// Addresses and usernames are not validated here: the service names those that it refuses.
+/// Addresses and usernames are not validated here: the error of ``Meetings`` names those that it refuses.
 struct InviteeList {
     private(set) var invitees: [MeetingInvitee] = []
-    /// The entries that could be either a username or a part of a name.
+    /// The entries that could be either a username or a part of a name. The page refuses a list that has one.
     private(set) var ambiguous: [String] = []
 
     init(_ text: String) {

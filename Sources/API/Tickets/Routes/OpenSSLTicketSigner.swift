@@ -1,7 +1,7 @@
 import APISiteServices
 import COpenSSL
 
-/// Ed25519, using libcrypto.
+/// Signs and verifies ticket codes with libcrypto's Ed25519. Each event has its own secret.
 package struct OpenSSLTicketSigner: TicketSigner {
     package init() {}
 

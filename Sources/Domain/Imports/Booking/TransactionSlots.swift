@@ -10,9 +10,9 @@ import DomainDonors
 ///     gift     January    (undone)    March
 ///     booked   2          1           1
 ///
-/// `booked` is a reference count: one for the slot's gift, and one if a later slot exists. So undoing a gift leaves no
-/// gap, and slot 0 indicates whether there are others. A row with a new id, or with the day of its id's only gift, reads
-/// only that slot.
+/// ``ImportedRow/booked`` is a reference count: one for the slot's gift, and one if a later slot exists. So undoing a
+/// gift leaves no gap, and slot 0 indicates whether there are others. The import reads only slot 0 for a row whose id
+/// is new, or whose id has one gift, of the same day.
 struct TransactionSlots {
     /// The most slots of one id. Further rows with that id are recognized by their position or their content.
     static let maxCount = 512
@@ -43,7 +43,8 @@ struct TransactionSlots {
         return added
     }
 
-    /// Whether a gateway's id and a reference name two payments. At Stripe, one payment has ids of several kinds.
+    /// Whether a gateway's id and a gift's reference, which the caller has found to differ, name two payments. At
+    /// Stripe, one payment has ids of several kinds.
     static func areDistinct(_ id: String, _ reference: String) -> Bool {
         let isStripe = id.contains("_") && reference.contains("_")
         return isFromGateway(reference) && (!isStripe || id.prefix(3) == reference.prefix(3))

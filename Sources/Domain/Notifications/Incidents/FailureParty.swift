@@ -1,6 +1,6 @@
-/// Who or what caused a provider to refuse a request. It decides what follows.
+/// Who or what caused a provider, such as the payment gateway or the mail server, to refuse a request.
 package enum FailureParty: String, Hashable, Sendable, CaseIterable {
-    /// The payer or their card. Only this counts against a card.
+    /// The payer's card, or the amount that they chose.
     case payer
     /// One address, phone number or device. Other recipients are not held up.
     case recipient

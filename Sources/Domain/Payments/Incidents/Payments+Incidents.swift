@@ -4,7 +4,7 @@ import KVStore
 
 /// Turns the gateway's responses into metrics and incidents.
 extension Payments {
-    /// Sends a gateway request with a fresh attempt number, and records its error.
+    /// Sends a gateway request with a fresh attempt number for its idempotency key, and records its error.
     package func send<Value>(_ request: (UInt64) async -> GatewayResponse<Value>) async -> GatewayResponse<Value> {
         guard let number = try? await services.ids.mint(1)[0] else {
             return .failure(GatewayError(.rateLimited, "No ids are currently available."))
@@ -44,7 +44,8 @@ extension Payments {
     /// Returns why an error ends a charge, or nil if the error may go away on a retry.
     ///
     /// In an off-session payment, only the card comes from the payer. A rejection that does not concern the card is
-    /// therefore reported to the operator.
+    /// therefore reported to the operator. This applies to each server with Stripe's API, but not to a library user's
+    /// own ``PaymentGateway``.
     func cause(of error: GatewayError, charging payment: Payment) async -> DeclineCause? {
         guard payment.isUnattended, error.isUnexplained, gateway?.extended.isFullFeatured == true else {
             return DeclineCause(error)
@@ -57,6 +58,7 @@ extension Payments {
 
     /// Probes the gateway, and raises or resolves the incidents that the result decides.
     package func probe(_ gateway: any ExtendedGateway, timeout: Duration) async -> GatewayResponse<GatewayProbe> {
+        // Loads the open incidents, so that this node can resolve them.
         await incidents.open()
         let response = await observed(gateway.probe(ledger: try? ledger.id(), timeout: timeout))
         guard case .success(let probe) = response else { return response }

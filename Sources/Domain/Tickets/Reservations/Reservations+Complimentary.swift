@@ -5,9 +5,10 @@ import KVStore
 
 /// Complimentary tickets, for guests or for people that paid outside the platform. No money enters the ledger.
 extension Reservations {
-    /// Issues complimentary tickets immediately, using blocked places first.
+    /// Issues complimentary tickets immediately, using blocked places (those withheld from sale) first.
     ///
-    /// The sale period and the per-user limit do not apply.
+    /// The sale period and the per-user limit do not apply. The tickets admit their holder at once. Another user's
+    /// acceptance only lets the organization see that user's details. The email counts against the caller's quota.
     ///
     /// - Parameters:
     ///   - receiver: The recipient of the tickets, or nil for the caller.
@@ -71,7 +72,7 @@ extension Reservations {
         return try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
     }
 
-    /// Takes the places for a draft: blocked ones first, then free ones.
+    /// Takes the places for a draft: blocked ones first, then those on sale.
     func take(_ draft: ReservationDraft, in txn: Transaction) async throws -> [Reservation.Item] {
         var items: [Reservation.Item] = []
         var free: Int64 = 0

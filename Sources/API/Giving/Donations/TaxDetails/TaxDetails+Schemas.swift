@@ -18,7 +18,7 @@ extension TaxDetails {
 
     /// Reads a payment's `taxReceipt` and `giftAid`.
     ///
-    /// - Parameter about: Describes `taxReceipt`.
+    /// - Parameter about: The description of `taxReceipt` in the API's reference.
     package static func read(ofPayment body: inout Body, _ about: String) -> TaxDetails? {
         var details = body.alternative("taxReceipt", .object(payer), about)
         GiftAidChoice.read(&body, into: &details)

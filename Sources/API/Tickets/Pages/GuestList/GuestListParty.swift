@@ -23,9 +23,11 @@ struct GuestListParty: Sendable {
         /// The ticket and the time of an admission that can be undone.
         let undo: String?
         let isSelected: Bool
+        /// False only for a place at a table that its buyer has neither named nor handed out.
         let isNamed: Bool
+        /// Whether the organization holds the ticket for a guest who has no email address. Staff can then print it.
         let isKept: Bool
-        /// Nil if the ticket has ended.
+        /// Nil if the ticket is cancelled or refunded.
         let guest: GuestFields?
     }
 
@@ -33,6 +35,7 @@ struct GuestListParty: Sendable {
     /// Nil if the page has only one of its guests.
     let title: String?
     let tickets: String
+    /// Whether the checkbox of the whole order is ticked.
     let isChosen: Bool
     /// The tickets that can be admitted together, if there are several.
     let expected: String?
