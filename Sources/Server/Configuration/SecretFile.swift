@@ -1,3 +1,5 @@
+// The compiler attributes `stat` to this module, which includes the same C header as Glibc.
+import CNIOLinux
 import FoundationEssentials
 import Glibc
 

@@ -74,6 +74,10 @@ import Testing
             The domain's tables. [Keys](../internals/keys.md) explains the prefix before each key, and
             [Tables](../internals/tables.md) the declarations. Tables that share a number differ in the form of their keys.
 
+            The last column says what the erasure of a user does to a table's rows. In a table of organizations, *deleted* applies only to
+            the user's personal organization. *Follows its records* marks an index, whose entries change with their records. A value of 1
+            is a placeholder, and a *folded* text is normalized so that letter case does not matter.
+
             Numbers are stored, so they never change and are never reused. The next table is `.extended(\(next))`.
 
             \(ReferencePage.table(["number", "table", "capability", "key", "value", "on a user's erasure"], rows))
