@@ -1,7 +1,10 @@
-// The compiler attributes `stat` to this module, which includes the same C header as Glibc.
-import CNIOLinux
 import FoundationEssentials
 import Glibc
+
+// The compiler attributes `stat` to whichever C module it has loaded first.
+#if canImport(CNIOLinux)
+import CNIOLinux
+#endif
 
 /// A small file that only its owner may read.
 enum SecretFile {
