@@ -18,7 +18,7 @@ package struct APIKey: Record, Hashable {
     package struct Draft: Sendable {
         package var name: String
         package var scopes: [APIKeyScope]
-        /// Limits a namespace's key to the keys that begin with it.
+        /// Limits a namespace's API key to the stored keys that begin with this prefix.
         package var prefix: String
         package var expiresAt: Instant?
 
@@ -43,7 +43,7 @@ package struct APIKey: Record, Hashable {
     package let expiresAt: Instant?
     /// Accurate to about an hour. Nil if no use has been recorded.
     package internal(set) var lastUsedAt: Instant?
-    /// The secret has 256 random bits, so a fast digest is enough.
+    /// The digest of the secret. The secret has 256 random bits, so a fast digest is enough.
     let digest: [UInt8]
     package var unknownFields = UnknownFields()
 

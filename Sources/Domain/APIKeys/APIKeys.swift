@@ -156,7 +156,7 @@ package struct APIKeys: Sendable {
         return key.digest.equalsInConstantTime(digest(of: secret)) ? key : nil
     }
 
-    /// Returns a key whose holder has proved it in another way than by its secret. It may have expired.
+    /// Returns the key that a verified client certificate names. The key may have expired.
     package func key(certified id: APIKeyID) async throws -> APIKey? {
         try await services.database.snapshot().apiKey(id)
     }
@@ -200,7 +200,8 @@ extension FeatureLevel {
 }
 
 extension APIKeyID {
-    /// The key in the revocation log: the only session of a user with the same id. Users and keys never share an id.
+    /// How the revocation log names an API key: as the only session of a user with the same id. Users and keys never
+    /// share an id.
     package var session: (id: SessionID, user: UserID) { (SessionID(rawValue), UserID(rawValue)) }
 }
 

@@ -23,7 +23,7 @@ extension AccountsCapability: PersonalDataProvider {
         .export("block", at: UserBlock.key) { (block: UserBlock) in ["since": .init(block.since)] },
         .begin { user, _ in { try await $0.removeBlock(of: user) } },
         .begin(forgetSignUp),
-        // The first commit leaves this row if the release of feature level 3 made it.
+        // The erasure's first commit has not deleted this row if the release of feature level 3 ran it.
         .each("agents", under: AgentIndex.key(of:)) { (entry: Stored<UsernameEntry>, context) in
             context.delete(AgentIndex.key(of: entry.record.user))
         },
@@ -59,7 +59,7 @@ extension AccountsCapability: PersonalDataProvider {
         return { _ in }
     }
 
-    /// The maximum number of organizations that the first commit leaves. A step leaves the others.
+    /// The maximum number of owned organizations from which the first commit removes the user. A step does the rest.
     private static let ownedLimit = 100
 
     /// Refuses a last owner. The check is repeated in the commit, because two owners may leave at the same time.
@@ -128,7 +128,7 @@ extension Accounts {
         }
         let now = try await txn.now()
         var erasure = Erasure(id, name: user.profile.name, username: user.username.description, by: requester, at: now)
-        // Requests for a password reset wait there.
+        // Jobs for password reset requests wait in the home of the username.
         erasure.homes.insert(Home(of: Bucket(of: user.username.folded)))
         return (erasure, revocation)
     }

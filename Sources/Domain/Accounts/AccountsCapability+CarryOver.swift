@@ -1,5 +1,6 @@
 package import DomainCore
 
+/// Carries accounts and organizations from a rehearsal into the live cluster. Sessions, links and logs are dropped.
 extension AccountsCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         let users = CarriedTable("users") { row, live in

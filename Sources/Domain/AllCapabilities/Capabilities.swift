@@ -31,7 +31,7 @@
 package enum Capabilities {
     package static let all: [any Capability.Type] = complete.map { $0 }
 
-    /// The capabilities with their mandatory extension points. Each follows those that it depends on.
+    /// The same list, typed with the mandatory extension points. Each capability comes after those that it depends on.
     package static let complete: [any (PersonalDataProvider & CarryOverProvider & RightsProvider).Type] = [
         ConfigurationCapability.self,
         AccountsCapability.self,

@@ -34,7 +34,7 @@ extension RequestGarbageCollector {
 extension Notifications {
     /// - Parameters:
     ///   - organizers: Decides which users may manage an organization's webhooks.
-    ///   - outside: Sends mail and HTTP requests.
+    ///   - outside: Sends email and HTTP requests.
     ///   - bodies: Encodes the bodies of those requests.
     public init(
         _ services: Services,

@@ -9,14 +9,16 @@ package struct AttachmentID: Identifier {
 /// The description of a file. Its content is stored separately, in ``AttachmentPart``s.
 ///
 ///     staged ──▶ unbound ──▶ bound ──▶ removed
-///        └─────────────────────▲            files of inbound mail have no uploader, and are never unbound
+///        └─────────────────────▲            files of inbound email have no uploader, and are never unbound
 ///
 /// In every state but `bound`, an ``AttachmentExpiry`` job deletes the file at ``expiresAt``.
 package struct AttachedFile: Record, Hashable {
     enum State: UInt64 {
         /// Parts may be missing. Nobody can see the file.
         case staged = 1
+        /// The upload is complete, but is attached to nothing yet. Only the uploader can see the file.
         case unbound = 2
+        /// The file belongs to an ``AttachmentOwner``.
         case bound = 3
         /// Waits for the deletion of its parts. Nobody can see the file.
         case removed = 4
@@ -24,11 +26,11 @@ package struct AttachedFile: Record, Hashable {
 
     package let id: AttachmentID
     package let name: String
-    /// As the sender declared it, so not to be trusted.
+    /// The media type that the sender declared, which must not be trusted.
     package let mediaType: String
     package let bytes: Int
     package let createdAt: Instant
-    /// Nil for a file of inbound mail, and after the uploader's erasure.
+    /// Nil for a file of inbound email, and after the uploader's erasure.
     package internal(set) var uploader: UserID?
     package internal(set) var owner: AttachmentOwner?
     var state = State.staged

@@ -1,4 +1,4 @@
-/// A file as it arrives from a client or in a mail.
+/// A file as it arrives from a client or in an email.
 package struct FileUpload: Hashable, Sendable {
     package static let unknownMediaType = "application/octet-stream"
 

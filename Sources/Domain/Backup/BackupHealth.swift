@@ -8,7 +8,9 @@ package struct BackupHealth: Hashable, Sendable {
         case verified
         /// Nothing is known to be wrong, but no continuous backup vouches for the destination.
         case unverified
+        /// The destination is too far behind the cluster.
         case late
+        /// The continuous backup has found damage in the destination, and has not replaced it yet.
         case damaged
     }
 

@@ -48,7 +48,7 @@ extension Incident.Kind {
 
 /// Turns the state of the backups into incidents, which are mailed to the admins. Each node reviews it periodically.
 ///
-/// On a copy of the data, a review raises nothing. A copy must stay silent, and the mail would wait for the release
+/// On a copy of the data, a review raises nothing. A copy must stay silent, and the email would wait for the release
 /// of its effects, by which time the operator may have started the continuous backup.
 package actor BackupIncidents {
     /// One nightly backup may fail.

@@ -17,12 +17,13 @@ package struct ContinuousBackupRecord: Record, Hashable {
     var cluster = ""
     /// Identifies one run of `galactl backup follow`.
     package let follower: String
+    /// Identifies the history: the unbroken sequence of checkpoints that the continuous backup is extending.
     package let history: String
     /// The latest checkpoint that the destination may have.
     package let checkpoint: Timestamp
     /// The latest checkpoint that is known to be restorable; zero if there is none.
     package let restorable: Timestamp
-    /// The time since which the destination has had no restorable checkpoint.
+    /// The time from which the lag is measured while the destination has no restorable checkpoint.
     package var first = Timestamp.zero
 
     // From ``FeatureLevel/backupDestinations`` on:

@@ -36,6 +36,7 @@ package struct ContinuousBackups: Sendable {
         self.cluster = cluster
     }
 
+    /// Whether the feature level allows a record for each destination, regardless of whether one exists.
     var hasDestinations: Bool { database.level >= .backupDestinations }
 
     /// Returns the expected destinations, ordered by id.

@@ -1,8 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// Exists from a verification that has found violations until one of a later timestamp passes. It is stored, so that
-/// every node reports it, also after a restart.
+/// The record of a verification that has found violations. It exists until the verification of a later timestamp
+/// passes, so that every node reports the failure, even after a restart.
 package struct FailedVerification: Record, Hashable {
     /// The timestamp that was verified.
     package let timestamp: Timestamp

@@ -1,5 +1,6 @@
 package import DomainCore
 
+/// Carries the stored settings and their history from a rehearsal into the live cluster.
 extension ConfigurationCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         // The other rows hold the versions that the rehearsal's nodes have applied.

@@ -26,7 +26,7 @@ package struct ConfigurationEdit: Sendable {
         state.set(ConfigurationEntry(name, version: version, value: value))
     }
 
-    /// Every version has a history row, even if it changes no setting.
+    /// Writes the state and the history. Every version has a history row, even if it changes no setting.
     func write(to txn: Transaction) async throws {
         txn.put(state, at: ConfigurationKeys.state)
         for change in changes.isEmpty ? [change(nil, to: nil)] : changes {

@@ -15,6 +15,7 @@ struct ConfigurationID: Identifier {
 
 /// All keys are in the bucket of ``Effects``, so each change commits in one partition.
 package enum ConfigurationKeys {
+    /// The prefix that every node polls. Row 0 is the state, and each other row is a node's applied version.
     static let polled = DomainKey(.configuration, in: Bucket(0))
     package static let state = polled.appending(0)
     package static let history = DomainKey(.configurationHistory, in: Bucket(0))
@@ -148,7 +149,7 @@ package struct ConfigurationChange: Record, Hashable {
     }
 }
 
-/// Who makes a change, and why.
+/// The user who makes a change, and their comment.
 package struct ConfigurationAuthor: Sendable {
     let user: UserID?
     let comment: String?

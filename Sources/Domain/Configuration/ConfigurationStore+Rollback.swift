@@ -2,7 +2,8 @@ package import DomainCore
 import KVStore
 
 extension ConfigurationStore {
-    /// Restores all values as they were after `version`, as a new version. Version 0 has no stored values.
+    /// Restores the values as they were after `version`, as a new version. Version 0 has no stored values. Settings
+    /// with a ``SettingHook`` keep their values, and a hold of `effects` may stay.
     ///
     /// - Throws: ``DomainError`` (`invalid`, `upgrade-not-finished`) or ``TransactionError``.
     package func rollBack(
@@ -54,8 +55,8 @@ extension ConfigurationStore {
         return edit
     }
 
-    /// A rollback only releases a hold that the history made. Above all, a copy of the data must not start to contact
-    /// users as a side effect.
+    /// Returns whether `effects` must stay on hold. A rollback releases only a hold that is in the history. Above all,
+    /// a copy of the data must not start to contact users as a side effect.
     private func mustKeepHold(
         restoring value: SettingValue?,
         over entry: ConfigurationEntry,

@@ -8,5 +8,6 @@ package protocol SettingHook: Sendable {
     /// Does the work that is too large for one commit. It must be harmless if the change then fails.
     func prepare(for value: SettingValue?, _ services: Services) async throws
 
+    /// Runs in the transaction of the change, and throws to refuse it. `value` is nil if the stored value is removed.
     func apply(_ value: SettingValue?, by user: UserID?, in txn: Transaction) async throws
 }

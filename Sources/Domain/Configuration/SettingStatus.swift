@@ -37,7 +37,7 @@ package struct SettingStatus: Sendable {
         comment = change?.comment
     }
 
-    /// The switch's record is authoritative: nodes also hold a copy of the data by themselves, outside the history.
+    /// Describes `effects` from its own record. A node can set a hold on a copy of the data without a history row.
     init(_ stored: Stored<Effects.Setting>, _ change: ConfigurationChange?) {
         let record = stored.record
         setting = Setting.effects

@@ -64,7 +64,7 @@ extension Notices {
     )
     .exempt(.recipient)
 
-    /// The lines before the link to a mail's subject, and before the address of the sign-in page.
+    /// The lines before the link to an email's subject, and before the address of the sign-in page.
     static func guestLinkIntroductions(to kind: GuestObject.Kind?, in language: Language) -> (one: String, all: String)
     {
         let action = action(for: kind, in: language)

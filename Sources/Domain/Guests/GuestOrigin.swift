@@ -23,7 +23,7 @@ extension GuestObject {
     }
 }
 
-/// The gift or reservation that a guest user's record belongs to.
+/// The record that a guest user's object belongs to, which decides the passes that open the object.
 ///
 ///     payment, refund, transaction ─▶ donation ─▶ recurring gift
 ///     payment, refund, ticket ──────▶ reservation

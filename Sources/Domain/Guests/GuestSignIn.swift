@@ -5,8 +5,8 @@ import KVStore
 
 /// The sign-in links of one guest user that have not expired.
 ///
-/// A new link does not invalidate older ones, and only unused links count against the limit. Whenever a stranger has
-/// reached the limit, the owner therefore has that many working links in their mailbox.
+/// A new link does not invalidate older ones, and only unused links count against the limit. If a stranger's requests
+/// reach the limit, the owner therefore has that many working links in their mailbox.
 struct GuestSignIns: Record {
     static let lifetime = Duration.hours(1)
     static let unusedLimit = 3
@@ -71,7 +71,7 @@ struct GuestSignIns: Record {
 extension GuestVisits {
     static let signInPurpose = "guest-sign-in"
 
-    /// Mails a sign-in link if the address has a guest user. The cost and the result are the same if it has none.
+    /// Emails a sign-in link if the address has a guest user. The cost and the result are the same if it has none.
     ///
     /// - Throws: `upgrade-not-finished`, or a store error.
     package func requestSignIn(for address: String, in language: String? = nil) async throws {

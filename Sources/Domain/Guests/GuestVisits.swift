@@ -3,7 +3,7 @@ package import DomainCore
 package import DomainNotifications
 import KVStore
 
-/// Issues the passes of people without an account: for a typed address, and for the links that mails carry.
+/// Issues the passes of people without an account: for a typed address, and for the links that emails carry.
 ///
 /// Typing an address proves nothing. Such a pass therefore opens only what it creates, and neither its issuance nor
 /// any limit depends on what else the address has done.
@@ -78,6 +78,7 @@ package struct GuestVisits: Sendable {
         throw TransactionError.unknown
     }
 
+    /// Throws `upgrade-not-finished` below feature level 3.
     func requireLevel() throws(DomainError) {
         guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
@@ -103,10 +104,10 @@ package struct GuestVisits: Sendable {
 }
 
 extension MailContext {
-    /// The URL that opens the mail's subject, or nil unless the recipient is a guest user and the subject is theirs.
+    /// The URL that opens the email's subject, or nil unless the recipient is a guest user and the subject is theirs.
     var guestLink: String? {
         guard let user, user.isGuest, let object = GuestObject(subject) else { return nil }
-        // A mail can lead to a page below its subject's.
+        // An email can lead to a page below its subject's.
         let page = text("page").map { "&page=\($0)" } ?? ""
         return tokens.sign(GuestVisits.linkPurpose, [user.rawValue, object.kind.rawValue, object.id])
             .map { "\(settings.siteURL)/guest/open?token=\($0)\(page)" }

@@ -5,6 +5,7 @@ import DomainRecurringGifts
 import DomainTickets
 import KVStore
 
+/// Exports and erases the names that guests typed, which are stored in their gifts and reservations.
 extension GuestsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         names("guestDonations", "donationId", under: DonationKeys.history(of:)) { (gift: Donation) in

@@ -47,7 +47,7 @@ struct UnusedGuestCheck: Job {
         }
     }
 
-    /// Tickets from others, and sign-in links, come with a notification.
+    /// Returns whether the guest user is in use. Tickets from others and sign-in links show up as notifications.
     private func hasRecords(_ snapshot: Snapshot) async throws -> Bool {
         let prefixes = [
             DonationKeys.history(of: user), Reservation.keys(of: user), TicketKeys.waitlist(of: user),

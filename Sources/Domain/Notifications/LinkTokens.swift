@@ -1,7 +1,7 @@
 import DomainAccounts
 import DomainCore
 
-/// Tokens for mail headers and links. Each is derived from a key and its purpose, so a resent mail has the same token
+/// Tokens for email headers and links. Each is derived from a key and its purpose, so a resent email has the same token
 /// and none is stored.
 struct LinkTokens: Sendable {
     private let keys: [[UInt8]]
@@ -88,7 +88,7 @@ struct LinkTokens: Sendable {
         return DeliveryID(checking: number(bytes))
     }
 
-    /// Returns whether a proof was issued for a mail to this address.
+    /// Returns whether a proof was issued for an email to this address.
     func isProof(_ proof: String, of address: String) -> Bool {
         guard let bytes = Base64.decodeForAddresses(proof), bytes.count == 8 + Self.macBytes else { return false }
         let payload = Array(bytes.prefix(8)) + address.utf8

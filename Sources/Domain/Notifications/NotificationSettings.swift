@@ -3,7 +3,7 @@ package import DomainCore
 
 /// The notification settings from the configuration. They must be the same on every node.
 public struct NotificationSettings: Hashable, Sendable {
-    /// The sender of outgoing mail.
+    /// The sender of outgoing email.
     public struct Sender: Hashable, Sendable {
         /// The display name. It may be empty or contain any Unicode text.
         public let name: String
@@ -32,7 +32,7 @@ public struct NotificationSettings: Hashable, Sendable {
     /// The base URL of links in messages: `https://HOST` with an optional path and no trailing slash.
     public var siteURL: String
     public var sender: Sender
-    /// Whether a mail server is configured. Without one, no mail deliveries are created.
+    /// Whether this node has a mail server. See also ``queuesMail``.
     public var hasMail: Bool
     /// The text message provider, if any.
     public var sms: Provider?
@@ -51,7 +51,7 @@ public struct NotificationSettings: Hashable, Sendable {
     /// A copy of the security policy's daily limit for unconfirmed addresses.
     @Adjustable package var unconfirmedPerDay = 10
     package var quotas = Quotas()
-    /// The limit on each node's mails, or 0 for none.
+    /// The limit on each node's emails, or 0 for none.
     @Adjustable package var mailsPerMinute = 0
     /// The transport's limit on connections to the mail server.
     package var mailConnections = 4
@@ -67,7 +67,7 @@ public struct NotificationSettings: Hashable, Sendable {
     /// See ``MailSetup/othersHaveMail``.
     @Adjustable package var othersHaveMail = false
 
-    /// Whether notifications get a mail delivery. Without ``hasMail``, it waits for a node that can send it.
+    /// Whether notifications get an email delivery. Without ``hasMail``, it waits for a node that can send it.
     var queuesMail: Bool { hasMail || othersHaveMail }
 
     var hasTextMessages: Bool { usesTwilio || sms != nil }

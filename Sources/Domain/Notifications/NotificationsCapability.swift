@@ -62,7 +62,7 @@ package protocol NotificationProvider: Capability {
     /// the capability's own services.
     static func notificationHandlers(_ notifier: Notifier) -> [JobHandler]
 
-    /// The same, for handlers that call other capabilities.
+    /// Like ``notificationHandlers(_:)``, for handlers that call other capabilities.
     static func notificationHandlers(_ notifier: Notifier, among capabilities: [any Capability.Type]) -> [JobHandler]
 
     /// Completes an email of one of ``templates`` before each attempt to send it. Returns nil to drop the email.

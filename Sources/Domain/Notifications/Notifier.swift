@@ -31,6 +31,7 @@ package final class Notifier: Sendable {
         /// The address that gets the email, even if the user's address changes before then. Needs feature level 3.
         var mailbox: Mailbox?
         let cause: MailCause
+        /// False if the template does not declare the cause's exemption. The notifier then throws.
         let isCauseAllowed: Bool
         let tracking: MailTracking?
         /// Whether the email is stored without its job. The caller must then call `Transaction.releaseMail(_:due:)`.

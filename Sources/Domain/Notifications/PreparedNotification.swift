@@ -23,6 +23,7 @@ struct PreparedNotification: Sendable {
     }
 
     var subject: NoticeSubject { message.subject }
+    /// Whether a daily limit for an unconfirmed address or number may drop one of the deliveries.
     var isLimited: Bool { message.cause != .cardPayment && targets.contains { $0.target.limited != nil } }
 
     /// Returns the limit beyond which a message to an unconfirmed address or number is dropped, if there is one.
@@ -37,7 +38,7 @@ struct PreparedNotification: Sendable {
             return hasQuota && !message.user.isGuest ? settings.quotas.mails(of: message.user, .unconfirmed) : nil
         }
         switch message.cause {
-        // Its admission counts it.
+        // The email's `MailAdmission` counts it.
         case .account where hasQuota, .cancellation where hasQuota: return nil
         case .account, .visitor: break
         // Otherwise a stranger could use up a guest's limit, and so suppress the news that their gift has failed.
@@ -64,7 +65,7 @@ struct PreparedNotification: Sendable {
             targets.removeAll { $0.id == delivery }
             if target.channel == .email { unmailed = .failed }
             if message.user.isGuest, target.channel == .email {
-                // A stranger may have used up the limit. A sign-in link opens whatever the dropped mail was about.
+                // A stranger may have used up the limit. A sign-in link opens whatever the dropped email was about.
                 try GuestSignInRequested(FoldedAddress(address), language: nil, id: delivery.rawValue)
                     .schedule(at: createdAt, in: txn)
             }
@@ -78,7 +79,7 @@ struct PreparedNotification: Sendable {
         }
     }
 
-    /// - Returns: The mail that is held, if any.
+    /// - Returns: The email that is held, if any.
     @discardableResult
     func write(in txn: Transaction) async throws(TransactionError) -> DeliveryID? {
         var held: DeliveryID?

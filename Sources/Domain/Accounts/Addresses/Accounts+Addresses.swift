@@ -74,7 +74,8 @@ extension Accounts {
 
     // MARK: Changing
 
-    /// Performs the consequences of a new address in the transaction that stores it.
+    /// Handles a new address in the transaction that stores it: ends the reset links, keeps the former address, and
+    /// schedules the undo and confirmation emails.
     ///
     /// - Parameter wasVerified: Whether the user gave their password.
     func addressChanged(from old: User, to user: inout User, wasVerified: Bool, _ txn: Transaction) async throws {
@@ -96,7 +97,7 @@ extension Accounts {
                 at: start.instant,
                 wasVerified: wasVerified
             )
-            // An intruder must not be able to silence the owner's mail by using up their limit first. Later changes
+            // An intruder must not be able to silence the owner's email by using up their limit first. Later changes
             // count against it, or switching back and forth would flood a stranger.
             if before.entries.isEmpty || guarded == nil && !wasVerified {
                 entry.isExempt = try await Allowance.undoMails(of: user.id).take(at: start.instant, txn)
@@ -152,6 +153,7 @@ extension Accounts {
         try txn.schedule(job, at: Home(of: user), due: services.now)
     }
 
+    /// Throws `upgrade-not-finished` below feature level 3. It is unrelated to test mode.
     package func requireRealMoney() throws(DomainError) {
         guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }

@@ -30,12 +30,12 @@ package protocol AccountJobKind: Sendable {
     static var kind: JobKind { get }
 }
 
-/// Mails a confirmation link to the user's address.
+/// Emails a confirmation link to the user's address.
 package enum EmailConfirmationRequested: AccountJobKind {
     package static let kind = JobKind(90, "email-confirmation")
 }
 
-/// Mails an undo link to a former address. The revision is the id of the change.
+/// Emails an undo link to a former address. The revision is the id of the change.
 package enum EmailWasChanged: AccountJobKind {
     package static let kind = JobKind(91, "email-changed")
 }

@@ -1,9 +1,9 @@
 package import DomainCore
 package import KVStore
 
-/// Limits a quantity, such as mails or uploaded bytes, in a window that starts with the first use.
+/// Limits a quantity, such as emails or uploaded bytes, in a window that starts with the first use.
 ///
-/// Nothing collects these records: there are a few per user or organization, and at most one per notification.
+/// These records are not garbage-collected: there are a few per user or organization, and at most one per notification.
 package struct Allowance: Sendable {
     package let key: DomainKey
     private let limit: Int
@@ -46,13 +46,13 @@ package struct Allowance: Sendable {
         Allowance(key: keys(of: user).appending(byte: 3), limit: 3)
     }
 
-    /// Notifications that the user's mail waits for their quota.
+    /// Notifications to a sender that their emails are delayed by their quota.
     package static func delayNotices(of user: UserID) -> Allowance {
         Allowance(key: keys(of: user).appending(byte: 25), limit: 1)
     }
 
-    /// The daily messages to an unconfirmed mailbox or phone number, over all accounts that name it. The key holds only
-    /// a hash (FNV-1a), because the record outlives those accounts.
+    /// A daily limit under any name, such as an unconfirmed mailbox or phone number, or a sender and a recipient. The
+    /// key holds only a hash (FNV-1a), because the record outlives the accounts that use it.
     package static func messages(to destination: String, perDay limit: Int) -> Allowance {
         let hash = destination.utf8.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         let key = DomainKey(.addressAllowances, in: Bucket(of: hash)).appending(hash)

@@ -5,6 +5,7 @@ package import KVStore
 package struct Invitation: Hashable, Sendable {
     package enum Kind: String, Hashable, Sendable, CaseIterable {
         case membership
+        /// An organization has engaged the user as an associate.
         case engagement
         case meeting
         case ticket
@@ -28,7 +29,7 @@ package protocol InvitationSource: Sendable {
     /// Returns a user's open invitations. A page may be empty although more follow.
     func invitations(of user: UserID, _ page: PageRequest, in snapshot: Snapshot) async throws -> Page<Invitation>
 
-    /// Accepting again changes nothing.
+    /// Accepts the caller's invitation. Accepting again changes nothing.
     ///
     /// - Throws: `not-found` unless the subject names the caller, `upgrade-not-finished`, or a store error.
     func accept(_ subject: UInt64, _ actor: Actor) async throws
@@ -65,8 +66,8 @@ package struct Invitations: Sendable {
         }.collect(limit: page.limit)
     }
 
-    /// Returns false if a user has no open invitation. It examines one page of each kind, so it also returns true for
-    /// a user with more records than that.
+    /// Returns whether a user may have an open invitation. It examines one page of each kind, so it also returns true
+    /// for a user with more records than that.
     package func mayExist(for user: UserID) async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         for source in Invitation.Kind.allCases.compactMap({ sources[$0] }) {

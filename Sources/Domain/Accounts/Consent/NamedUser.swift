@@ -46,7 +46,7 @@ extension UserID {
 package struct DisclosedUser: Hashable, Sendable {
     package let id: UserID
     package let consent: Consent
-    /// Nil if the user is invited, erased or an operator. So is ``email``.
+    /// The name and ``email`` are nil if the user has not accepted, is erased or is an operator.
     package let name: String?
     package let email: String?
 

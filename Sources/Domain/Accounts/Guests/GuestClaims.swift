@@ -35,7 +35,7 @@ extension RecordView {
 }
 
 extension Accounts {
-    /// The first commit of an erasure removes them all. Further guest users stay with their addresses.
+    /// The limit lets an erasure remove an account's guest users in one commit. Further ones stay with their addresses.
     private static let maxClaimedGuests = 10
 
     /// Moves the guest user of a confirmed address to the account that is giving the address up. The next visit with
@@ -72,6 +72,6 @@ extension ExportContext {
 }
 
 extension ErasureContext {
-    /// Empty after the first pass: what arrives for an address later belongs to no account.
+    /// The erased user's confirmed addresses. Empty after the first pass, because later data belongs to no account.
     package var confirmedAddresses: [FoldedAddress] { erasure.addresses.map(FoldedAddress.init) }
 }

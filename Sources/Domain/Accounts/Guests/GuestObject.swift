@@ -12,7 +12,8 @@ package struct GuestObject: Hashable, Sendable {
         case payment = 5
         case refund = 6
         case transaction = 7
-        /// A guest's promises at an event. Until they have any, the id is their ticket's.
+        /// A guest's promises (pledges at a paddle raise). Until the guest has made one, the id is that of their
+        /// ticket.
         case promiser = 8
 
         /// The name used in the API and in the subjects of notifications.

@@ -7,6 +7,7 @@ package struct GuestPass: Record, Hashable {
 
     package let user: UserID
     package let scope: Scope
+    /// Identifies the visit. The gifts and reservations that the pass creates store a copy.
     package let mark: GuestMark
     package let expiresAt: Instant
     package var unknownFields = UnknownFields()

@@ -3,7 +3,7 @@ package import KVStore
 
 /// The index entry from an address to its guest user.
 ///
-/// A guest user has a ``User`` record, so that mails, receipts and lists treat them like any other user. They have no
+/// A guest user has a ``User`` record, so that emails, receipts and lists treat them like any other user. They have no
 /// entry under a user name or in the ``AddressIndex``, so nobody can log in as them or reset their password.
 package struct GuestEntry: Record {
     package let user: UserID

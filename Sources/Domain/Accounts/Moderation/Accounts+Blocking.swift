@@ -39,6 +39,7 @@ extension Accounts {
         }
     }
 
+    /// Records a sensitive action if the user is an admin or an organization's owner, and nothing otherwise.
     private func record(
         ifAdmin: SensitiveAction,
         ifOwner: SensitiveAction,

@@ -75,7 +75,7 @@ package struct ActivityEntry: Record, Hashable {
         writer.text(10, keyName)
     }
 
-    /// The actor. Declining is the one action that is not consent.
+    /// The actor, whose name may be shown unless the action was to decline an invitation.
     package var namedActor: NamedUser {
         NamedUser(actor, action.name == ActivityAction.memberDeclined.name ? .invited : .accepted)
     }

@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// The public details of an organization. Pages, mails and documents read it, so it holds only short values.
+/// The public details of an organization. Pages, emails and documents read it, so it holds only short values.
 package struct OrganizationProfile: Record, Hashable {
     /// The last part of the organization's page address, `/o/{slug}`.
     package var slug: String?
@@ -11,12 +11,12 @@ package struct OrganizationProfile: Record, Hashable {
     package var address: String?
     /// The charity or tax number.
     package var registrationNumber: String?
-    /// The address that replies to its mails go to.
+    /// The reply address of the organization's emails.
     package var contactEmail: String?
     /// The IANA name of the zone that dates its receipts and statements.
     package var timeZone: String?
     package var taxYearStart = TaxYearStart.january
-    /// Changes with each new logo, so that its URL can be cached for good. Nil without a logo.
+    /// The logo's version, which changes with each new logo so that its URL can be cached. Nil without a logo.
     package var logo: UInt64?
     package var hasPrivacyNotice = false
     package var hasTerms = false
@@ -28,7 +28,7 @@ package struct OrganizationProfile: Record, Hashable {
     package var currency: Currency?
     /// The code of the language for donors who have none of their own.
     package var language: String?
-    /// The slugs that it has given up, oldest first. They still lead to it.
+    /// The organization's earlier slugs, oldest first. They still lead to its page.
     package var formerSlugs: [String] = []
     package var unknownFields = UnknownFields()
 
@@ -73,6 +73,7 @@ package struct OrganizationProfile: Record, Hashable {
         writer.text(16, language)
     }
 
+    /// Part 1 is the profile. Other parts hold related records, such as the ``SavedBankAccount``.
     package static func key(_ organization: OrganizationID, part: UInt8 = 1) -> DomainKey {
         DomainKey(.organizationProfiles, in: Bucket(of: organization)).appending(organization).appending(byte: part)
     }
@@ -122,11 +123,11 @@ package struct TaxYearStart: Hashable, Sendable, LosslessStringConvertible {
     }
 }
 
-/// An organization as its pages, mails and documents name it.
+/// An organization as its pages, emails and documents name it.
 package struct OrganizationIdentity: Hashable, Sendable {
     package let id: OrganizationID
     package let name: String
-    /// Empty until the organization has saved one.
+    /// The profile is empty until the organization has saved one.
     package let profile: OrganizationProfile
 
     package init(id: OrganizationID, name: String, profile: OrganizationProfile) {

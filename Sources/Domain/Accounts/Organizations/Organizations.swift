@@ -241,7 +241,7 @@ public struct Organizations: Sendable {
 
     // MARK: Helpers
 
-    /// Stores a membership with the time at which it became an owner's.
+    /// Stores a membership, and records the time if the member becomes an owner.
     private func save(_ member: Membership, replacing old: Membership?, _ txn: Transaction) async throws -> Membership {
         var member = member
         if member.role == .owner, old?.role != .owner, txn.level >= .staffLogins {
@@ -261,6 +261,8 @@ public struct Organizations: Sendable {
         try await services.recordSensitive(action, by: actor.user, for: id, subject: member.rawValue, in: transaction)
     }
 
+    /// Schedules a ``RoleChanged`` job if the change needs a notification or a handover.
+    ///
     /// - Parameter members: The members before the change.
     private func announce(
         _ change: RoleChanged,

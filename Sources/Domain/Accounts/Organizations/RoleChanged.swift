@@ -11,8 +11,8 @@ package struct RoleChanged: Job {
     let oldRole: OrganizationRole?
     /// Nil if the user was removed.
     package let newRole: OrganizationRole?
-    /// Those who are notified even if they have left by then: the owners before the change, and the user if they lose a
-    /// role. It omits members who never accepted. Belongs to feature level 4.
+    /// The users who are notified even if they have left by then: the owners before the change, and the user if they
+    /// lose a role. It omits members who never accepted. Stored from feature level 4.
     package internal(set) var witnesses: [UserID] = []
     /// Distinguishes changes that are due at the same time. Stored only in the job's key.
     package internal(set) var revision: UInt64 = 0

@@ -21,7 +21,7 @@ package struct SavedBankAccount: Record, Hashable {
         writer.instant(2, savedAt)
     }
 
-    /// Ignores spaces and case.
+    /// Compares account numbers, ignoring whitespace and case.
     package func matches(_ other: String) -> Bool {
         account.filter { !$0.isWhitespace }.lowercased() == other.filter { !$0.isWhitespace }.lowercased()
     }

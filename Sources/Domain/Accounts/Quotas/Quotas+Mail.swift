@@ -2,18 +2,19 @@ package import DomainCore
 package import KVStore
 
 extension Quotas {
-    /// Returns the daily mails of an account. The row is in the account's home.
+    /// Returns an account's daily allowance of emails. Its row is in the account's home.
     package func mails(of user: UserID, _ tier: Tier) -> Allowance {
         Allowance(key: Allowance.keys(of: user).appending(byte: 9), limit: self[tier].mailsPerDay)
     }
 
-    /// The same for a user who may have no record: an operator, or the erased creator of something that still mails.
+    /// Returns the allowance of a user who may have no record: an operator, or the erased creator of a schedule or the
+    /// like.
     package func mails(of user: UserID, _ tier: Tier, in view: some RecordView) async throws -> Allowance {
         if try await view.userExists(user) { return mails(of: user, tier) }
         return .messages(to: "mails of \(user)", perDay: self[tier].mailsPerDay)
     }
 
-    /// Counts a mail in the request that asks for it, if the caller can do without the mail.
+    /// Counts an email in the request that asks for it, if the caller can do without the email.
     ///
     /// - Parameter alternative: What else the caller can do, as a sentence.
     /// - Throws: `daily-limit-reached`.

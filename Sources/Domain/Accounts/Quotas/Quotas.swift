@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// The limits on the mail that an account causes and the bytes that it stores, across all its organizations.
+/// The limits on the email that an account causes and the bytes that it stores, across all its organizations.
 ///
 /// Organizations, events and meetings cost nothing to create, so no quota is counted by them.
 package struct Quotas: Hashable, Sendable {
@@ -32,7 +32,7 @@ package struct Quotas: Hashable, Sendable {
     package var unconfirmed = Limits(mailsPerDay: 20, storageMiB: 50)
     package var confirmed = Limits(mailsPerDay: 2_000, storageMiB: 500)
     package var approved = Limits(mailsPerDay: 20_000, storageMiB: 10_240)
-    /// The daily mails from an account that is not approved to one mailbox.
+    /// The daily emails from an account that is not approved to one mailbox.
     @Adjustable package var mailsPerRecipient = 20
     /// False on a site without a mail server, where every account counts as confirmed.
     package var canConfirmAddresses = true
@@ -77,6 +77,6 @@ extension DomainKey {
 }
 
 extension FeatureLevel {
-    /// Delayed mail, the status of mails, and charges for stored bytes.
+    /// The level from which emails can be delayed and tracked, and stored bytes are charged.
     package static let quotas: FeatureLevel = 4
 }

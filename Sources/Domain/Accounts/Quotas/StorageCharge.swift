@@ -54,7 +54,7 @@ struct StorageCharge: Record {
 
 /// Checks that each user's usage is the sum of their charges.
 struct StorageUsageRule: GlobalVerificationRule {
-    /// Usage less charges.
+    /// Each user's stored usage minus the sum of their charges.
     private var differences: [UserID: Int] = [:]
 
     mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {

@@ -2,14 +2,14 @@ package import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// The end of a role hands over its holder's work.
+    /// The level from which a user's work is handed over when their role ends.
     package static let handovers: FeatureLevel = 7
 }
 
-/// A role in which a user may have left work.
+/// A role that a user has lost, and in which they may have unfinished work.
 package struct EndedRole: Hashable, Sendable {
     package let user: UserID
-    /// The organization that they managed, or nil for the site's role of a support agent.
+    /// The organization that the user managed, or nil for the site role of a support agent or an admin.
     package let organization: OrganizationID?
 }
 
@@ -49,7 +49,8 @@ extension Transaction {
 }
 
 extension RecordView {
-    /// Returns who takes over a former organizer's work: an owner, or else a manager, preferably one who has accepted.
+    /// Returns the user who takes over a former organizer's work: an owner, or else a manager. Members who have
+    /// accepted their role come first.
     package func successor(in organization: OrganizationID) async throws(TransactionError) -> UserID? {
         let all = try await staff(of: organization, atLeast: .manager, for: .standingGrant)
         let candidates = all.contains(where: \.isAccepted) ? all.filter(\.isAccepted) : all

@@ -26,8 +26,8 @@ package struct EffectiveRole: Hashable, Sendable {
     }
 }
 
-/// The only readers of memberships that may decide access. They return the same in a request, a feed, a job and a mail.
-/// In a transaction, a concurrent change of the role conflicts.
+/// The only readers of memberships that may decide access. They return the same in a request, a feed, a job and an
+/// email. In a transaction, a concurrent change of the role conflicts.
 extension RecordView {
     /// Returns a user's role in one organization, which may be their personal one.
     package func effectiveRole(
@@ -74,8 +74,8 @@ extension RecordView {
             .filter { $0.role >= least }
     }
 
-    /// Applies every rule that limits an assigned role. A blocked user has none. A manager or an owner without the second
-    /// factor that the organization requires is door staff.
+    /// Applies every rule that limits an assigned role. A blocked user has no role. A manager or an owner who lacks the
+    /// second factor that the organization requires has only the role `member`.
     private func effectiveRoles(
         from assigned: [EffectiveRole],
         for use: RoleUse

@@ -3,7 +3,7 @@ package import KVStore
 
 /// The purpose for which a site role is read. See ``RoleUse``.
 package enum SiteRoleUse: Sendable {
-    /// The rule for second factors is a setting of the node, so the store cannot supply it.
+    /// The user reads or changes something. The caller passes the rule for second factors, which is a node's setting.
     case access(requiresAdminSecondFactor: Bool)
     case standingGrant
     case warning

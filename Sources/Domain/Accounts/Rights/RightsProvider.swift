@@ -7,7 +7,8 @@ package import DomainCore
 package protocol RightsProvider: Capability {
     static var grants: [Grant] { get }
 
-    /// The jobs that run whoever has lost a right, because they report, finish or clean up something that has happened.
+    /// The jobs that run even after a right has ended, because they report, finish or clean up something that has
+    /// happened.
     static var unconditionalJobs: [JobKind] { get }
 
     /// Returns the work for records that have no later use at which a right could be checked.

@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// Whose rights have ended or were restored.
+/// The user or organization whose rights have ended or were restored.
 package enum RightsHolder: Hashable, Sendable {
     /// A user who was blocked or unblocked.
     case user(UserID)
@@ -18,13 +18,15 @@ package enum RightsHolder: Hashable, Sendable {
 /// The sweeps of two changes can overlap. A step is therefore not told what changed: it reads the present right in its
 /// transaction.
 package struct RightsSweep: Sendable {
-    /// Plans one page. The cursor is nil for the first page, and `next` for the last. Returns nil if there is no work.
+    /// Plans one page. The cursor is nil for the first page, and `next` is nil for the last. Returns nil if there is no
+    /// work.
     package typealias Step =
         @Sendable (RightsHolder, _ cursor: [UInt8]?, JobRun) async throws -> (changes: JobChanges, next: [UInt8]?)?
 
     /// Stored in jobs, so it is unique and never changes.
     package let name: String
     let step: Step
+    /// A handover runs only for an ended role. Other sweeps run only for the other kinds of ``RightsHolder``.
     var isHandover = false
 
     package init(_ name: String, step: @escaping Step) {
@@ -62,6 +64,7 @@ package struct RightsSweep: Sendable {
 struct RightsChanged: Job {
     static let kind = JobKind(108, "rights-changed")
     let holder: RightsHolder
+    /// The name of the sweep to continue, or nil for the job that starts all sweeps.
     let sweep: String?
     let cursor: [UInt8]?
     /// Stored only in the job's key.

@@ -42,6 +42,8 @@ extension Accounts {
         case failed
     }
 
+    /// Checks the code of a login, if the user has a second factor.
+    ///
     /// - Throws: ``codeRequired``, ``TooManyAttempts``, or a store error.
     func secondStep(_ code: OneTimeCode?, of user: UserID, _ txn: Transaction) async throws -> SecondStep {
         guard var factor = try await txn.activeFactor(of: user) else { return .notNeeded }

@@ -9,9 +9,9 @@ package final class ActingLogin: Sendable {
 
     package enum Credential: Sendable {
         case session(SessionID, of: UserID)
-        /// An operator account. It has no second factor.
+        /// An operator account, which has no second factor. `isRecent` is whether its login counts as recent.
         case operatorAccount(isRecent: Bool)
-        /// Its scopes decide what it may do. Creating it was a sensitive action.
+        /// An API key needs no recent login: its scopes decide what it may do, and creating it was a sensitive action.
         case apiKey
     }
 
@@ -23,7 +23,9 @@ package final class ActingLogin: Sendable {
     }
 
     private let credential: Credential
+    /// Whether the rules of `security.staffLogins: strict` apply.
     let isStrict: Bool
+    /// The client's IP address.
     let client: String?
     private let state = Mutex(Findings())
 
@@ -59,6 +61,8 @@ package final class ActingLogin: Sendable {
         return true
     }
 
+    /// Checks that the caller's login provides the proof that a sensitive action needs.
+    ///
     /// - Throws: `recent-login-needed`, `second-factor-needed`, `waiting-period`, or a store error.
     func require(_ proof: SensitiveAction.Proof, for organization: OrganizationID?, _ txn: Transaction) async throws {
         guard proof != .nothing else { return }
@@ -82,7 +86,8 @@ package final class ActingLogin: Sendable {
         }
     }
 
-    /// A stolen password could add a factor, or give the role to an account that has an old one. Both must wait.
+    /// Requires that the second factor and the role have passed their waiting period. With a stolen password, an
+    /// intruder could add a factor, or give the role to an account that has an old factor.
     private static func requireEstablished(_ user: UserID, in id: OrganizationID?, _ txn: Transaction) async throws {
         guard let factor = try await txn.activeFactor(of: user) else { throw DomainError.secondFactorNeeded }
         let now = try await txn.now()

@@ -6,8 +6,8 @@ import Synchronization  // impure: the tasks of one request share its state
 ///
 ///     a check of the admin role ──▶ the next writing transaction: check the login, add the entry ──▶ commit
 ///
-/// Services do not call it, so a new one cannot omit it. A request has one entry, in its first commit. If that commit has
-/// the entry of a ``SensitiveAction``, it gets no other.
+/// It is a commit hook that services do not call, so a new service cannot omit it. A request gets one entry in the
+/// security log, in its first commit, unless that commit has the entry of a ``SensitiveAction``.
 package final class AdminWrite: CommitHook {
     /// Nil unless an admin's request that may write is running.
     package static var current: AdminWrite? {
@@ -21,6 +21,7 @@ package final class AdminWrite: CommitHook {
     private static let probeTimeout = Duration.seconds(1)
 
     package enum Mode: Sendable {
+        /// The entry is stored in the commit of the write, if possible.
         case usual
         /// The entry is stored in the background.
         case bulk

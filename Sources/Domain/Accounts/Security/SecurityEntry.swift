@@ -29,6 +29,7 @@ package struct SecurityEntry: Record, Hashable {
     package internal(set) var organization: OrganizationID?
     /// The id of the record that the action concerns. Its type depends on the action.
     package internal(set) var subject: UInt64?
+    /// The API key that the actor used, if any.
     package internal(set) var keyID: UInt64?
     /// The client's IP address. The actor's erasure removes it.
     package internal(set) var client: String?
@@ -116,7 +117,8 @@ extension SecurityEntry: TableRecord {
 
     @Sendable static func keys(of user: UserID) -> DomainKey { Table.securityLogOfUsers.rows(of: user) }
 
-    /// Transactions may share a start timestamp, and one may write several entries.
+    /// Returns the key in a user's list or, for nil, in the whole log. The timestamp alone is not unique: transactions
+    /// may share it, and one may write several entries.
     func key(of user: UserID?) -> DomainKey {
         let prefix = list.keys(of: user).appendingNewestFirst(timestamp).appending(actor?.rawValue ?? 0)
         return prefix.appending(organization?.rawValue ?? 0).appending(subject ?? 0).appending(action.name)

@@ -33,7 +33,9 @@ package struct SensitiveAction: Sendable {
     let proof: Proof
     /// Nil if the action is not mailed, or if its capability sends a more detailed notification.
     let announcement: Announcement?
+    /// Whether the organization's activity log gets an entry in addition to the security log.
     private(set) var isInActivityLog = true
+    /// Whether the action is checked and logged only under `security.staffLogins: strict`.
     private(set) var isOnlyForStrictSites = false
 
     private init(_ name: String, _ phrase: String, needs proof: Proof = .recentLogin, mails: Announcement? = nil) {
@@ -158,7 +160,7 @@ package struct SensitiveAction: Sendable {
 
     package static let reportRequested = Self("report-requested", "requested a report").onStrictSites
     package static let reportScheduled = Self("report-scheduled", "saved a schedule of reports").onStrictSites
-    /// The query's schedules mail the new result.
+    /// The query's schedules email the new result.
     package static let queryChanged = Self("query-changed", "changed a saved query").onStrictSites
     package static let webhookSaved = Self("webhook-saved", "added or changed a webhook").onStrictSites
 

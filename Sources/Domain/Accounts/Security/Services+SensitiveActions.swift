@@ -62,11 +62,11 @@ extension Services {
     }
 }
 
-/// Mails a ``SensitiveAction/Announcement``.
+/// Emails a ``SensitiveAction/Announcement``.
 package struct SecurityChange: Job {
     package static let kind = JobKind(101, "security-change")
     package let announcement: String
-    /// Without the client's address, which an erasure would not find here.
+    /// The log entry, without the client's IP address, which an erasure would not find here.
     package private(set) var entry: SecurityEntry
     package var subject: UInt64 { entry.subject ?? entry.organization?.rawValue ?? 0 }
     package var revision: UInt64 { entry.timestamp }

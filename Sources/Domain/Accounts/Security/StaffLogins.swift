@@ -12,9 +12,12 @@ package enum StaffLogins {
     package static let recency = Duration.minutes(15)
     /// How long after its login a session of staff or of an operator ends.
     package static let sessionLifetime = Duration.days(1)
-    /// How long a new second factor or role cannot redirect money, so that its notification is read first.
+    /// How long a new second factor or role must wait before it can redirect money, so that its notification is read
+    /// first.
     static let waitingPeriod = Duration.days(1)
 
+    /// Throws `waiting-period` unless ``waitingPeriod`` has passed since `start`.
+    ///
     /// - Parameter start: Nil for something that predates ``FeatureLevel/staffLogins``.
     static func requireWaited(since start: Instant?, at now: Instant, _ reason: String) throws(DomainError) {
         guard let end = start?.advanced(by: waitingPeriod), now < end else { return }

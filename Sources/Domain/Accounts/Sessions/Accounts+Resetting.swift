@@ -1,7 +1,7 @@
 public import DomainCore
 import KVStore
 
-/// Password reset through a link sent by mail.
+/// Password reset through a link sent by email.
 extension Accounts {
     /// The reset link has expired, was used, or was superseded by a newer link or a password change.
     public static let resetExpired = DomainError(

@@ -151,8 +151,8 @@ extension Accounts {
         }.value
     }
 
-    /// For an account that may have been taken over. Under strict staff logins, it also ends the organizations' API keys
-    /// that the intruder may have created.
+    /// Ends the sessions of an account that may have been taken over. Under strict staff logins, it also ends the
+    /// organizations' API keys that the account has created.
     func endSessionsAndKeys(of user: UserID, _ credentials: Credentials, _ txn: Transaction) async throws -> Revocation
     {
         var credentials = credentials
@@ -209,7 +209,8 @@ extension Accounts {
 
     // MARK: Helpers
 
-    /// Staff must be able to log in and take access away while the disks are full. Their roles are read only then.
+    /// Commits a login or a refresh. If the disks are full, it retries with the disk reserve for staff, who must be
+    /// able to log in and take access away.
     ///
     /// The reserve covers every outcome, because a wrong code must be counted whenever the right one would be accepted.
     private func commitLogin(

@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// Whose site this is. Pages, mails and documents take their name, logo, colour and legal links from it.
+/// The identity of the site's owner. Pages, emails and documents take their name, logo, colour and legal links from it.
 package struct SiteIdentity: Hashable, Sendable {
     /// The charity, or the operator of a platform.
     package let owner: OrganizationIdentity?
@@ -20,7 +20,7 @@ package struct SiteIdentity: Hashable, Sendable {
 
     package var name: String { owner?.name ?? "Gala" }
 
-    /// Returns the organization in whose name a page, mail or document appears.
+    /// Returns the organization in whose name a page, email or document appears.
     package func issuer(for organization: OrganizationIdentity?) -> OrganizationIdentity? { organization ?? owner }
 
     private var profile: OrganizationProfile? { owner.map { identity in identity.profile } }

@@ -38,6 +38,7 @@ extension Snapshot {
 }
 
 extension Roles {
+    /// Whether the user is a support agent or an admin.
     package var handlesCases: Bool { !isDisjoint(with: [.agent, .admin]) }
 }
 

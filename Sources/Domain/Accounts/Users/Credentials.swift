@@ -18,7 +18,8 @@ package struct Credentials: Record {
     package private(set) var floor: UInt64
     /// The session whose tokens are valid from the floor on.
     private(set) var keptSession: SessionID?
-    /// When the user last became an admin, and through whom. Both belong to ``FeatureLevel/staffLogins``.
+    /// When the user last became an admin, and who appointed them. Both are stored from ``FeatureLevel/staffLogins``
+    /// on.
     var promotedAt: Instant?
     var promotedBy: UserID?
     /// The organizations' API keys that the user has created until then are invalid.

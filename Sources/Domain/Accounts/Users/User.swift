@@ -9,10 +9,11 @@ public struct User: Record, Hashable {
     public internal(set) var roles: Roles
     public let createdAt: Instant
     public internal(set) var updatedAt: Instant
+    /// Nil for a guest user, and for an address that was stored below feature level 3.
     package internal(set) var emailStatus: AddressStatus?
     /// For an account, the guest users of the confirmed addresses that it has replaced.
     package internal(set) var claimedGuests: [UserID] = []
-    /// For such a guest user, that account.
+    /// For a guest user in an account's ``claimedGuests``, that account.
     package internal(set) var claimedBy: AccountID?
     public var unknownFields = UnknownFields()
 
@@ -94,7 +95,7 @@ public struct Profile: Hashable, Sendable {
         }
     }
 
-    /// Returns whether the text is a mail address within RFC 5321's length limits. Quoted local parts and address
+    /// Returns whether the text is an email address within RFC 5321's length limits. Quoted local parts and address
     /// literals are not supported. An address that is being set must also have a dot-atom as its local part.
     public static func isAddress(_ text: String) -> Bool {
         let parts = text.split(separator: "@", omittingEmptySubsequences: false)

@@ -20,7 +20,7 @@ extension DeliveryService {
         return try await templates.text(of: notification, notice, in: language, snapshot)
     }
 
-    /// Returns the secret arguments of a mail about an account.
+    /// Returns the secret arguments of an email about an account.
     func links(of notification: Notification, _ notice: Notice, in language: Language) -> [String: String] {
         guard let link = link(notification, notice) else { return [:] }
         var links = ["link": settings.siteURL + link]
@@ -79,7 +79,7 @@ extension NotificationsCapability {
 }
 
 extension TemplateCatalog {
-    /// Returns whether a `Message-ID`, without angle brackets, is that of a mail to a user about their account.
+    /// Returns whether a `Message-ID`, without angle brackets, is that of an email to a user about their account.
     package func isAccountMail(_ messageID: String, in view: some RecordView) async throws -> Bool {
         guard let number = UInt64(messageID.prefix { $0 != "@" }),
             let delivery = try await view.delivery(DeliveryID(number))

@@ -1,6 +1,7 @@
 import DomainAccounts
 package import DomainCore
 
+/// Sends the welcome email, with a confirmation link if the address is unconfirmed.
 extension UserSignedUp {
     package static func handler(_ notifier: Notifier) -> JobHandler {
         JobHandler.commit(UserSignedUp.self) { job, run in

@@ -2,7 +2,8 @@ import DomainCore
 import KVStore
 
 extension PersonalDataPart {
-    /// Tells the admins of an erasure. A restore undoes it, and their mailboxes are the only record outside the store.
+    /// Notifies the admins of an erasure. A restore undoes an erasure, and these emails are its only record outside the
+    /// store.
     static let erasureNotice = PersonalDataPart.begin { user, snapshot in
         let admins = try await IncidentRaised.admins(in: snapshot).filter { $0 != user }
         return { txn in

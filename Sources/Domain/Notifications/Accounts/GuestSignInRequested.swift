@@ -2,7 +2,7 @@ package import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// Mails a sign-in link to an address, if it has a guest user.
+/// Emails a sign-in link to an address, if it has a guest user.
 package struct GuestSignInRequested: Job {
     package static let kind = JobKind(97, "guest-sign-in")
 

@@ -1,7 +1,7 @@
 import DomainCore
 import KVStore
 
-/// Schedules an ``OwnerNotification`` for each of some members, if a message has too many recipients for one commit.
+/// Schedules an ``OwnerNotification`` for each user of a batch, if a message has too many recipients for one commit.
 struct MembersFanOut: Job {
     static let kind = JobKind(11, "member-notices")
     /// Two batches must fit into one commit.

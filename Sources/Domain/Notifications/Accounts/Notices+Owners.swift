@@ -1,4 +1,5 @@
-/// Notifications that let an organization's owners notice access that they did not intend.
+/// Warnings to an organization's owners about roles and webhooks, and the notification to a member whose role has
+/// ended.
 extension Notices {
     static let forOwners = [managerAdded, ownerAdded, webhookAdded, webhookPaused, ownerRemoved, roleEnded]
 

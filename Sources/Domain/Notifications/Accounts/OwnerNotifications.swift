@@ -19,11 +19,11 @@ extension Transaction {
         try await schedule(job, inLine: organization.rawValue, at: Home(of: organization), due: now)
     }
 
-    /// Notifies some members of an organization after the commit.
+    /// Notifies the given users after the commit. They may be members of an organization, admins or any other users.
     ///
     /// The first 200 cost one write each. Jobs notify the others, which needs feature level 4.
     ///
-    /// - Parameter revision: A new id, which tells this message from others to the same users.
+    /// - Parameter revision: A new id, which distinguishes this message from others to the same users.
     package func notify(
         _ members: [UserID],
         _ notice: Notice,
@@ -44,7 +44,7 @@ extension Transaction {
     }
 }
 
-/// The content of a notification to owners.
+/// The content of an ``OwnerNotification``.
 struct OwnerMessage: Record {
     let notice: UInt64
     let topic: NoticeSubject
@@ -114,12 +114,12 @@ struct OwnersFanOut: Job {
     }
 }
 
-/// Notifies one owner. Stored in the owner's home.
+/// Notifies one user, and is stored in that user's home. Despite its name, it also serves other members and admins.
 struct OwnerNotification: Job {
     static let kind = JobKind(107, "owner-notice")
     let owner: UserID
     let message: OwnerMessage
-    /// The user who added the owner, unless the owner has accepted. The mail counts against their quota.
+    /// The user who added the owner, unless the owner has accepted. The email counts against the inviter's quota.
     var inviter: UserID?
     /// Stored only in the job's key.
     private(set) var revision: UInt64 = 0

@@ -28,7 +28,8 @@ package actor CircuitBreaker {
 
     /// Records the result of a call.
     ///
-    /// - Parameter party: Who caused a temporary failure. Any but an outage shows that the destination responds.
+    /// - Parameter party: The cause of a temporary failure. Any cause but an outage shows that the destination
+    ///   responds.
     package func recordResult(
         _ destination: UInt64,
         _ result: CallResult,

@@ -31,6 +31,7 @@ public struct Delivery: Record, Hashable {
     public internal(set) var body: [UInt8]?
     /// Whether the target's device is a ``PushSubscription``, and not a ``Device``.
     var isWebPush = false
+    /// Set if a capability follows the email's fate in a ``MailStatus``.
     var tracking: MailTracking?
     /// The user who caused an email that its recipient did not ask for.
     var sender: UserID?
@@ -57,14 +58,14 @@ public struct Delivery: Record, Hashable {
         case delivered = 3
         /// The peer rejected it permanently.
         case failed = 4
-        /// It was given up after three days of retries.
+        /// The delivery was given up after three days of retries, or while it waited for its sender's quota.
         case dead = 5
 
         /// The name used in the API.
         public var name: String { "\(self)" }
     }
 
-    /// The events of a delivery's life cycle.
+    /// A life cycle event. `refuse` is a temporary failure, `reject` is a permanent one, and `expire` gives up.
     enum Event: Hashable, Sendable { case claim, accept, refuse, reject, expire, bounce, redeliver }
 
     static let lifeCycle = LifeCycle<Status, Event>([

@@ -2,8 +2,8 @@ import DomainCore
 
 /// Sends one delivery.
 ///
-/// Each lane is a separate job kind with its own concurrency limit, so account mail does not queue behind receipts and
-/// a slow webhook does not delay mail.
+/// Each lane is a separate job kind with its own concurrency limit, so account email does not queue behind receipts and
+/// a slow webhook does not delay email.
 struct DeliveryJob<Lane: DeliveryLane>: Job {
     static var kind: JobKind { Lane.kind }
     let delivery: DeliveryID
@@ -58,7 +58,7 @@ protocol DeliveryLane: Sendable {
     static var kind: JobKind { get }
     /// The maximum number of concurrent deliveries per node.
     static var maxConcurrency: Int { get }
-    /// Nil unless the lane carries mail.
+    /// Nil unless the lane carries email.
     static var mailPriority: MailPriority? { get }
 }
 
@@ -66,35 +66,35 @@ extension DeliveryLane {
     static var mailPriority: MailPriority? { nil }
 }
 
-/// Account mail, which a user is actively waiting for.
+/// Account email, which a user is actively waiting for.
 enum AccountMailLane: DeliveryLane {
     static let kind = JobKind(16, "account-mail")
     static let maxConcurrency = 4
     static let mailPriority: MailPriority? = .account
 }
 
-/// Receipts, tickets and the like. Below feature level 4, also bulk mail.
+/// Receipts, tickets and the like. Below feature level 4, also bulk email.
 enum MailLane: DeliveryLane {
     static let kind = JobKind(17, "mail")
     static let maxConcurrency = 16
     static let mailPriority: MailPriority? = .transactional
 }
 
-/// Mail that goes to many users at once. Needs feature level 4.
+/// Email that goes to many users at once. Needs feature level 4.
 enum BulkMailLane: DeliveryLane {
     static let kind = JobKind(21, "bulk-mail")
     static let maxConcurrency = 16
     static let mailPriority: MailPriority? = .bulk
 }
 
-/// Receipts and the like to addresses without an account. Below feature level 4, also bulk mail.
+/// Receipts and the like to addresses without an account. Below feature level 4, also bulk email.
 enum AddressMailLane: DeliveryLane {
     static let kind = JobKind(125, "address-mail")
     static let maxConcurrency = 8
     static let mailPriority: MailPriority? = .transactional
 }
 
-/// Mail that goes to many addresses without an account. Needs feature level 4.
+/// Email that goes to many addresses without an account. Needs feature level 4.
 enum BulkAddressMailLane: DeliveryLane {
     static let kind = JobKind(22, "bulk-address-mail")
     static let maxConcurrency = 16
@@ -119,13 +119,13 @@ enum WebPushLane: DeliveryLane {
     static let maxConcurrency = 16
 }
 
-/// Messages to providers that expire, and so must not queue behind a message to all holders of tickets.
+/// Text and push messages that expire, and so must not queue behind a message to all holders of tickets.
 enum UrgentLane: DeliveryLane {
     static let kind = JobKind(245, "urgent-message")
     static let maxConcurrency = 8
 }
 
-/// The same for browsers. The limit exceeds ``PushSubscription/limit``, so one notification cannot fill the lane.
+/// Urgent messages to browsers. The limit exceeds ``PushSubscription/limit``, so one notification cannot fill the lane.
 enum UrgentWebPushLane: DeliveryLane {
     static let kind = JobKind(246, "urgent-web-push")
     static let maxConcurrency = 16

@@ -4,7 +4,7 @@ import DomainCore
 enum DeliveryProvider: Hashable, Sendable {
     case mail, texts, push
 
-    /// Returns who caused a temporary failure, or nil for any other result.
+    /// Returns the cause of a temporary failure, or nil for any other result.
     func party(of result: CallResult) -> FailureParty? {
         switch result {
         case .done, .refusedForGood: nil
@@ -24,6 +24,7 @@ enum DeliveryProvider: Hashable, Sendable {
         }
     }
 
+    /// The incident that is raised when the provider keeps refusing the site's account.
     var refusal: Incident.Kind {
         switch self {
         case .mail:

@@ -2,7 +2,7 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// Sends mail to addresses without an account.
+/// Sends email to addresses without an account.
 extension DeliveryService {
     func addressHandler<Lane: DeliveryLane>(_ lane: Lane.Type) -> JobHandler {
         let destination = UInt64(Lane.kind.rawValue)

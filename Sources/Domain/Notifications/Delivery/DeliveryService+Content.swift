@@ -3,10 +3,10 @@ import DomainCore
 import KVStore
 
 extension DeliveryService {
-    /// After this many attempts, a document that cannot be rendered no longer holds up its mail.
+    /// After this many attempts, a document that cannot be rendered no longer holds up its email.
     private static let renderAttempts = 5
 
-    /// Composes a mail on its sender's letterhead. Returns nil if it is no longer to be sent.
+    /// Composes an email on its sender's letterhead. Returns nil if it is no longer to be sent.
     func compose(
         _ mail: MailContext,
         links: [String: String] = [:],

@@ -2,11 +2,12 @@ import DomainCore
 
 /// Decides when deliveries are attempted.
 extension DeliveryService {
-    /// The attempts of a throttled mail that are spaced only by the ``SendingRate``. Later ones back off as usual, in
-    /// case the server refuses just this mail.
+    /// The attempts of a throttled email that are spaced only by the ``SendingRate``. Later ones back off as usual, in
+    /// case the server refuses just this email.
     private static let pacedAttempts = 12
 
-    /// Admitted mails wait for a connection in order, so only a few bulk mails may be ahead of a receipt.
+    /// Returns a lane's limit. Emails wait for a connection in order, so only a few bulk emails may be ahead of a
+    /// receipt.
     func maxConcurrency<Lane: DeliveryLane>(of lane: Lane.Type) -> Int {
         Lane.mailPriority == .bulk ? min(Lane.maxConcurrency, 2 * settings.mailConnections) : Lane.maxConcurrency
     }

@@ -21,7 +21,8 @@ actor ProviderMonitor {
         mailRate.admit(wanted, priority, maxPerMinute: settings.mailsPerMinute, at: services.now)
     }
 
-    /// Returns who caused a temporary failure, or nil for any other result.
+    /// Updates the sending rate and the incidents. Returns the cause of a temporary failure, or nil for any other
+    /// result.
     func record(_ result: CallResult, from provider: DeliveryProvider) async -> FailureParty? {
         let party = provider.party(of: result)
         if provider == .mail { adaptRate(to: result, party) }

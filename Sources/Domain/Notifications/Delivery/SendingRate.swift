@@ -1,12 +1,12 @@
 import DomainCore
 
-/// Which mail goes first when the mail server cannot take all of it.
+/// Which email goes first when the mail server cannot take all of it.
 enum MailPriority: Int, Sendable {
     /// Invitations, messages to donors, and anything else that goes to many at once.
     case bulk
     /// Receipts, tickets, and other responses to something that the recipient did.
     case transactional
-    /// Sign-in links and other account mail.
+    /// Sign-in links and other account email.
     case account
 }
 
@@ -18,7 +18,7 @@ enum MailPriority: Int, Sendable {
 ///
 /// A higher priority may overdraw the bucket further. Lower ones wait until that is paid back.
 struct SendingRate {
-    /// Mails a second.
+    /// Emails a second.
     private static let minRate = 0.1
     private static let decrease = 0.9
     /// The relative growth in the first second after a decrease. It is twice that in the next second, and so on.
@@ -39,7 +39,7 @@ struct SendingRate {
     private var filledAt = Instant(milliseconds: 0)
     private var recentlyAccepted: [Instant] = []
 
-    /// Returns how many of the wanted mails may be sent now, and counts them.
+    /// Returns how many of the wanted emails may be sent now, and counts them.
     ///
     /// - Parameter maxPerMinute: The operator's limit, or 0 for none.
     mutating func admit(_ wanted: Int, _ priority: MailPriority, maxPerMinute: Int, at now: Instant) -> Int {
@@ -73,14 +73,14 @@ struct SendingRate {
             filledAt = now
             return
         }
-        // Mails that were in flight together are refused together.
+        // Emails that were in flight together are refused together.
         guard now.duration(since: limit.decreasedAt) >= .seconds(1) else { return }
         // The rate may have grown far beyond what was actually sent.
         let lowered = min(limit.perSecond * (limit.hasAccepted ? Self.decrease : 0.5), max(2, 2 * observed))
         learned = Limit(perSecond: max(Self.minRate, lowered), decreasedAt: now)
     }
 
-    /// Returns the token of a mail whose recipient was refused, so that bad addresses do not slow down good ones.
+    /// Returns the token of an email whose recipient was refused, so that bad addresses do not slow down good ones.
     mutating func refund() { tokens += 1 }
 
     /// A node's estimate of cluster time can step back.

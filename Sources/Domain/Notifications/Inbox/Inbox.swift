@@ -175,7 +175,7 @@ public struct Inbox: Sendable {
     public struct Preferences: Sendable {
         /// The user's settings.
         public let chosen: NoticePreferences
-        /// Whether mail to the user's address has bounced.
+        /// Whether email to the user's address has bounced.
         public let isBounced: Bool
         /// The version to pass to a conditional update.
         public let version: Timestamp
@@ -231,7 +231,7 @@ public struct Inbox: Sendable {
         return Preferences(chosen: committed.value.0, isBounced: committed.value.1, version: committed.timestamp)
     }
 
-    /// Turns off mail for the recipient and topic in an unsubscribe token. Idempotent.
+    /// Turns off email for the recipient and topic in an unsubscribe token. Idempotent.
     ///
     /// - Throws: ``DomainError`` `not-found` if the token is invalid, or ``TransactionError``.
     public func unsubscribe(_ token: String) async throws {

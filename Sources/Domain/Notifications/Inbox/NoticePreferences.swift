@@ -9,7 +9,7 @@ public struct NoticePreferences: Record, Hashable {
     var phoneStatus: AddressStatus?
     /// Whether the number has opted out at the provider. It gets only codes until it is confirmed again.
     package internal(set) var hasStoppedTexts = false
-    /// The address to which mail is suppressed because it bounced, if any.
+    /// The address to which email is suppressed because it bounced, if any.
     var bouncedAddress: String?
     /// The user's channels by topic. Other topics use ``usualChannels``.
     private(set) var chosen: [Topic: Set<Channel>] = [:]
@@ -24,13 +24,13 @@ public struct NoticePreferences: Record, Hashable {
 
     init() {}
 
-    /// Returns the channels for a topic. Receipts and account notifications always include mail.
+    /// Returns the channels for a topic. Receipts and account notifications always include email.
     public func channels(of topic: Topic) -> Set<Channel> {
         let channels = chosen[topic] ?? Self.usualChannels
         return topic.isAlwaysMailed ? channels.union([.email]) : channels
     }
 
-    /// Returns whether mail to an address is suppressed.
+    /// Returns whether email to an address is suppressed.
     public func isBounced(_ address: String) -> Bool { bouncedAddress == address }
 
     package var isPhoneConfirmed: Bool { phoneStatus == .confirmed }

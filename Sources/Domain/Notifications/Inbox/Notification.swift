@@ -15,7 +15,7 @@ public struct Notification: Record, Hashable {
     public let createdAt: Instant
     /// Its deliveries, at most one per address.
     let deliveries: [Address]
-    /// The address that its mail is bound to. Nil for the user's address at the time of sending.
+    /// The address that gets the email. Nil for the user's address at the time of sending.
     let recipient: String?
     public var unknownFields = UnknownFields()
 

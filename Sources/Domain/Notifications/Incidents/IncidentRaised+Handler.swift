@@ -12,6 +12,7 @@ extension IncidentRaised {
         return facts + [.variant("deadline"), NoticeArgument("time", .instant(deadline))]
     }
 
+    /// Notifies the admins of the incident, and deletes some obsolete incidents.
     static func handler() -> JobHandler {
         JobHandler.commit(IncidentRaised.self) { job, run in
             let admins = try await admins(in: run.snapshot)

@@ -2,9 +2,9 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// The mail queue is in the store, so an incident that keeps the store from writing is mailed without it.
+/// The email queue is in the store, so an incident that keeps the store from writing is mailed without it.
 extension MailDiagnostics {
-    /// Returns none on a node without a mail server.
+    /// Returns the admins' email addresses, or none on a node without a mail server.
     package func adminAddresses() async throws -> [String] {
         guard settings.hasMail else { return [] }
         let snapshot = try await services.database.snapshot()

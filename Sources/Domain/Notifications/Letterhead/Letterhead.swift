@@ -2,7 +2,7 @@ package import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// Who a mail or a document comes from, and how it looks.
+/// The sender's name, details and look on an email or a document.
 ///
 /// A receipt or an invoice stores a copy when it is issued. Everything else reads the current one.
 package struct Letterhead: Record, Hashable {
@@ -17,7 +17,7 @@ package struct Letterhead: Record, Hashable {
     package private(set) var logo: LogoVersion?
     package private(set) var color: BrandColor?
     private var siteName: String?
-    /// It is stored, because documents that were issued without the label must stay as they are.
+    /// Whether a bare registration number gets a label. It is stored, because issued documents must stay as they are.
     private var labelsNumber = false
     package var unknownFields = UnknownFields()
 

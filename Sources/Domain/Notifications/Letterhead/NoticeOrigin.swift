@@ -3,11 +3,11 @@ import DomainCalendar
 package import DomainCore
 package import KVStore
 
-/// Who a notification comes from.
+/// The organization that a notification comes from.
 package enum NoticeOrigin: Sendable {
     /// The zone, such as an event's, replaces the organization's.
     case organization(OrganizationID, timeZone: String? = nil)
-    /// Whoever another record comes from, such as the gift that a payment is for.
+    /// The origin of another record, such as the gift that a payment is for.
     case sameAs(NoticeSubject)
 }
 

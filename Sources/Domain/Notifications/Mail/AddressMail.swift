@@ -2,7 +2,7 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// A mail to an address that belongs to no account, such as a meeting's guest. Needs level 3.
+/// An email to an address that belongs to no account, such as a meeting's guest. Needs level 3.
 ///
 /// It has no notification and no delivery record. Its job holds all of it, so the address is gone once it is sent.
 package struct AddressMail: Record {
@@ -11,14 +11,17 @@ package struct AddressMail: Record {
     let about: NoticeSubject
     let facts: [NoticeArgument]
     let language: Language
+    /// Whether the email counts against the daily limit of an unconfirmed address.
     let isLimited: Bool
+    /// Whether the recipient can opt out of the email.
     let isOptional: Bool
-    /// If set, the link in the mail opts out of this organization's mails, and not of the whole topic.
+    /// If set, the link in the email opts out of this organization's emails, and not of the whole topic.
     package var sender: OrganizationID?
-    /// Not stored: once the mail is in a job, its quota has been decided.
+    /// Not stored: once the email is in a job, its quota has been decided.
     private(set) var cause = MailCause.reserved
+    /// False if the template does not declare the cause's exemption. The ``Notifier`` then throws.
     private(set) var isCauseAllowed = true
-    /// Not stored either: the kind of its job says it.
+    /// Not stored, because the kind of the job implies it.
     private(set) var priority = MailPriority.transactional
     var tracking: MailTracking?
     package var unknownFields = UnknownFields()
@@ -119,7 +122,7 @@ extension Transaction {
 }
 
 extension Notifier {
-    /// Prepares mails to addresses without an account, and returns their writes.
+    /// Prepares emails to addresses without an account, and returns their writes.
     package func notify(_ mails: [AddressMail], _ group: JobGroup) async throws -> JobChanges {
         for mail in mails where !mail.isCauseAllowed {
             throw UndeclaredExemption(notice: mail.notice, cause: mail.cause)
@@ -145,11 +148,11 @@ extension Notifier {
         if let status { try await txn.track(status, mail.cause) }
     }
 
-    /// Counts a mail that cannot be delayed. Returns false if it must be dropped.
+    /// Counts an email that cannot be delayed. Returns false if it must be dropped.
     private func takeAllowances(of mail: AddressMail, at now: Instant, _ txn: Transaction) async throws -> Bool {
         var allowances = mail.isLimited ? [allowance(of: mail.mailbox)] : []
         if let payer = mail.cause.payer {
-            // Only below feature level 4. A refusal loses the mail, so every account gets the largest quota.
+            // Only below feature level 4. A refusal loses the email, so every account gets the largest quota.
             allowances.append(.messages(to: "mails of \(payer.user)", perDay: settings.quotas.approved.mailsPerDay))
         }
         return try await allowances.take(at: now, txn)

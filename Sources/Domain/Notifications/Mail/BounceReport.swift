@@ -1,28 +1,28 @@
-/// A delivery status notification for a permanently failed mail (RFC 3464).
+/// A delivery status notification for a permanently failed email (RFC 3464).
 ///
 ///     multipart/report
 ///     ├ text/plain                  human-readable explanation
 ///     ├ message/delivery-status     one block of fields per recipient, separated by empty lines
-///     └ message/rfc822              the original mail, or only its header (text/rfc822-headers)
+///     └ message/rfc822              the original email, or only its header (text/rfc822-headers)
 ///
 /// A complaint (RFC 5965) has the same structure, with a `message/feedback-report` in the middle.
 struct BounceReport: Hashable {
     /// The status and diagnostic code, such as `5.1.1 smtp; 550 no such mailbox`.
     let reason: String
-    /// The proof from the original mail's header. See ``Bounces``.
+    /// The proof from the original email's header. See ``Bounces``.
     let proof: String
 
-    /// Other failures, such as a full mailbox, say nothing about later mail to the address.
+    /// Whether the mailbox does not exist. Other failures, such as a full mailbox, say nothing about later emails.
     var isUnknownMailbox: Bool { reason.hasPrefix("5.") && MailRejection(reason) == .unknownMailbox }
 
-    /// Whether the recipient has marked the mail as spam.
+    /// Whether the recipient has marked the email as spam.
     var isComplaint: Bool { reason == Self.complaint }
 
     private static let complaint = "complaint"
     private static let maxDepth = 5
     private static let maxParts = 100
 
-    /// Parses a mail. Returns nil unless it reports the failure of a mail that carried a proof.
+    /// Parses an email. Returns nil unless it is a failure report or a complaint about an email that carried a proof.
     init?(_ mail: [UInt8]) {
         var found = Found()
         var partsLeft = Self.maxParts
@@ -55,7 +55,7 @@ struct BounceReport: Hashable {
         }
     }
 
-    /// Returns the reason if the report says that the mail has failed. Our mails have only one recipient.
+    /// Returns the reason if the report says that the email has failed. Our emails have only one recipient.
     private static func reason(in status: ArraySlice<UInt8>) -> String? {
         var rest = status
         while !rest.isEmpty {

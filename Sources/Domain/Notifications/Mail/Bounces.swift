@@ -5,7 +5,7 @@ package import KVStore
 /// Processes asynchronous bounces that the cluster's inbound mail service forwards.
 ///
 /// Bounces are easy to forge, and a forged one could keep a user from learning that their password was changed. Each
-/// mail therefore carries a proof in its header, which servers return in their reports. A report without a valid proof
+/// email therefore carries a proof in its header, which servers return in their reports. A report without a valid proof
 /// is ignored.
 public struct Bounces: Sendable {
     /// The name of the header field that carries the proof.
@@ -23,11 +23,11 @@ public struct Bounces: Sendable {
         mailTokens = MailTokens(settings, secrets: secrets)
     }
 
-    /// Processes a mail that was sent to the cluster. Idempotent.
+    /// Processes an email that was sent to the cluster. Idempotent.
     ///
-    /// - Returns: True if it is a valid bounce, in which case mail to the user is suppressed until the mark is
-    ///   cleared or the address changes. False for any other mail. A failure other than an unknown mailbox
-    ///   changes only the fate of a tracked mail. Also true for a valid complaint, which stops optional mail.
+    /// - Returns: True if it is a valid bounce, in which case email to the user is suppressed until the mark is
+    ///   cleared or the address changes. False for any other email. A failure other than an unknown mailbox
+    ///   changes only the fate of a tracked email. Also true for a valid complaint, which stops optional email.
     /// - Throws: ``TransactionError``.
     public func take(_ mail: [UInt8]) async throws -> Bool {
         guard let report = BounceReport(mail) else { return false }
@@ -85,7 +85,7 @@ public struct Bounces: Sendable {
         }.value
     }
 
-    /// Returns whether a bounce suppresses mail to an address without an account.
+    /// Returns whether a bounce suppresses email to an address without an account.
     package func isBlocked(_ address: String, in view: some RecordView) async throws -> Bool {
         try await view.record(MailboxStatus.self, at: key(of: address))?.record.isBounced(at: services.now) == true
     }
@@ -103,7 +103,7 @@ public struct Bounces: Sendable {
         MailboxStatus.key(mailTokens.fingerprint(of: FoldedAddress(address).text))
     }
 
-    /// Removes the bounce mark from a user's address, so that mail is sent to it again. Idempotent.
+    /// Removes the bounce mark from a user's address, so that email is sent to it again. Idempotent.
     ///
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     package func clear(for user: UserID) async throws {
@@ -120,7 +120,7 @@ public struct Bounces: Sendable {
 }
 
 extension Transaction {
-    /// Turns off mail on a topic in a user's settings, unless it is always mailed.
+    /// Turns off email on a topic in a user's settings, unless it is always mailed.
     func unsubscribe(_ user: UserID, from topic: Topic) async throws {
         let key = NotificationKeys.preferences(of: user)
         var chosen = try await record(NoticePreferences.self, at: key)?.record ?? NoticePreferences()
@@ -130,7 +130,7 @@ extension Transaction {
         put(chosen, at: key)
     }
 
-    /// Suppresses mail to a user, except password resets, until the mark is cleared or the address changes.
+    /// Suppresses email to a user, except password resets, until the mark is cleared or the address changes.
     func stopMail(to user: UserID) async throws {
         guard let address = try await self.user(user)?.profile.email else { return }
         let key = NotificationKeys.preferences(of: user)

@@ -3,7 +3,7 @@ package import KVStore
 
 /// The capability that knows in which language a guest made a record.
 ///
-/// Anybody who types an address changes its guest user's language, which must not affect mails about earlier records.
+/// Anybody who types an address changes its guest user's language, which must not affect emails about earlier records.
 package protocol GuestLanguageProvider: Capability {
     static func language(of subject: NoticeSubject, guest: UserID, _ snapshot: Snapshot) async throws -> Language?
 }

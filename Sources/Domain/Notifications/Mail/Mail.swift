@@ -1,6 +1,6 @@
 import DomainCore
 
-/// A mail with plain text and HTML versions of one text (RFC 5322, RFC 2045 to 2047).
+/// An email with plain text and HTML versions of one text (RFC 5322, RFC 2045 to 2047).
 ///
 /// The message is identical in every attempt except for `Gala-Repeat` and its ``MailContent``. Values are encoded, so
 /// they cannot inject a header or a tag.
@@ -19,7 +19,7 @@ struct Mail: Sendable {
 
     private static let lineBreak: [UInt8] = [13, 10]
 
-    /// Adds the fields by which programs recognize a mail and its repetitions.
+    /// Adds the fields by which programs recognize an email and its repetitions.
     mutating func describe(_ notice: Notice, about subject: NoticeSubject, repeatedAttempt attempt: Int?) {
         fields += [("Gala-Notice", notice.name), ("Gala-About", "\(subject.type)/\(subject.id)")]
         if let attempt { fields.append(("Gala-Repeat", "\(attempt)")) }

@@ -1,6 +1,6 @@
-/// A file that a mail carries.
+/// A file that an email carries.
 package struct MailAttachment: Sendable {
-    /// The size of all files of one mail. Mail servers commonly refuse messages over 10 MB, and base64 adds a third.
+    /// The size of all files of one email. Mail servers commonly refuse messages over 10 MB, and base64 adds a third.
     package static let bytesLimit = 7_000_000
 
     package let name: String
@@ -38,7 +38,7 @@ extension String {
     }
 }
 
-/// A document to attach to a mail. It is rendered outside the domain when the mail is sent.
+/// A document to attach to an email. It is rendered outside the domain when the email is sent.
 package struct MailDocument: Hashable, Sendable {
     /// Selects the printer, such as `receipt`.
     package let kind: String
@@ -50,7 +50,7 @@ package struct MailDocument: Hashable, Sendable {
     }
 }
 
-/// Renders a document. If it returns nil, the mail goes without it. If it throws, the mail is retried.
+/// Renders a document. If it returns nil, the email goes without it. If it throws, the email is retried.
 package typealias MailPrinter = @Sendable (MailDocument, MailContext) async throws -> MailAttachment?
 
 /// The printer for all kinds of documents. By default it renders none.

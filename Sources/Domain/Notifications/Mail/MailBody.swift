@@ -1,10 +1,10 @@
 import DomainAccounts
 import DomainCore
 
-/// Lays out a mail's text on its letterhead, as plain text and as HTML.
+/// Lays out an email's text on its letterhead, as plain text and as HTML.
 ///
 /// Styles are inline, because mail programs drop style sheets. The logo is linked: attached, it could add 350 KB to
-/// each mail.
+/// each email.
 struct MailBody {
     let subject: String
     let text: String

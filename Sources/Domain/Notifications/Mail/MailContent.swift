@@ -2,7 +2,7 @@ package import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// A mail that is about to be sent. See ``NotificationProvider/mailContent(for:)``.
+/// An email that is about to be sent. See ``NotificationProvider/mailContent(for:)``.
 package struct MailContext: Sendable {
     package let notice: Notice
     package let subject: NoticeSubject
@@ -24,15 +24,16 @@ package struct MailContext: Sendable {
     }
 }
 
-/// What a capability adds to a mail when it is sent. None of it is stored, so it may be secret or large.
+/// What a capability adds to an email when it is sent. None of it is stored, so it may be secret or large.
 package struct MailContent: Sendable {
-    /// Values for placeholders in the template's mail text.
+    /// Values for placeholders in the template's email text.
     package var arguments: [String: String] = [:]
     /// Replaces the template's title.
     package var subject: String?
-    /// The person who wrote the text. `From` names them, and the mail is not marked as automatic (RFC 3834, section 5.2).
+    /// The person who wrote the text. `From` names them, and the email is not marked as automatic (RFC 3834, section
+    /// 5.2).
     package var author: String?
-    /// A line above everything else, by which the quotation of this mail is found in a reply.
+    /// A line above everything else, by which the quotation of this email is found in a reply.
     package var replyMarker: String?
     package var replyTo: String?
     /// Replaces the id that is derived from the delivery. It must be the same in every attempt.
@@ -48,7 +49,8 @@ package struct MailContent: Sendable {
     package var attachments: [MailAttachment] = []
     /// Documents to render and attach.
     package var documents: [MailDocument] = []
-    /// The organization whose letterhead the mail gets, unless its subject has a ``NoticeOrigin``. By default, the site's.
+    /// The organization whose letterhead the email gets, unless its subject has a ``NoticeOrigin``. By default, the
+    /// site's.
     package var organization: OrganizationID?
     package var greeting = Greeting.standard
     /// Replaces the template's label for the button. See ``Notice/action(en:de:es:fr:)``.
@@ -62,7 +64,7 @@ package struct MailContent: Sendable {
     var footnotes: [String] = []
 
     package enum Greeting: Sendable {
-        /// Has a name only at a confirmed address. Otherwise anybody could mail their own words to a stranger.
+        /// Has a name only at a confirmed address. Otherwise anybody could email their own words to a stranger.
         case standard
         case named(String)
         /// For a text that a person has written, with a greeting of their own.
@@ -72,7 +74,7 @@ package struct MailContent: Sendable {
     package init() {}
 }
 
-/// The iCalendar object of a mail (RFC 6047).
+/// The iCalendar object of an email (RFC 6047).
 package struct MailCalendarPart: Sendable {
     /// The object's `METHOD`, such as `REQUEST`.
     let method: String
@@ -90,7 +92,7 @@ extension MailContent {
     /// The header fields other than `Message-ID`.
     var fields: [(name: String, value: String)] {
         var ids = references.compactMap(Self.bracketed)
-        // The first id names the thread, and the last ones place the mail in it.
+        // The first id names the thread, and the last ones place the email in it.
         if ids.count > Self.maxReferences { ids.removeSubrange(1...ids.count - Self.maxReferences) }
         let fields = [
             ("Reply-To", replyTo.flatMap(Self.bracketed)), ("In-Reply-To", inReplyTo.flatMap(Self.bracketed)),

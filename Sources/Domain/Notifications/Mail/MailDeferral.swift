@@ -1,4 +1,4 @@
-/// The reason why the mail server has not taken a mail yet.
+/// The reason why the mail server has not taken an email yet.
 ///
 /// Only its text is stored, and a `CallResult` has nothing else. So the transport begins the text with the stage of the
 /// dialogue where that matters.
@@ -7,7 +7,7 @@ package struct MailDeferral: Sendable {
     package static let recipientPrefix = "the mail server defers the recipient: "
     package static let loginPrefix = "the mail server refuses the login: "
     package static let tokenPrefix = "the OAuth server refuses an access token: "
-    /// The whole reason of a mail that got no connection in time.
+    /// The whole reason of an email that got no connection in time.
     package static let congestion = "too many other calls took too long"
 
     private let reason: String

@@ -3,13 +3,13 @@ import KVStore
 
 /// A transport that can record its conversation with the mail server.
 package protocol TracingMailTransport: OutboundTransport {
-    /// Sends a mail over a new connection.
+    /// Sends an email over a new connection.
     ///
     /// - Returns: The result, and the SMTP dialogue without credentials and without the message.
     func sendTracing(_ mail: OutgoingMail) async -> MailTrace
 }
 
-/// The result of a traced mail.
+/// The result of a traced email.
 package struct MailTrace: Sendable {
     package let result: CallResult
     /// Lines that start with `C:` for the client or `S:` for the server.
@@ -21,16 +21,16 @@ package struct MailTrace: Sendable {
     }
 }
 
-/// Reports whether mail is being delivered, and why not.
+/// Reports whether email is being delivered, and why not.
 package struct MailDiagnostics: Sendable {
     let services: Services
     @Boxed var settings: NotificationSettings
     let outside: any OutboundTransport
 
-    /// A mail that was last tried longer ago has lost its job to `galactl jobs drop`. Retries are six hours apart.
+    /// An email that was last tried longer ago has lost its job to `galactl jobs drop`. Retries are six hours apart.
     private static let maxTimeSinceAttempt = Duration.days(1)
 
-    /// Reads a sample of the waiting mail, in two round trips.
+    /// Reads a sample of the waiting email, in two round trips.
     package func waitingMail() async throws -> WaitingMail {
         let snapshot = try await services.database.snapshot()
         let ranges = Home.all.map { WaitingMail.index(at: $0).range }
@@ -52,7 +52,7 @@ package struct MailDiagnostics: Sendable {
         return WaitingMail(items: items.sorted { $0.lastTry > $1.lastTry }, at: snapshot.timestamp.instant)
     }
 
-    /// Sends a test mail from this node. Nothing is stored, so it is not retried and marks no address as bounced.
+    /// Sends a test email from this node. Nothing is stored, so it is not retried and marks no address as bounced.
     ///
     /// - Throws: ``DomainError`` `no-mail-server`, or ``TransactionError``.
     package func sendTest(to address: String) async throws -> MailTrace {

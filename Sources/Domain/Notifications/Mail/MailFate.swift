@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// What has become of a mail.
+/// What has become of an email.
 package enum MailFate: UInt64, Hashable, Sendable, CaseIterable {
     case queued = 1
     /// It waits for room in a quota.
@@ -9,9 +9,9 @@ package enum MailFate: UInt64, Hashable, Sendable, CaseIterable {
     /// The mail server accepted it. It may still bounce.
     case sent = 3
     case bounced = 4
-    /// Not sent, because an earlier mail to the address bounced.
+    /// Not sent, because an earlier email to the address bounced.
     case blocked = 5
-    /// Not sent, because the recipient has turned such mail off.
+    /// Not sent, because the recipient has turned such email off.
     case optedOut = 6
     /// The mail server or a quota did not take it in time, or refused it.
     case failed = 7
@@ -24,7 +24,8 @@ package enum MailFate: UInt64, Hashable, Sendable, CaseIterable {
     package var isFailure: Bool { self == .bounced || self == .blocked || self == .failed }
 }
 
-/// A capability's name for its mails to one recipient about one thing, such as a meeting and an attendee.
+/// The key under which a capability follows its emails to one recipient about one thing. For example, `owner` is a
+/// meeting and `part` is an attendee.
 package struct MailTracking: Record, Hashable {
     package let owner: UInt64
     package let part: UInt64
@@ -49,7 +50,7 @@ package struct MailTracking: Record, Hashable {
     var key: DomainKey { DomainKey(.mailStatuses, in: Bucket(of: owner)).appending(owner).appending(part) }
 }
 
-/// The fate of the latest mail with a ``MailTracking``.
+/// The fate of the latest email with a ``MailTracking``.
 package struct MailStatus: Record, Hashable {
     package let tracking: MailTracking
     let mail: DeliveryID
@@ -63,7 +64,7 @@ package struct MailStatus: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     /// Enough for two dates of a series and the series itself. Without a bound, one invitation to a long series would
-    /// allow any number of mails.
+    /// allow any number of emails.
     static let cancellationsPerMail: UInt64 = 3
 
     init(_ tracking: MailTracking, mail: DeliveryID, notice: UInt64, at now: Instant) {
@@ -95,7 +96,7 @@ package struct MailStatus: Record, Hashable {
 }
 
 extension RecordView {
-    /// Returns nil if no such mail has been created since feature level 4.
+    /// Returns nil if no such email has been created since feature level 4.
     package func mailStatus(_ tracking: MailTracking) async throws(TransactionError) -> MailStatus? {
         try await record(at: tracking.key)?.record
     }

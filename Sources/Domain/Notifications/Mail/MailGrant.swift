@@ -38,7 +38,7 @@ package struct MailGrant: Record {
             if let end = grant.leasedUntil, now < end, grant.holder != holder { return nil }
             grant.holder = holder
             grant.leasedUntil = now.advanced(by: leaseTime)
-            // The mail about a full disk needs a token too.
+            // The email about a full disk needs a token too.
             txn.allowDiskReserve()
             txn.put(grant, at: keys.appending(id))
             return grant

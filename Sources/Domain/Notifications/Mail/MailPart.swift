@@ -1,4 +1,4 @@
-/// A mail or MIME part: header fields, an empty line, and a body (RFC 5322, RFC 2045). Parsing never fails: malformed
+/// An email or MIME part: header fields, an empty line, and a body (RFC 5322, RFC 2045). Parsing never fails: malformed
 /// header lines are skipped.
 public struct MailPart: Sendable {
     public struct Field: Hashable, Sendable {
@@ -18,7 +18,7 @@ public struct MailPart: Sendable {
     /// Everything after the empty line.
     public let body: ArraySlice<UInt8>
 
-    /// Parses a mail or one part of a multipart body.
+    /// Parses an email or one part of a multipart body.
     public init(_ source: ArraySlice<UInt8>) {
         var fields: [Field] = []
         var rest = source

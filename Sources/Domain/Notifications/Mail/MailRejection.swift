@@ -1,14 +1,14 @@
-/// The cause of a permanent (5xx) rejection of a mail, from an SMTP reply or a bounce report.
+/// The cause of a permanent (5xx) rejection of an email, from an SMTP reply or a bounce report.
 ///
 /// The reply code says little: 550 stands for an unknown mailbox as well as for a refused relay. The enhanced status
 /// (RFC 3463) is not enough either: Exim sends none, and Gmail uses 5.2.1 for a rate limit too. So the text counts as
-/// well. An unrecognized rejection is ``refused``, which loses neither the mail nor the address.
+/// well. An unrecognized rejection is ``refused``, which loses neither the email nor the address.
 package enum MailRejection: Hashable, Sendable {
     /// The recipient's mailbox does not exist or is disabled. Only this marks an address as bounced.
     case unknownMailbox
-    /// The recipient cannot get this mail, but may get others: a full mailbox, or a domain without a mail server.
+    /// The recipient cannot get this email, but may get others: a full mailbox, or a domain without a mail server.
     case undeliverable
-    /// The mail exceeds a size limit.
+    /// The email exceeds a size limit.
     case tooLarge
     /// The server refuses the client, the sender or the content. An operator can repair that.
     case refused
@@ -54,7 +54,7 @@ package enum MailRejection: Hashable, Sendable {
         "mailbox not found", "mailbox does not exist", "mailbox disabled", "mailbox is disabled",
         "account does not exist", "tried to reach does not exist", "unknown local part",
     ]
-    /// These do not tell an unknown mailbox from a fault in the recipient's DNS or directory.
+    /// These phrases do not distinguish an unknown mailbox from a fault in the recipient's DNS or directory.
     private static let badAddressPhrases = [
         "unrouteable address", "mailbox unavailable", "recipient address rejected access denied",
     ]

@@ -3,9 +3,9 @@ package import DomainCore
 import KVStore
 import Synchronization  // impure: one flag, which jobs read without suspending
 
-/// Compares a node's mail settings with those that the cluster has been using.
+/// Compares a node's email settings with those that the cluster has been using.
 ///
-/// Nodes with a mail server leave a record in the store. From it, a node without one learns to queue mail instead of
+/// Nodes with a mail server leave a record in the store. From it, a node without one learns to queue email instead of
 /// dropping it, and a node that was set up for a restore learns that it lacks the key of the links already sent.
 package final class MailSetup: Sendable {
     private static let refreshInterval = Duration.hours(1)

@@ -2,10 +2,10 @@ import DomainCore
 import KVStore
 
 extension Transaction {
-    /// Makes a new mail the one whose fate its tracking shows.
+    /// Makes a new email the one whose fate its tracking shows.
     func track(_ new: MailStatus, _ cause: MailCause) async throws(TransactionError) {
         var status = new
-        // A first mail that is a cancellation refers to one from before feature level 4.
+        // A first email that is a cancellation refers to one from before feature level 4.
         let earlier = try await mailStatus(new.tracking)?.freeCancellations
         let initial = cause.isCancellation ? MailStatus.cancellationsPerMail : 0
         status.freeCancellations = cause.payer == nil ? MailStatus.cancellationsPerMail : earlier ?? initial
@@ -32,7 +32,7 @@ extension Transaction {
 }
 
 extension TemplateCatalog {
-    /// Stores the fate of a tracked mail, unless a later one has replaced it, and reports a failure to its capability.
+    /// Stores the fate of a tracked email, unless a later one has replaced it, and reports a failure to its capability.
     func record(
         _ fate: MailFate,
         until: Instant? = nil,
@@ -54,7 +54,7 @@ extension TemplateCatalog {
     }
 }
 
-/// Reports a tracked mail that failed before it was queued. The ``Notifier`` knows no capabilities to report to.
+/// Reports a tracked email that failed before it was queued. The ``Notifier`` knows no capabilities to report to.
 struct MailNotQueued: Job {
     static let kind = JobKind(117, "mail-not-queued")
     let status: MailStatus
@@ -75,12 +75,12 @@ struct MailNotQueued: Job {
 }
 
 extension CallResult {
-    /// The result of a mail that its capability no longer wants to send.
+    /// The result of an email that its capability no longer wants to send.
     static let obsolete = CallResult.refusedForGood(reason: "The mail is no longer relevant.")
     static let blockedAddress = CallResult.refusedForGood(reason: "Mail to this address is refused.")
     static let optedOut = CallResult.refusedForGood(reason: "The recipient has opted out of this mail.")
 
-    /// The fate of a mail whose last attempt had this result.
+    /// The fate of an email whose last attempt had this result.
     var mailFate: MailFate {
         switch self {
         case .done: .sent

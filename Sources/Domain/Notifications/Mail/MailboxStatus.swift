@@ -2,17 +2,19 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// Why an address without an account gets no mail. The key holds only a fingerprint of the address.
+/// The opt-outs and the bounce of an address. Users' opt-outs from one sender are stored here too. The key holds only a
+/// fingerprint of the address.
 ///
 /// An opt-out is stored for the address without its `+tag`, so that a sender cannot evade it. A bounce is stored for
 /// the exact address, so that a sender cannot silence a mailbox by way of a tag that its server rejects.
 struct MailboxStatus: Record, Hashable {
-    /// The raw values of the topics that the recipient has opted out of.
+    /// The raw values of the topics that the recipient has opted out of. A value with the highest bit set names a
+    /// sender.
     var stoppedTopics: [UInt64] = []
     var bouncedAt: Instant?
     var unknownFields = UnknownFields()
 
-    /// How long a bounce suppresses mail. It must expire, because the recipient has no settings in which to clear it.
+    /// How long a bounce suppresses email. It must expire, because the recipient has no settings in which to clear it.
     static let bouncePeriod = Duration.days(30)
     static let optOutPurpose = "opt-out"
     static let bouncePurpose = "bounce"
@@ -37,7 +39,7 @@ struct MailboxStatus: Record, Hashable {
 }
 
 extension Transaction {
-    /// Suppresses optional mail on a topic to an address without an account.
+    /// Suppresses optional email on a topic to an address without an account.
     func optOut(mailbox fingerprint: UInt64, of topic: UInt64) async throws {
         let key = MailboxStatus.key(fingerprint)
         var status = try await record(MailboxStatus.self, at: key)?.record ?? MailboxStatus()
@@ -46,7 +48,7 @@ extension Transaction {
         put(status, at: key)
     }
 
-    /// Suppresses all mail to an address without an account, for ``MailboxStatus/bouncePeriod``.
+    /// Suppresses all email to an address without an account, for ``MailboxStatus/bouncePeriod``.
     func markBounced(address fingerprint: UInt64, at now: Instant) async throws {
         let key = MailboxStatus.key(fingerprint)
         var status = try await record(MailboxStatus.self, at: key)?.record ?? MailboxStatus()

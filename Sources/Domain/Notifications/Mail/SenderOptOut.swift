@@ -2,7 +2,7 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// Lets a user stop one sender's mails of one kind, in a topic that they cannot turn off.
+/// Lets a user stop one sender's emails of one kind, in a topic that they cannot turn off.
 struct SenderOptOut {
     private let mailbox: UInt64
     private let scope: UInt64

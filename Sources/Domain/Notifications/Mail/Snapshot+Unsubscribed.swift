@@ -3,7 +3,7 @@ package import DomainCore
 package import KVStore
 
 extension Snapshot {
-    /// Returns the addresses that have opted out of an organization's mails, or of all mail on their topic.
+    /// Returns the addresses that have opted out of an organization's emails, or of all email on their topic.
     /// See ``AddressMail/sender``.
     package func unsubscribed(
         among addresses: [String],
@@ -25,6 +25,6 @@ extension Snapshot {
 }
 
 extension OrganizationID {
-    /// Stands among the topics in a ``MailboxStatus``. No topic and no id has the highest bit.
+    /// The value for this organization in ``MailboxStatus/stoppedTopics``. No topic and no id has the highest bit.
     var optOutScope: UInt64 { rawValue | 1 << 63 }
 }

@@ -6,11 +6,11 @@ package protocol TestModeProvider: Capability {
     static func testMode(in registry: ServiceRegistry) -> @Sendable () async -> Bool
 }
 
-/// The line that opens a receipt, and any other mail that names an amount, while the cluster is in test mode.
+/// The line that opens a receipt, and any other email that names an amount, while the cluster is in test mode.
 struct TestModeNote: Sendable {
     let isTestMode: @Sendable () async -> Bool
 
-    /// Returns the note followed by an empty line, or an empty string if the mail needs none.
+    /// Returns the note followed by an empty line, or an empty string if the email needs none.
     func text(for notice: Notice, _ facts: [NoticeArgument], in language: Language) async -> String {
         let namesAmount = facts.contains { fact in
             switch fact.value {

@@ -1,9 +1,9 @@
 package import DomainCore
 import KVStore
 
-/// The mail that the mail server has not accepted so far, whichever node tried to send it.
+/// The email that the mail server has not accepted so far, whichever node tried to send it.
 package struct WaitingMail: Sendable {
-    /// One mail and its last attempt.
+    /// One email and its last attempt.
     package struct Item: Sendable {
         package let createdAt: Instant
         package let lastTry: Instant
@@ -15,7 +15,8 @@ package struct WaitingMail: Sendable {
         package var party: FailureParty { MailDeferral(reason).party }
     }
 
-    /// A sample, with the latest attempt first. Mail behind an open circuit breaker has no attempt and is not included.
+    /// A sample, with the latest attempt first. Email behind an open circuit breaker has no attempt and is not
+    /// included.
     package let items: [Item]
     /// The time of the read.
     package let at: Instant
@@ -30,7 +31,7 @@ package struct WaitingMail: Sendable {
 }
 
 extension Transaction {
-    /// Updates the index after an attempt. Mail that is accepted at its first attempt costs no write.
+    /// Updates the index after an attempt. Email that is accepted at its first attempt costs no write.
     func updateWaitingMail(_ delivery: Delivery) {
         guard delivery.channel == .email else { return }
         if delivery.status == .waiting {

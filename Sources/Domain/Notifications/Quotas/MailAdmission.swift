@@ -2,13 +2,13 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// Holds a mail until the quotas have room for it.
+/// Holds an email until the quotas have room for it.
 ///
-///     any home                  the payer's home                the mail's home
+///     any home                  the payer's home                the email's home
 ///     Notifier ──▶ MailAdmission ──▶ counts it ──▶ DeliveryJob or AddressMailJob
 ///                        ▲──── no room: later
 ///
-/// One worker therefore counts all of an account's mail, in batches, and the jobs that produce mail share no row.
+/// One worker therefore counts all of an account's email, in batches, and the jobs that produce email share no row.
 struct MailAdmission: Job {
     static let kind = JobKind(116, "mail-admission")
 
@@ -16,14 +16,15 @@ struct MailAdmission: Job {
     let createdAt: Instant
     let payer: MailPayer
     let isCancellation: Bool
-    /// Nil for a mail to a user, which is the ``Delivery`` with this id.
+    /// Nil for an email to a user, which is the ``Delivery`` with this id.
     let mail: AddressMail?
+    /// Whether the email has already been postponed for lack of quota.
     var isDelayed = false
     var unknownFields = UnknownFields()
 
     var subject: UInt64 { id.rawValue }
 
-    /// Returns nil if the mail counts against no account.
+    /// Returns nil if the email counts against no account.
     init?(_ id: DeliveryID, _ cause: MailCause, mail: AddressMail? = nil, at now: Instant) {
         guard let payer = cause.payer else { return nil }
         self.id = id

@@ -2,14 +2,14 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// Runs ``MailAdmission`` jobs: sends, delays or gives up each mail.
+/// Runs ``MailAdmission`` jobs: sends, delays or gives up each email.
 struct MailAdmitter: Sendable {
     static let maxDelay = Duration.days(7)
 
     let notifier: Notifier
     let templates: TemplateCatalog
 
-    /// A mail of either kind that has not been attempted.
+    /// An email of either kind that has not been attempted.
     private struct Candidate {
         let mailbox: Notifier.Mailbox
         let tracking: MailTracking?
@@ -51,7 +51,7 @@ struct MailAdmitter: Sendable {
         if try await allowances[0].isUsedUp(at: now, txn) { try await notifySender(of: job, tier, at: now, txn) }
     }
 
-    /// Notifies staff once a day that their organization's mail is waiting for their own quota.
+    /// Notifies staff once a day that their organization's email is waiting for their own quota.
     private func notifySender(
         of job: MailAdmission,
         _ tier: Quotas.Tier,
@@ -99,7 +99,7 @@ struct MailAdmitter: Sendable {
 
     private func send(_ job: MailAdmission, _ mail: Candidate, at now: Instant, _ txn: Transaction) async throws {
         if let delivery = mail.delivery {
-            // Mail that somebody else has caused must not delay a sign-in link.
+            // Email that somebody else has caused must not delay a sign-in link.
             let isBulk = templates.all.contains { $0.name == delivery.kind && $0.mailPriority == .bulk }
             try txn.schedule(delivery, isBulk ? .bulk : .transactional, due: now)
         }

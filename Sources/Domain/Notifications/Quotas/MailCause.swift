@@ -1,16 +1,17 @@
 package import DomainCore
 
-/// Who caused a mail, which decides the quota that it counts against. No mail can be created without one.
+/// The cause of an email, which decides the quota that it counts against. No email can be created without one.
 ///
 /// A cause that names no user is an exemption from the sender's quota, and its template must declare it.
 package enum MailCause: Hashable, Sendable {
-    /// A user, and the recipient did not ask for it. Beyond the user's quota, it is delayed.
+    /// A user caused the email, and its recipient did not ask for it. Beyond the user's quota, the email is delayed.
     case account(UserID, for: OrganizationID? = nil)
-    /// A user withdraws an earlier mail with the same ``MailTracking``. It counts only if that one has not gone out.
+    /// A user withdraws an earlier email with the same ``MailTracking``. The first ``MailStatus/cancellationsPerMail``
+    /// cancellations of an email that has gone out are free.
     case cancellation(by: UserID, for: OrganizationID? = nil)
-    /// A user whose request has already counted it, with `Quotas.reserveMail`.
+    /// The request has already counted the email, with `Quotas.reserveMail`.
     case reserved
-    /// The recipient did it, or signed up for it.
+    /// The recipient caused the email or signed up for it, or it is a warning to them.
     case recipient
     /// An admin or a support agent of the site.
     case staff
@@ -18,15 +19,16 @@ package enum MailCause: Hashable, Sendable {
     case visitor
     /// A payment by card, or a refund of one. Never withheld.
     case cardPayment
-    /// A payment from the recipient's wallet, or a refund of one. Such money can go round for free, so the mail counts
+    /// A payment from the recipient's wallet, or a refund of one. Such money can go round for free, so the email counts
     /// against their own quota until their address is confirmed.
     case walletPayment
 
-    /// The cause of a receipt. That of a free ticket is an ordinary mail.
+    /// Returns the cause of a receipt. The receipt for a free ticket does not count as a payment.
     package static func payment(of amount: Int64, byCard: Bool) -> MailCause {
         amount == 0 ? .recipient : byCard ? .cardPayment : .walletPayment
     }
 
+    /// The account whose quota the email counts against, or nil if the cause is exempt.
     var payer: MailPayer? {
         switch self {
         case .account(let user, let organization), .cancellation(let user, let organization):
@@ -51,7 +53,7 @@ extension Notice {
     func allows(_ cause: MailCause) -> Bool { cause.payer != nil || exemptions.contains(cause) }
 }
 
-/// A programming error: a mail would count against nobody's quota, and its template does not declare that.
+/// A programming error: an email would count against nobody's quota, and its template does not declare that.
 struct UndeclaredExemption: Error, CustomStringConvertible {
     let notice: UInt64
     let cause: MailCause
@@ -59,7 +61,7 @@ struct UndeclaredExemption: Error, CustomStringConvertible {
     var description: String { "notification template \(notice) is not exempt from the quota for the cause \(cause)" }
 }
 
-/// The account that a mail counts against, and the organization for which it acted.
+/// The account that an email counts against, and the organization for which it acted.
 struct MailPayer: Hashable, Sendable {
     let user: UserID
     let organization: OrganizationID?

@@ -1,7 +1,7 @@
 import KVStore
 
 extension FeatureLevel {
-    /// The notification that a sender's mail is delayed.
+    /// The notification that a sender's email is delayed.
     static let delayNotices: FeatureLevel = 5
 }
 

@@ -4,13 +4,13 @@ package import KVStore
 
 /// What an account has used of its quotas.
 package struct QuotaUsage: Sendable {
-    /// Delayed mails are counted up to this number.
+    /// Delayed emails are counted up to this number.
     package static let maxDelayedMails = 1_000
 
     package let tier: Quotas.Tier
     package let mailsPerDay: Int
     package let usedMails: Int
-    /// The end of the 24 hours that began with the first counted mail. Nil if there was none.
+    /// The end of the 24 hours that began with the first counted email. Nil if there was none.
     package let renewsAt: Instant?
     package let delayedMails: Int
     package let storageBytes: Int

@@ -11,7 +11,7 @@ extension Language {
         }
     }
 
-    /// `1 March 2026`.
+    /// Formats a date as `1 March 2026`.
     package func text(of date: CalendarDate) -> String {
         let months = choose(
             en: "January February March April May June July August September October November December",
@@ -28,7 +28,7 @@ extension Language {
         }
     }
 
-    /// `Sunday 1 March 2026`.
+    /// Formats a date as `Sunday 1 March 2026`.
     package func textWithWeekday(of date: CalendarDate) -> String {
         let weekdays = choose(
             en: "Monday Tuesday Wednesday Thursday Friday Saturday Sunday",
@@ -39,7 +39,7 @@ extension Language {
         return "\(weekdays.split(separator: " ")[date.dayOfWeek.rawValue]) \(text(of: date))"
     }
 
-    /// `1 March 2026, 12:00 (Europe/London)`.
+    /// Formats a time as `1 March 2026, 12:00 (Europe/London)`.
     package func text(of instant: Instant, in zone: NamedTimeZone) -> String {
         let time = zone.localTime(at: instant)
         return "\(text(of: time.date)), \(time.description.suffix(5)) (\(zone.label))"

@@ -15,7 +15,7 @@ extension Currency {
     package var minorUnitsPerUnit: Int64 { (0..<exponent).reduce(1) { unit, _ in unit * 10 } }
 }
 
-/// Amounts as pages and mails show them.
+/// Amounts as pages and emails show them.
 extension Money {
     /// Omits a zero fraction: `£1,100`, `£12.50`, or `12,50 €` in German.
     package func formatted(in language: Language) -> String {

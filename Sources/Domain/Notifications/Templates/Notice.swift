@@ -19,7 +19,7 @@ public struct Notice: Sendable {
     var people: [String: Person] = [:]
     /// The causes without a payer that it may be sent with. See ``exempt(_:)``.
     var exemptions: [MailCause] = []
-    /// The label of the mail's button. See ``action(en:de:es:fr:)``.
+    /// The label of the email's button. See ``action(en:de:es:fr:)``.
     private(set) var actions: [Language: String] = [:]
     /// Translations for text arguments that have one of a few fixed values, by argument name and value.
     private var phrases: [String: [String: [Language: String]]] = [:]
@@ -33,7 +33,7 @@ public struct Notice: Sendable {
         case untilArgument(String)
     }
 
-    /// A title, a body, and an optional different body for mail. `{name}` is a placeholder for an argument.
+    /// A title, a body, and an optional different body for email. `{name}` is a placeholder for an argument.
     package struct Translation: Sendable {
         let title: String
         package let text: String
@@ -61,8 +61,8 @@ public struct Notice: Sendable {
         return notice
     }
 
-    /// Returns the template with a label for its mail's button, which is the first link to this site. The label may have
-    /// placeholders. A short line that ends in a colon, directly above the link, takes precedence.
+    /// Returns the template with a label for its email's button, which is the first link to this site. The label may
+    /// have placeholders. A short line that ends in a colon, directly above the link, takes precedence.
     package func action(en: String, de: String, es: String, fr: String) -> Notice {
         var notice = self
         notice.actions = [.english: en, .german: de, .spanish: es, .french: fr]
@@ -92,7 +92,7 @@ public struct Notice: Sendable {
         return notice
     }
 
-    /// Returns the template marked as not waiting behind bulk mail, unlike the others of its topic.
+    /// Returns the template marked as not waiting behind bulk email, unlike the others of its topic.
     func prompt() -> Notice {
         var notice = self
         notice.priority = .transactional
@@ -144,11 +144,11 @@ public struct Notice: Sendable {
 
 /// A category of notifications. Users choose the channels for each topic.
 public enum Topic: UInt64, Hashable, Sendable, CaseIterable {
-    /// Sign-up and passwords.
+    /// Sign-in and account security, and warnings to owners and admins.
     case account = 1
     /// Payments and purchases.
     case receipts = 2
-    /// Changes to events.
+    /// News about events and organizations, including members and webhooks.
     case events = 3
     /// Offers that expire soon.
     case offers = 4
@@ -162,7 +162,7 @@ public enum Topic: UInt64, Hashable, Sendable, CaseIterable {
     /// The name used in the API.
     public var name: String { "\(self)" }
 
-    /// Whether users cannot turn off mail for this topic.
+    /// Whether users cannot turn off email for this topic.
     public var isAlwaysMailed: Bool { self == .account || self == .receipts }
 }
 
@@ -173,7 +173,7 @@ public enum Channel: UInt64, Hashable, Sendable, CaseIterable {
     case email = 2
     /// A text message to a phone.
     case sms = 3
-    /// A push message to an app on a device.
+    /// A push message to an app or a browser.
     case push = 4
     /// An HTTP request to an organization's server.
     case webhook = 5

@@ -8,16 +8,16 @@ public struct NoticeText: Hashable, Sendable {
     public let title: String
     /// The body text.
     public let text: String
-    /// The body text for mail.
+    /// The body text for email.
     public internal(set) var mailText: String
-    /// The label of the mail's button.
+    /// The label of the email's button.
     let action: String?
 
     /// Renders a notice.
     ///
     /// - Parameters:
     ///   - names: The names of the template's people, by argument.
-    ///   - links: Arguments that appear only in the mail and are not stored.
+    ///   - links: Arguments that appear only in the email and are not stored.
     ///   - amount: Formats an amount. The default suits API clients and text messages, whose alphabet lacks most symbols.
     init(
         _ notice: Notice,

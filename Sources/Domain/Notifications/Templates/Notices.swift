@@ -4,7 +4,7 @@ package enum Notices {}
 // MARK: Accounts
 
 extension Notices {
-    /// `{confirmation}` is the mail text of ``confirmEmail``, or empty.
+    /// `{confirmation}` is the email text of ``confirmEmail``, or empty.
     static let welcome = Notice(
         1,
         "welcome",

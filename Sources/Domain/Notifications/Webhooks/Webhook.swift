@@ -1,6 +1,6 @@
 public import DomainCore
 
-/// An organization's endpoint that is notified of changes to its events.
+/// An organization's endpoint that receives a request for each ``WebhookEventType`` that it subscribes to.
 public struct Webhook: Record, Hashable {
     public let id: WebhookID
     public let organization: OrganizationID
@@ -9,7 +9,7 @@ public struct Webhook: Record, Hashable {
     public internal(set) var events: [WebhookEvent]? {
         didSet { unknownEvents = [] }
     }
-    /// Subscribed types that are no ``WebhookEvent``, which are kept until a manager replaces ``events``.
+    /// Subscribed types that ``WebhookEvent`` has no case for. They are kept until a manager replaces ``events``.
     var unknownEvents: [UInt64] = []
     public internal(set) var status: Status
     public let createdAt: Instant
@@ -27,9 +27,8 @@ public struct Webhook: Record, Hashable {
 
     /// Whether a webhook receives requests.
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
-        /// The webhook receives requests.
         case active = 1
-        /// The webhook was disabled by a manager, or automatically after failures.
+        /// The webhook was disabled by a manager, after failures, or because its author is no longer a manager.
         case disabled = 2
 
         /// The name used in the API.

@@ -1,7 +1,7 @@
 import DomainAccounts
 import DomainCore
 
-/// The event types that a webhook can subscribe to.
+/// The first event types that a webhook can subscribe to. ``WebhookEventType`` has all of them.
 public enum WebhookEvent: UInt64, Hashable, Sendable, CaseIterable {
     /// One of the organization's events received a donation.
     case donationReceived = 1
