@@ -134,7 +134,7 @@ tools: packages # build the tools of the nightly tier and of the benchmarks
 # Tests with servers run apart from the CPU-bound ones, so that they do not miss their deadlines.
 SWIFT_TESTS = GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=4096:glibc.malloc.top_pad=16777216 \
 	.build/release/galaPackageTests.xctest --testing-library swift-testing
-ROUTER_TESTS = ^API(?!Server)[A-Za-z]*Tests\.
+ROUTER_TESTS = ^API(?!HTTPServer)[A-Za-z]*Tests\.
 COMPUTING_TESTS = ^(Raft|KVStore|KVService|Simulation|Domain|DomainSimulation|TransactionExplorer)Tests\.
 
 # Many of these hold a whole site in memory. Started all at once, they starve each other until their timeouts expire.
