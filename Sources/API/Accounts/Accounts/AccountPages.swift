@@ -216,7 +216,7 @@ struct AccountPages: PlatformPageGroup {
 
     @Sendable private func changeSettings(_ call: PageCall) async throws -> PageReply {
         let user = try call.user()
-        // Check the profile now: the profile update would reject it only after the preferences have been saved.
+        // Validate the profile now: the profile update would reject it only after the preferences have been saved.
         let storedEmail = try await users.accounts.user(user).record.profile.email
         let settings = try call.read { Settings.read(&$0, storedEmail: storedEmail, now: platform.services.now) }
         let versions = (call.form.text("version") ?? "").split(separator: ".").compactMap { UInt64($0) }
@@ -228,7 +228,8 @@ struct AccountPages: PlatformPageGroup {
             }
         }
         if FoldedAddress(settings.email) != FoldedAddress(storedEmail) {
-            // Saving the preferences would outdate the form that is repeated after the login.
+            // Ask for a new login before saving anything. Saved preferences would make the form stale when it is
+            // resubmitted after the login.
             try await platform.services.requireLogin(for: .addressChanged(withPassword: verified != nil))
         }
         let inbox = platform.notifications.inbox

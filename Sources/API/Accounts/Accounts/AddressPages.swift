@@ -5,7 +5,7 @@ import HTTPTypes
 
 /// Confirming an email address or phone number, and undoing a change of address.
 ///
-/// Opening a mailed link only shows a button, because mail scanners open links.
+/// Opening an emailed link only shows a button, because mail scanners open links.
 struct AddressPages: PlatformPageGroup {
     private let users: UserAccounts
     private let sessions: Sessions
@@ -106,7 +106,7 @@ struct AddressPages: PlatformPageGroup {
     @Sendable private func restore(_ call: PageCall) async throws -> PageReply {
         let (user, former) = try await notifications.links.change(Self.token(call))
         users.revocations.note(try await users.accounts.undoAddressChange(former.id, of: user.id))
-        // A redirect, so that the result is not shown with the session that has just ended.
+        // Redirect, so that the result is not shown with the session that has just ended.
         return .redirect("/sign-in?restored")
     }
 

@@ -62,7 +62,7 @@ struct SecondFactorPages: PlatformPageGroup {
 
     private struct SetupView {
         let picture: String
-        /// In groups of four characters.
+        /// The secret in groups of four characters, for typing.
         let secret: String
         let uri: String
     }
@@ -91,7 +91,7 @@ struct SecondFactorPages: PlatformPageGroup {
         let (codes, revocation) = try await users.accounts.activateSecondFactor(code, of: user, in: session)
         users.revocations.note(revocation)
         var reply = Self.page(of: codes)
-        // The admin role may have been waiting for this.
+        // Drop the access token, so that the next one has any admin role that was withheld for lack of a second factor.
         reply.cookie = browsers.droppingAccessToken(call.request)
         return reply
     }

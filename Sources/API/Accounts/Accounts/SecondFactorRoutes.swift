@@ -18,6 +18,7 @@ struct SecondFactorRoutes: RouteGroup {
     private let users: UserAccounts
     private let sessions: Sessions
     private let issuer: String
+    /// False if the node serves only the store, without Gala's site.
     private let hasSite: Bool
 
     init?(_ services: APIServices) {

@@ -8,9 +8,10 @@ struct SecurityView: Sendable {
         let isConfirmed: Bool
     }
 
-    /// Nil if it cannot be confirmed on this site, as is `phone`.
+    /// Nil if this site cannot confirm email addresses. The same holds for ``phone`` and phone numbers.
     let email: Address?
     let phone: Address?
+    /// Whether the phone number has replied STOP to a text message.
     let hasStoppedTexts: Bool
     let showsAddresses: Bool
     let wasSent: Bool

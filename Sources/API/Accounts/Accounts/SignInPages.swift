@@ -36,8 +36,10 @@ struct SignInPages: PageGroup {
 
     // MARK: Sign-in
 
+    /// The view of the sign-in and sign-up pages. `query` carries the page to return to afterwards.
     private struct NextQuery {
         let query: String
+        /// Whether the visitor has just undone a change of their email address.
         var wasRestored = false
     }
 

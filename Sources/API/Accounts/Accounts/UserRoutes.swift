@@ -16,6 +16,7 @@ struct UserRoutes: RouteGroup {
     private let sessions: Sessions
     private let signUps: SignUps
     private let limiter: RateLimiter
+    /// False if the node serves only the store, without Gala's site. Only admins can then create users.
     private let hasSite: Bool
 
     init?(_ services: APIServices) {

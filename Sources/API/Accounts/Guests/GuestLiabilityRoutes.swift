@@ -75,7 +75,7 @@ package struct GuestLiabilityRoutes: PlatformRouteGroup {
 }
 
 extension GuestLiability {
-    /// Says whom to pay.
+    /// The guest's email address or, for an erased guest, how to find the payer at the gateway.
     package var payee: String {
         email ?? "An erased guest. Find the payer at the payment gateway: \(intents.joined(separator: ", "))"
     }

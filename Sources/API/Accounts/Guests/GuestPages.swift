@@ -5,7 +5,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// How guests come back: by the link in a mail, or by a sign-in link that they ask for.
+/// The pages on which guests return by an emailed link or a sign-in link, and export or erase their data.
 struct GuestPages: PlatformPageGroup {
     private let guests: GuestVisits
     private let sessions: PageSessions
@@ -77,7 +77,7 @@ struct GuestPages: PlatformPageGroup {
 
     private struct SignInView { let link: String }
 
-    /// Only the button uses the link, because mail filters open links.
+    /// Shows a button that signs the guest in. Opening the link does not use it up, because mail scanners open links.
     @Sendable private func showSignIn(_ call: PageCall) async throws -> PageReply {
         let view = SignInView(link: call.query["token"] ?? call.form.text("link") ?? "")
         return PageReply.page("guest-sign-in-link", view, title: tr("Your gifts and tickets")).uncached
@@ -93,7 +93,7 @@ struct GuestPages: PlatformPageGroup {
             return Self.invalidLink(tr("A sign-in link works once, for an hour."))
         }
         var reply = sessions.adding(pass, to: .redirect("/me/gifts"), call.request)
-        // The lists would otherwise be those of an account that is signed in.
+        // Sign the account out. Otherwise the lists would show the account's gifts and tickets, not the guest's.
         if call.isSignedIn { reply.cookie = .remove }
         return reply
     }

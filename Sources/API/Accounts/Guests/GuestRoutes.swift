@@ -5,7 +5,7 @@ package import APISiteServices
 import HTTPTypes
 import Hummingbird
 
-/// Tokens for people without an account.
+/// Tokens for guests, who give and buy without an account, and the export and erasure of their data.
 package struct GuestRoutes: PlatformRouteGroup {
     package static let title = "Guests"
     package static let about = """
@@ -109,7 +109,7 @@ package struct GuestRoutes: PlatformRouteGroup {
         ]
     }
 
-    /// Accounts have their own routes, which ask for the password.
+    /// Returns the calling guest. An account gets 403: it has its own routes, whose erasure asks for the password.
     private static func guest(_ call: Call<Void>) throws(Problem) -> UserID {
         guard let pass = call.context.caller?.guest else { throw .forbidden }
         return pass.user

@@ -1,7 +1,8 @@
 import APIPageFramework
 import APISiteServices
 
-/// Lets users clear the bounce mark of their address. The button is on the settings page.
+/// Lets users clear the bounce mark, which stops email to an address that the mail server reported as unknown. The
+/// button is on the settings page.
 struct BouncePages: SimplePageGroup {
     let platform: Platform
     private var bounces: Bounces { platform.notifications.bounces }

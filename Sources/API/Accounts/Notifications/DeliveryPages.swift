@@ -48,7 +48,8 @@ struct DeliveryPages: SimplePageGroup {
         return .page("console-deliveries", view, title: "Sent messages")
     }
 
-    /// A guest who has only given anonymously gets the same result as an unknown address.
+    /// Returns the latest deliveries to a user name or an email address, except those about anonymous gifts. A guest
+    /// who has only given anonymously thus looks like an unknown address.
     private func latest(to recipient: String, _ filter: Deliveries.Filter) async throws -> [Delivery] {
         var found: [Delivery] = []
         for user in try await users(recipient) {

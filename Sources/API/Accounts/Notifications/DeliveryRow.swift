@@ -35,7 +35,7 @@ struct DeliveryRow: Sendable {
         do {
             _ = try await redeliver(id)
         } catch let error as DomainError where error.matches(.illegalTransition) {
-            // It is already on its way, as after a double click.
+            // The delivery is already being sent, as after a double click.
         }
     }
 }

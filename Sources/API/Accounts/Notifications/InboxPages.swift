@@ -38,7 +38,8 @@ struct InboxPages: SimplePageGroup {
 
     private struct View: Sendable {
         let rows: [Row]
-        /// The newest notification on the page, if it is unread. One that arrives later then stays unread.
+        /// The id up to which the button marks notifications as read: the newest on the page, if it is unread. A
+        /// notification that arrives later stays unread.
         let upTo: String?
         let isFirstPage: Bool
         let more: String?

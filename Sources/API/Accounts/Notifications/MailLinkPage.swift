@@ -4,7 +4,7 @@ import APISiteServices
 import HTTPTypes
 import Hummingbird
 
-/// The landing page of a link in a mail. It looks like the other pages but uses no session: its URL contains a token.
+/// The landing page of a link in an email. It looks like the other pages but uses no session: its URL contains a token.
 struct MailLinkPage: Sendable {
     private let template: String
     private let view: any Sendable
@@ -24,6 +24,7 @@ struct MailLinkPage: Sendable {
         PageLanguage.$current.withValue(PageLanguage.of(request)) { make() }
     }
 
+    /// Returns the page with the site's branding and, in test mode, its notice.
     func framed(by platform: Platform) async -> MailLinkPage {
         var page = self
         page.isTestMode = await platform.payments.ledger.lastKnownMode == .test

@@ -3,7 +3,7 @@ import APISiteServices
 import HTTPTypes
 import Hummingbird
 
-/// The targets of links in mails.
+/// The pages that emails link to for resetting a password and for unsubscribing.
 struct MailLinkRoutes: SimpleRouteGroup {
     static let title = "Links in mails"
     static let about = """

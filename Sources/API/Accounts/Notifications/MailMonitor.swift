@@ -1,7 +1,7 @@
 import APIRequestHandling
 import APISiteServices
 
-/// Reports the cluster's waiting mail to `galactl doctor` and in metrics.
+/// Reports the emails that wait after a failed attempt to `galactl doctor` and in metrics.
 actor MailMonitor {
     private static let refreshInterval = Duration.seconds(5)
 
@@ -28,7 +28,8 @@ actor MailMonitor {
         )
     }
 
-    /// A mistyped address or a short throttling leaves nothing to repair.
+    /// Checks emails that the mail server has only deferred. A mistyped address or brief throttling needs no repair, so
+    /// only throttling for over an hour is a warning.
     private static func check(delays waiting: WaitingMail) -> SetupCheck {
         let overdue = waiting.items.first {
             $0.party == .throttle && waiting.at.duration(since: $0.createdAt) > .hours(1)

@@ -20,6 +20,7 @@ struct PushPages: SimplePageGroup {
         ]
     }
 
+    /// Registers a browser. With the field `renewal`, it renews the session's existing subscription instead.
     @Sendable private func subscribe(_ call: PageCall) async throws -> PageReply {
         let (user, session) = try call.session()
         let address = WebPushAddress(

@@ -21,6 +21,7 @@ struct WebhookPages: SimplePageGroup {
         let url: String
         let added: String
         let isActive: Bool
+        /// Whether the webhook was disabled because its manager was removed.
         let isPaused: Bool
 
         init(_ webhook: Webhook) {
@@ -45,7 +46,7 @@ struct WebhookPages: SimplePageGroup {
         }
     }
 
-    /// Returns nil for the defaults.
+    /// Returns the ticked event types, or nil if none or exactly the defaults are ticked.
     private static func tickedTypes(in form: Form) -> [WebhookEventType]? {
         let types = WebhookEventType.allCases.filter { form.isTicked($0.name) }
         return types.isEmpty || types == WebhookEventType.defaults ? nil : types
@@ -82,7 +83,7 @@ struct WebhookPages: SimplePageGroup {
     @Sendable private func add(_ call: PageCall) async throws -> PageReply {
         let known = try await all(call)
         let (url, types) = try call.read(Self.read)
-        // The reply shows the secret and is no redirect, so a reload submits the form again.
+        // The reply shows the secret and is not a redirect, so a reload submits the form again.
         guard !known.contains(where: { $0.url == url }) else {
             let detail = "A webhook already has this URL. Open it to change it or to get a new secret."
             throw call.form.rejecting("url", "URL", detail, status: 409)
@@ -159,7 +160,8 @@ struct WebhookPages: SimplePageGroup {
     }
 
     private func edit(_ stored: Stored<Webhook>, _ call: PageCall) async throws -> PageReply {
-        // This also keeps a reload from replacing the secret twice, which would end the overlap with the one in use.
+        // The version check also keeps a reload from replacing the secret twice, which would end the overlap with the
+        // secret in use.
         guard call.form.text("version") == "\(stored.version.rawValue)" else { throw DomainError.stale }
         let webhook = stored.record
         let user = try call.user()

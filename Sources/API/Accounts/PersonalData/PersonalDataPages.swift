@@ -39,6 +39,7 @@ struct PersonalDataPages: PageGroup {
         return .page("personal-data", title: tr("Your data"))
     }
 
+    /// The page for reviewing the API keys that outlive an admin's account; nil if there are none.
     private struct Deletion { let keysPage: String? }
 
     @Sendable private func showDeletion(_ call: PageCall) async throws -> PageReply {
@@ -57,7 +58,7 @@ struct PersonalDataPages: PageGroup {
             form.refuse("password", tr("Password"), tr("The password is incorrect."))
             throw FormRejection(form: form, status: 403)
         }
-        // The browser keeps pages for its back button.
+        // `Clear-Site-Data` removes the personal pages that the browser keeps for its back button.
         let headers: HTTPFields = [
             .location: "/account-deleted", .cacheControl: "no-store", .clearSiteData: "\"cache\"",
         ]

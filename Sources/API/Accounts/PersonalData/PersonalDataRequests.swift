@@ -5,7 +5,7 @@ package import Hummingbird
 import KVStore
 import NIOCore
 
-/// The requests for a user's export and erasure, for routes and pages alike.
+/// Exports and erases a user's data, for both the routes and the pages.
 package struct PersonalDataRequests: Sendable {
     let data: PersonalData
     private let users: UserAccounts
@@ -37,7 +37,7 @@ package struct PersonalDataRequests: Sendable {
         )
     }
 
-    /// Writes one row a line, so that people can read the file.
+    /// Writes the export with one row on each line, so that people can read the file.
     @concurrent private static func write(
         _ export: PersonalData.Export,
         to writer: inout any ResponseBodyWriter
@@ -74,7 +74,7 @@ package struct PersonalDataRequests: Sendable {
 
     /// Erases the caller.
     ///
-    /// - Returns: Whether all their data is gone. If not, their account is, and a job erases the rest.
+    /// - Returns: Whether all their data is gone. If not, their account is deleted, and a job erases the rest.
     /// - Throws: `wrong-password`, and the errors of ``PersonalData/beginErasure(of:by:passwordHash:)``.
     package func erase(_ user: UserID, password: String, address: String) async throws -> Bool {
         let hash = try await sessions.verifyPassword(password, of: user, address: address).passwordHash

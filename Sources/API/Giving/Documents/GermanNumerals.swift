@@ -1,6 +1,6 @@
 package import APISiteServices
 
-/// The German form for donations states the amount in words.
+/// Spells out amounts in German, because the German tax receipt states the amount in words.
 package enum GermanNumerals {
     private static let units = [
         "", "ein", "zwei", "drei", "vier", "fünf", "sechs", "sieben", "acht", "neun", "zehn", "elf", "zwölf",
@@ -8,7 +8,7 @@ package enum GermanNumerals {
     ]
     private static let tens = ["zwanzig", "dreißig", "vierzig", "fünfzig", "sechzig", "siebzig", "achtzig", "neunzig"]
 
-    /// Returns nil for another currency than the euro, and from a thousand million euros.
+    /// Returns nil for a currency other than the euro, a negative amount, or a thousand million euros or more.
     package static func words(_ money: Money) -> String? {
         guard money.currency.code == "EUR", (0..<100_000_000_000).contains(money.amount) else { return nil }
         let (euros, cents) = Int(money.amount).quotientAndRemainder(dividingBy: 100)

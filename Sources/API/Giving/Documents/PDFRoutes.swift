@@ -7,7 +7,7 @@ import KVStore
 import Logging
 package import PDF
 
-/// Receipts and tickets as PDF files.
+/// Serves receipts, annual statements and tickets as PDF files.
 package struct PDFRoutes: PlatformRouteGroup {
     package static let title = "Papers"
     package static let about = """

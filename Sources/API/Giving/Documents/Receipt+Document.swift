@@ -32,18 +32,19 @@ extension [Receipt] {
 }
 
 extension Receipt {
-    /// A draft, which is in no register, is numbered by its payment.
+    /// The receipt's number. A draft has no number yet, so it shows the id of its subject, such as the donation.
     package var printedNumber: String { number?.description ?? "\(subject)" }
 
     package var fileName: String { period.map { "gifts-\($0.year)" } ?? "receipt-\(printedNumber)" }
 
-    /// A tax receipt may be valid only in some languages, and a statement has its donor's.
+    /// Returns the language to print in. A tax form may allow only some languages, and a statement uses its donor's.
     func language(for wanted: Language) -> DocumentLanguage {
         let allowed = printedForm?.languages ?? [language ?? wanted]
         return DocumentLanguage(allowed.contains(wanted) ? wanted : allowed[0])
     }
 
-    /// Whether this is a statement whose row says all that a tax receipt does, in a country that accepts such a letter.
+    /// Whether this statement can stand in for `receipt`: it lists the same gifts, and the country accepts such a
+    /// letter as a tax receipt.
     fileprivate func carries(_ receipt: Receipt) -> Bool {
         guard isLetter, isValid, receipt.isValid, receipt.taxForm?.letterNote != nil else { return false }
         return receipt.recipient.name == recipient.name
@@ -154,7 +155,7 @@ extension Receipt {
         if let last = rows.last {
             var terms = ReceiptTerms()
             terms.notes = [last.taxForm?.letterNote, last.settings?.values[.legalText]].compactMap(\.self)
-            // Nobody signs hundreds of letters by hand, so they have no empty line for it.
+            // Nobody signs hundreds of letters by hand, so a letter has no empty line for a signature.
             if let name = last.settings?.values[.signatory] {
                 if last.settings?.signature == nil { terms.notes.append(name) } else { terms.signatory = name }
             }
@@ -171,7 +172,7 @@ extension Receipt {
         return statement
     }
 
-    /// The lines of a receipt have one currency, unlike those of a statement.
+    /// Sums an amount over the lines. Use it only for a receipt, because a statement may mix currencies.
     package func sum(_ amount: (ReceiptLine) -> Int64) -> Money {
         Money(lines.reduce(0) { $0 + amount($1) }, lines[0].money.currency)
     }
@@ -212,6 +213,6 @@ extension ReceiptLine {
 }
 
 extension CalendarDate {
-    /// The date is local already, and documents print such times in UTC.
+    /// The start of the day in milliseconds since 1970. It uses UTC, because the date is already a local one.
     package var midnight: Int64 { Int64(daysSince1970) * .millisecondsPerDay }
 }

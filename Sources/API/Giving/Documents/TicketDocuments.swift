@@ -2,6 +2,7 @@ import APISiteServices
 import DomainDocuments
 import PDF
 
+/// Prints the PDF file that is attached to an email with tickets.
 extension TicketsCapability: MailDocumentProvider {
     static func mailPrinters(_ platform: Platform) -> [String: MailPrinter] {
         let contents = DocumentContents(

@@ -43,7 +43,7 @@ struct DonorPages: PlatformPageGroup {
         let bank: String?
         let receipt: String
         let cause: String
-        /// The URL of the form for a retry; nil if the gift belongs to a recurring gift that has started.
+        /// The URL of the form for a retry; nil if the gift's recurring gift retries automatically.
         let again: String?
         let series: (any Sendable)?
         let progress: CauseProgress?
@@ -57,7 +57,7 @@ struct DonorPages: PlatformPageGroup {
         let share: ShareLinks?
     }
 
-    /// Shows a gift's status. A failure is shown only after the bank has reported it.
+    /// Shows a gift's status. A failure is shown only after the payment has been declined.
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (found, payment) = try await CheckoutView.reading(call) {
             try await platform.donations.status(of: call.id("donation"), by: call.user())
@@ -205,7 +205,7 @@ struct DonorPages: PlatformPageGroup {
         let chargedBack: String?
         /// The URL of the PDF version.
         let document: String
-        /// False under a country profile: only the PDF is laid out for a signature and a tax office.
+        /// False if an organization has chosen a country for its receipts: only the PDF is laid out for a tax office.
         let isPrintable: Bool
     }
 
@@ -250,6 +250,7 @@ package struct GiftRow: Sendable {
     let isDeclined: Bool
     let receipt: String?
     let refunded: String?
+    /// The part of the refunds that has not reached the donor yet. ``refunded`` excludes it.
     let owed: String?
     let chargedBack: String?
 

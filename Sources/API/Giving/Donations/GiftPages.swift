@@ -30,7 +30,7 @@ struct GiftPages: OrganizerPageGroup {
         let message: String?
         /// The donor's options.
         let notes: [String]
-        /// Organizers read a receipt once its donor is erased.
+        /// Whether the row links to the receipt. Organizers may read a receipt only after its donor was erased.
         let hasReceipt: Bool
     }
 

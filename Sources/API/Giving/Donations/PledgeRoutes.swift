@@ -3,7 +3,7 @@ package import APISiteServices
 import HTTPTypes
 import KVStore
 
-/// Matching pledges, and the donors whom a cause may name.
+/// Sponsors' matching pledges, and an event's list of supporters, which names only donors who chose to be named.
 struct PledgeRoutes: SimpleRouteGroup {
     static let title = "Matching pledges"
     static let about = """

@@ -19,7 +19,7 @@ extension ReceivedGift {
 
     package static let erasedDonorText = "Deleted account"
 
-    /// The donor, for organizers.
+    /// The donor's name as organizers see it, or a label that says why there is no name.
     package var donorText: String {
         guard let donor else { return isAnonymous ? "Anonymous" : "Deleted contact" }
         return donor.name ?? (donor.isOperator ? "Operator" : ReceivedGift.erasedDonorText)
@@ -41,6 +41,7 @@ extension ReceivedGift {
     }
 }
 
+/// Formats dates and counts in English, for the organizers' pages.
 package enum DonorsText {
     package static func day(_ date: CalendarDate) -> String { TimeText.Parts(date: date, hour: 0, minute: 0).fullDate }
 

@@ -2,7 +2,7 @@ import APIPageFramework
 import APISiteServices
 
 extension ResultView {
-    /// Describes a gift of which money went back. Returns nil if its causes have all of it.
+    /// Describes a gift that was refunded or charged back, in full or in part. Returns nil for any other gift.
     init?(returned donation: Donation, _ platform: Platform) async throws {
         guard donation.status == .succeeded, donation.refunded > 0 || donation.payment != nil else { return nil }
         let money = try await MoneyStatement(donation, platform)

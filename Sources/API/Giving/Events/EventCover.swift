@@ -4,7 +4,7 @@ package import APISiteServices
 /// The URLs of an event's picture or, if it has none, of its drawn scene.
 package struct EventCover: Sendable {
     let large: String
-    /// For lists.
+    /// The smaller picture, for lists.
     let small: String
     let isPhoto: Bool
 

@@ -2,7 +2,8 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The details of an event, and the currency that a request has named with the goal.
+/// The input of a request that creates or updates an event: its details, and the currency that a request has named with
+/// the goal.
 struct EventInput: Sendable {
     var details: EventDetails
     var goalCurrency: Currency?

@@ -3,7 +3,8 @@ package import APIRequestHandling
 import APISiteServices
 import HTTPTypes
 
-/// `/v1/events`. Events are public. Their organizers can update, close and cancel them.
+/// `/v1/events`. Events are public unless they are drafts or hidden. Their organizers can update, close and cancel
+/// them.
 struct EventRoutes: SimpleRouteGroup {
     static let title = "Events"
     static let about = """

@@ -4,7 +4,7 @@ import HTTPTypes
 import Hummingbird
 import NIOCore
 
-/// Publishing drafts, and the picture and the short URL of an event.
+/// Routes that list and publish drafts, move an event to another organization, and serve its picture and QR code.
 struct PublishingRoutes: SimpleRouteGroup {
     static let title = "Publishing"
     static let about = """

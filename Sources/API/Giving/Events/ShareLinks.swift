@@ -1,8 +1,8 @@
 import APIPageFramework
 package import APISiteServices
 
-/// An event's public URL and links that pass it on, for the partial `share`. They are plain links, so the page loads
-/// nothing from the networks.
+/// An event's public URL and links that share it, for the partial `share`. They are plain links, so the page loads
+/// nothing from social networks.
 package struct ShareLinks: Sendable {
     let url: String
     let subject: String

@@ -6,12 +6,13 @@ import KVStore
 /// Sends the latest state of a topic to all of its viewers on this node.
 ///
 /// One task for each topic waits for a change, renders the state once for each language, and hands it to all clients in
-/// one loop. That never waits for a socket: a ``FeedClient`` buffers, and disconnects a viewer who falls too far behind.
+/// one loop. The loop never waits for a socket: a ``FeedClient`` buffers, and disconnects a viewer who falls too far
+/// behind.
 actor FeedBroadcast<Topic: Hashable & Sendable, State: Sendable> {
     typealias Entry = ChangeBatch<State>.Entry
     typealias Next = @Sendable (Topic, _ after: Timestamp) async throws -> Entry
 
-    /// The client then reconnects, which revalidates its token.
+    /// The maximum duration of a feed. The client then reconnects, which revalidates its token.
     private static var maxDuration: Duration { .minutes(15) }
 
     private final class Viewer {
@@ -88,7 +89,7 @@ actor FeedBroadcast<Topic: Hashable & Sendable, State: Sendable> {
         let channel = channels[topic] ?? Channel(first)
         if channel.task == nil {
             channels[topic] = channel
-            // Detached, because it outlives the request of its first viewer.
+            // The task is detached, because it outlives the request of its first viewer.
             channel.task = Task.detached { await self.broadcast(topic, after: first.at) }
         }
         let viewer = Viewer(client, PageLanguage.current, mayView: mayView)
@@ -106,7 +107,7 @@ actor FeedBroadcast<Topic: Hashable & Sendable, State: Sendable> {
     }
 
     private func broadcast(_ topic: Topic, after start: Timestamp) async {
-        // If it was cancelled before it began, the channel is another task's.
+        // If this task was cancelled before it began, the topic's channel may belong to a newer task.
         guard !Task.isCancelled, let channel = channels[topic] else { return }
         var cursor = start
         while !Task.isCancelled, let entry = try? await next(topic, cursor) {

@@ -9,7 +9,8 @@ package import KVStore
 ///     client C, after 45 ┘
 ///
 /// A read that finds something starts a pause, for which the list's next read waits. So clients get one update in each
-/// interval, and nothing is dropped. A read that was cut off by its limit starts none, or a busy list would fall behind.
+/// interval, and nothing is dropped. A read that was cut off by its limit starts no pause, because otherwise a busy
+/// list would fall behind.
 package actor SharedChangeReader<List: Hashable & Sendable, Item: Sendable> {
     package typealias Read = @Sendable (List, _ after: Timestamp, _ wait: Duration) async throws -> ChangeBatch<Item>
     typealias Sleep = @Sendable (_ until: ContinuousClock.Instant) async throws -> Void
@@ -44,7 +45,7 @@ package actor SharedChangeReader<List: Hashable & Sendable, Item: Sendable> {
         try await sharedRead(of: list, after: cursor).value.after(cursor)
     }
 
-    /// Joins a read, or starts one. It continues for later clients if this one leaves.
+    /// Joins a read, or starts one. The read continues for later clients if this client leaves.
     func sharedRead(of list: List, after cursor: Timestamp) -> SharedResult<ChangeBatch<Item>> {
         if let reading = readings[list], reading.after <= cursor { return reading.result }
         numbers += 1

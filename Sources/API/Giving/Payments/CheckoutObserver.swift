@@ -1,12 +1,13 @@
 import APIRequestHandling
 import APISiteServices
 
-/// A capability that opens the gateway's page for something other than a payment.
+/// A capability that opens the gateway's page for something other than a payment, such as saving a new card.
 protocol CheckoutObserver: Capability {
-    /// Handles a callback about a session, which may belong to another system.
+    /// Handles a callback about a checkout session. The session may belong to another capability or another system.
     static func heard(ofSession id: String, _ platform: Platform) async throws
 
-    /// Handles a callback about a card that was declined on a page with this reference, which may belong to anybody.
+    /// Handles a callback about a card that was declined on the page with this reference. The reference may belong to
+    /// another capability or another system.
     static func heard(
         ofDeclineFor reference: String,
         ledger: String,

@@ -5,7 +5,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Paying on the gateway's hosted page.
+/// The route that cancels a payment on the gateway's hosted page (a checkout). A checkout has these steps:
 ///
 ///     form ─▶ status page?pay ─▶ the gateway's page ─▶ status page ─▶ continue there, or cancel
 ///
@@ -107,7 +107,7 @@ package struct CheckoutView: Sendable {
 }
 
 extension Payment {
-    /// The page on which the bank wants the payer to confirm, if it does. A checkout's page is not a bank's.
+    /// The URL at which the bank wants the payer to confirm. Nil if the bank does not ask, or for a checkout.
     package var bankURL: String? { status == .processing && checkout == nil ? nextAction : nil }
 }
 

@@ -2,7 +2,7 @@ package import APIRequestHandling
 package import APISiteServices
 import HTTPTypes
 
-/// Debts of users and events, for administrators.
+/// Debts of users, events and associates, for administrators.
 package struct DebtRoutes: PlatformRouteGroup {
     package static let title = "Debts"
     package static let about = """
@@ -75,6 +75,7 @@ package struct DebtRoutes: PlatformRouteGroup {
     }
 
     private struct Draft: Sendable {
+        /// True for the user's debt as an associate, false for their wallet's. Nil lets `Debts` choose.
         let isEarnings: Bool?
         let currency: Currency?
         let amount: Int64?

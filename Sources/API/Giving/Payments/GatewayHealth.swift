@@ -1,7 +1,7 @@
 package import APIRequestHandling
 import APISiteServices
 
-/// Reports gateway errors that need an operator.
+/// Reports the gateway's errors and the open incidents in the set-up checks, and counts the errors in a metric.
 extension Payments {
     /// The incidents that the check `gateway-key` reports.
     private static let keyIncidents = [
@@ -21,7 +21,8 @@ extension Payments {
             + others.map { SetupCheck($0.name, $0.severity == .failure ? .failed : .warning, $0.text) }
     }
 
-    /// Probes the key and the account, and reports errors that only a payment reveals.
+    /// Probes the key and the account, and reports errors that only a payment reveals. Returns nil without a gateway,
+    /// or for a plain `PaymentGateway`, which cannot be probed.
     func checkKey() async -> SetupCheck? {
         guard let gateway = gateway?.extended, gateway.isFullFeatured else { return nil }
         let name = "gateway-key"

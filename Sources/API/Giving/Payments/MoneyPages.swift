@@ -35,6 +35,7 @@ package struct MoneyPages: OrganizerPageGroup {
         let fees: String?
         /// The income after refunds, chargebacks and fees.
         let net: String
+        /// The income that cannot be paid out until the gateway has reported its fee.
         let awaitingFees: String?
         let paidOut: String
         let debtSettled: String?
@@ -60,11 +61,13 @@ package struct MoneyPages: OrganizerPageGroup {
         let debt: String?
         /// The part of the ticket money that buyers can still get back.
         let refundable: String?
+        /// The event's funds: gifts and, if there are any, ticket sales.
         let purses: [Fund]
         let deductsFees: Bool
         let hasSales: Bool
-        /// The page of the gateway's deposits, if they go to the event's own charity. It then needs no payouts.
+        /// The page of the gateway's deposits, if they go to the event's own charity. Such a charity needs no payouts.
         let deposits: String?
+        /// The part of the balance that the gateway has already paid to the charity. It cannot be paid out again.
         let banked: String?
         let payouts: [PayoutRow]
         let refunds: [RefundRow]

@@ -4,7 +4,7 @@ import KVStore
 
 /// What became of a payment, in sentences for the payer.
 package struct MoneyStatement: Sendable {
-    /// Empty if nothing went back.
+    /// The sentences to show. Empty if no money has gone back or is owed.
     package private(set) var sentences: [String]
     package let returns: PaymentReturns
 
@@ -37,7 +37,7 @@ package struct MoneyStatement: Sendable {
         self.returns = returns
     }
 
-    /// Describes an amount that was refunded to a wallet. A guest has none, and is paid by an admin.
+    /// Describes an amount that was refunded to a wallet. A guest has no wallet, so an admin pays them instead.
     package static func sentence(forWallet amount: String, of payer: UserID) -> String {
         payer.isGuest
             ? tr("We could not refund \(amount) to your payment method, so it is paid to you in another way.")
@@ -67,7 +67,7 @@ package struct KeptAmount: Sendable {
 }
 
 extension KeptAmount {
-    /// An unpaid order shows its price.
+    /// Describes a ticket sale. For an unpaid order, ``money`` is the price, although the event has not received it.
     package init(_ sale: Sale) {
         let reservation = sale.reservation
         if reservation.isUnpaid {

@@ -2,7 +2,7 @@ package import APIRequestHandling
 package import APISiteServices
 import HTTPTypes
 
-/// Payouts of events' funds to bank accounts.
+/// Payouts of events' funds and associates' earnings to bank accounts.
 package struct PayoutRoutes: PlatformRouteGroup {
     package static let title = "Payouts"
     package static let about = """
@@ -146,6 +146,7 @@ package struct PayoutRoutes: PlatformRouteGroup {
     private struct StepBody: Sendable {
         var reason: String?
         var bankReference: String?
+        /// Whether the administrator goes ahead despite a warning about the payout. This requires a second factor.
         var overrides = false
     }
 

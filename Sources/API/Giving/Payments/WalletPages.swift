@@ -53,7 +53,7 @@ struct WalletPages: SimplePageGroup {
         for code in ["USD", "EUR", "GBP"] + [chosen] where !codes.contains(code) && Currency(code) != nil {
             codes.append(code)
         }
-        // A charity's site offers no top-ups, but debts and helpers are paid from the wallet.
+        // A charity's site offers top-ups only when needed, because debts and helpers are paid from the wallet.
         let needsTopUp =
             balances.contains { $0.debt > 0 } || call.query["add"] != nil || form.text("amount") != nil
             || !form.faults.isEmpty

@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// The list of recurring gifts is also the page of each of them, so guests see it too, cut down to what their pass opens.
+/// Limits the recurring gifts that a guest can list and change to those that the guest's pass opens.
 extension PageCall {
     func recurringGifts(_ platform: Platform, limit: Int) async throws -> Page<Stored<RecurringGift>> {
         let gifts = platform.recurringGifts
@@ -23,7 +23,7 @@ extension PageCall {
             }
         case .object: break
         }
-        // No cursor, which would tell that there are more.
+        // The page has no cursor, because a cursor would reveal that the email address has more gifts.
         return Page(items: found, places: found.map { _ in [] }, next: nil)
     }
 

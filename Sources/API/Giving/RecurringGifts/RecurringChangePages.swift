@@ -98,7 +98,8 @@ struct RecurringChangePages: SimplePageGroup {
         do {
             try await call.repeating { _ = try await gifts.change(gift.id, change, seen: version, by: user) }
         } catch let error as DomainError where error == .stale {
-            // Not an error after a double click or a lost response.
+            // A stale version is not an error if the amounts are already saved, as after a double click or a lost
+            // response.
             guard try await gifts.gift(gift.id, for: user).record.gift.allocations == allocations else {
                 let form = call.form.withNotice(tr("This gift has changed since you opened the page. Please review it"))
                 throw FormRejection(form: form, status: 412)

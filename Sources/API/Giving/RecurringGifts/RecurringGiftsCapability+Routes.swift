@@ -6,7 +6,7 @@ extension RecurringGiftsCapability: RouteProvider {
 }
 
 extension RecurringGiftsCapability: StoredResponseProvider {
-    /// Only its donor gets a recurring gift as a stored response, which they keep after they have ended the gift.
+    /// Only the donor gets a recurring gift as a stored response. They can still replay it after ending the gift.
     package static let storedResponseRules = [StoredResponseRule(RecurringGiftSchemas.gift.schema) { _ in .own }]
 }
 

@@ -155,7 +155,7 @@ struct RecurringPages: SimplePageGroup {
 
     @Sendable private func showEnding(_ call: PageCall) async throws -> PageReply {
         let gift = try await gifts.gift(call.id("gift"), for: call.user()).record
-        // The first gift was declined, so the recurring gift is no longer listed.
+        // If the first gift was declined, the recurring gift never started, and there is nothing to end.
         let back = Self.address(of: gift.id, for: gift.gift.donor)
         if gift.status == .declined { return .redirect(back) }
         let last = try await gifts.lastDonations(of: [gift])

@@ -2,9 +2,9 @@ import APISiteServices
 
 /// Counts the requests for one kind of page, to tell which events are busy on this node.
 ///
-/// With ``threshold`` requests for all events in a second, every event with several of them is busy in that second and
-/// the next one. Several requests in each of ``steadySeconds`` suffice if they are not signed in: an organizer who works
-/// on a page does not make it busy.
+/// If the node gets ``threshold`` requests in one second, every event with at least two of them is busy in that second
+/// and the next. An event is also busy after ``steadySeconds`` seconds in a row with at least two anonymous requests
+/// each. Signed-in requests do not count there, so an organizer who works on a page does not make it busy.
 struct PageDemand {
     static let threshold = 20
     static let steadySeconds = 5

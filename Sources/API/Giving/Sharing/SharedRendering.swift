@@ -4,8 +4,8 @@ import Hummingbird
 import NIOCore
 import Synchronization
 
-/// A page or its content, cut at the two values that each visitor needs for themselves: the form's attempt id, and its
-/// secret, which is a guest's nonce or a session's CSRF token.
+/// A rendered page, or its content, that many visitors share. It is cut at the two values that differ for each visitor:
+/// the form's attempt id, and the form's secret, which is a guest's nonce or a session's CSRF token.
 struct SharedRendering: Sendable {
     /// The part of a page that the rendering covers.
     enum Extent: Sendable {
@@ -85,7 +85,8 @@ final class PendingRendering: Sendable {
         case ended(SharedRendering?)
     }
 
-    /// The first request's duty. If it is released unfulfilled, the others render their own page.
+    /// The first request's obligation to provide the rendering. If it is released unfulfilled, each waiting request
+    /// renders its own page.
     final class Duty: Sendable {
         private let pending: PendingRendering
 

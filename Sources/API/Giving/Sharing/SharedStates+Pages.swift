@@ -19,7 +19,8 @@ struct PageAudience: Hashable, Sendable {
 }
 
 extension PageAudience {
-    /// Returns nil if the form is the visitor's own. Other parameters and cookies, as for tracking, change nothing.
+    /// Returns nil if the page cannot be shared, as when its form is prefilled or was submitted. Other parameters and
+    /// cookies, as for tracking, change nothing.
     fileprivate init?(of call: PageCall, _ sessions: PageSessions) {
         guard call.request.isRead, !call.form.isPrefilled, call.query["attempt"] == nil else { return nil }
         if call.isSignedIn {

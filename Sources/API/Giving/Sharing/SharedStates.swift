@@ -24,7 +24,8 @@ package protocol SharedState: AnyObject, Sendable {
 package final class SharedStates<State: SharedState>: Sendable {
     /// The lifetime of a state that was read quickly.
     static var maxAge: Duration { .seconds(2) }
-    /// A slow read shows that the node is overloaded. If its state expired as soon, requests would only add reads.
+    /// The longest lifetime of a state. A slow read means that the node is overloaded, so its state lives longer: an
+    /// early expiry would only add reads.
     static var maxAgeUnderOverload: Duration { .seconds(10) }
     private static var lifetimePerReadTime: Int { 10 }
     private static var eventsLimit: Int { 256 }
@@ -35,7 +36,8 @@ package final class SharedStates<State: SharedState>: Sendable {
         var renderings: [PageAudience: PendingRendering] = [:]
         var isRefreshing = false
 
-        /// A little more than a feed's interval, so that a cause with viewers and gifts is read only by its feed.
+        /// The age at which a request starts a background refresh. It is a little more than a feed's interval, so that
+        /// a cause with viewers and gifts is read only by its feed.
         var refreshAge: Duration { lifetime * 5 / 8 }
     }
 
@@ -71,7 +73,7 @@ package final class SharedStates<State: SharedState>: Sendable {
         withTable { table, _ in table.demand.count(id, isSignedIn: isSignedIn) }
     }
 
-    /// Returns the state of a busy event without a read, or nil. It is never that of a hidden event.
+    /// Returns the state of a busy event without a read, or nil. The state of a hidden event is never shared.
     func shared(_ id: EventID) -> State? {
         let (state, refreshes) = withTable { table, now -> (State?, Bool) in
             guard table.demand.isBusy(id), let entry = table.entries[id], !entry.state.event.isHidden,
@@ -81,7 +83,7 @@ package final class SharedStates<State: SharedState>: Sendable {
             table.entries[id]?.isRefreshing = true
             return (entry.state, true)
         }
-        // Nobody waits for it. If it fails, the state expires, and the next request gets the error.
+        // No request waits for the refresh. If it fails, the state expires, and the next request gets the error.
         if refreshes { Task.detached { _ = try? await self.refresh(id) } }
         return state
     }
@@ -91,10 +93,11 @@ package final class SharedStates<State: SharedState>: Sendable {
         shared(id).flatMap { $0.timestamp >= commit ? $0 : nil }
     }
 
-    /// Returns the shared state, or else reads it. While the store is unavailable, it returns the last one.
+    /// Returns the shared state, or else reads it. While the store is unavailable, it returns the last known state with
+    /// `isOld` set.
     package func current(_ id: EventID) async throws -> (state: State, isOld: Bool) {
         if let state = shared(id) { return (state, false) }
-        // The cache would keep a value for each language.
+        // The read uses one fixed language, because otherwise the cache would keep a value for each language.
         let found = try await PageLanguage.$current.withValue(.english) { try await fallback.value(of: id) }
         if found.oldSince == nil { keep(found.value) }
         return (found.value, found.oldSince != nil)

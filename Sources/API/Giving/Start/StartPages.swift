@@ -46,7 +46,8 @@ struct StartPages: PlatformPageGroup {
         }
     }
 
-    /// A platform keeps Gala's scene until its operator has saved a start page.
+    /// Returns the site owner's welcome section. Nil shows Gala's default scene, which a platform keeps until its
+    /// operator has saved a start page.
     private static func welcome(among causes: [Event], _ platform: Platform) async throws -> StartPageView? {
         let site = await platform.siteIdentity()
         guard let owner = site.owner else { return nil }

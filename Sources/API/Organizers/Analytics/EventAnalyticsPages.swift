@@ -6,7 +6,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// An event's activity by day, and the ages of its people.
+/// An event's activity by day, and the age groups of its donors and ticket holders.
 struct EventAnalyticsPages: OrganizerPageGroup {
     /// The numbers of days that the charts can show. The first is the default.
     private static let lengths = [30, 90, 365]
@@ -79,7 +79,8 @@ struct EventAnalyticsPages: OrganizerPageGroup {
         }
     }
 
-    /// The ages are not live: the time of a change could be matched to a named gift.
+    /// Streams the charts and the days. The ages are not live, because the time of a change could be matched to a named
+    /// gift.
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let user = try call.user()

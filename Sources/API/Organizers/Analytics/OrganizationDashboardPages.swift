@@ -6,7 +6,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// An organization's overview: the work that waits, this year by month, and the live figures of all its events.
+/// An organization's overview: pending tasks, this year's income by month, and the live figures of all its events.
 struct OrganizationDashboardPages: SimplePageGroup {
     /// Bounds the reads for the number of regular donors.
     private static let maxRecurringGifts = 500

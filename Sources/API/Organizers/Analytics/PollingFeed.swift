@@ -5,7 +5,7 @@ import DomainCore
 ///
 /// A dashboard depends on about twenty key ranges for each event. Reading their counters costs less than following them.
 package enum PollingFeed {
-    /// The client then reconnects, which revalidates its token.
+    /// The maximum duration of a feed. The client then reconnects, which revalidates its token.
     private static let maxDuration = Duration.minutes(15)
 
     /// Calls `poll` until it throws, the task is cancelled, or the maximum duration has passed.

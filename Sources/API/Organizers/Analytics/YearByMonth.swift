@@ -5,16 +5,17 @@ import APISiteServices
 struct YearByMonth: Sendable {
     struct Row: Sendable {
         let month: String
-        /// The month in the books. Nil, like the amount, if it has not begun.
+        /// The URL of the month in the books. It and ``amount`` are nil if the month has not begun.
         let address: String?
         let amount: String?
-        /// A percentage of this year's best month.
+        /// The amount as a percentage of this year's best month.
         let share: Int
+        /// The income in the same month of last year.
         let earlier: String
     }
 
     let year: String
-    /// Nil if it had no income.
+    /// Last year's number; nil if last year had no income.
     let lastYear: String?
     let rows: [Row]
     let total: String

@@ -40,7 +40,8 @@ struct Dashboard: Sendable {
         try await ReadScope.run(on: platform.services.database) { try await parts(with: totals()) }
     }
 
-    /// Also reads the keys that the other steps begin with, so that those can run concurrently and read none twice.
+    /// Reads the totals, and prefetches the keys that the other steps begin with. Those steps can then run concurrently
+    /// without reading a key twice.
     private func totals() async throws -> Causes.Totals {
         ReadScope.expect(keys: [CommitmentKeys.promised(at: event.id), Backfill.offlineSums.stateKey])
         return try await platform.causes.totals(of: event.id)
@@ -76,7 +77,7 @@ struct Dashboard: Sendable {
                 note: gift.returnsText,
                 amount: MoneyText.short(gift.net)
             )
-            // A gift that was recorded later belongs to its own day.
+            // An offline gift that was recorded on a later day is sorted under the day on which it was given.
             return (min(gift.createdAt, reader.zone.startOfDay(gift.date.adding(days: 1))), row)
         }
         rows += sales.map { sale in

@@ -21,11 +21,12 @@ struct DashboardView: Sendable {
         let tickets: TicketIncome
         /// What unpaid orders still owe.
         let unpaid: Money
+        /// What guests have promised at a paddle raise and not yet paid.
         let promised: Money
     }
 
     struct Figures: Hashable, Sendable {
-        /// The dashboard's own. A feed renders the figures without the page's scope.
+        /// The dashboard's URL. The figures need it because a feed renders them without the page's scope.
         let path: String
         let raised: String
         /// The part of ``raised`` that was given offline; nil if there is none.

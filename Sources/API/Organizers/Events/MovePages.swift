@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// Gives a cause or event to another organization.
+/// The page on which an organizer moves a cause or event to another organization.
 struct MovePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

@@ -100,8 +100,10 @@ struct OrganizerPages: PageGroup {
         let headline: String
         /// The organizations that can own the event.
         let organizations: [SelectOption]
+        /// Whether the form asks whom the new event raises money for. A charity's own site does not ask.
         var asksForWhom = false
         var canMove = false
+        /// Whether the cluster's feature level lets the dates of ticket types and promo codes move with the event.
         var movesDates = false
         let currency: String?
         let button: String

@@ -56,7 +56,7 @@ struct StoryPages: OrganizerPageGroup {
         return .page("story-editor", view, title: "Story: " + event.details.name, form: form)
     }
 
-    /// The picture is converted before anything is written, so a refused form changes nothing.
+    /// Saves the story form. The picture is converted before anything is written, so a rejected form changes nothing.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let user = try call.user()

@@ -10,9 +10,10 @@ struct ActivityPages: OrganizerPageGroup {
 
     private struct Row: Sendable {
         let who: String
+        /// The name of the API key through which the user acted, if any.
         let key: String?
         let phrase: String
-        /// The event or member that it concerns.
+        /// The name of the event or member that the entry concerns.
         let subject: String?
         let figure: String?
         let when: String
@@ -36,7 +37,7 @@ struct ActivityPages: OrganizerPageGroup {
         let rows = entries.map { entry in
             var subject = entry.event.flatMap { events[$0]?.record.details.name }
             if entry.action.concernsMember, let user = entry.subject.map({ UserID($0) }), user != entry.actor {
-                // Only those who have acted or accepted are named. See `Teams.Member.name`.
+                // A user is named only after acting or accepting the membership. See `Teams.Member.name`.
                 subject =
                     actors[user] ?? members.first { $0.membership.user == user }?.name ?? "an invited or former member"
             }

@@ -71,6 +71,7 @@ extension CharitiesCapability: PageProvider {
 }
 
 extension MenuContext {
+    /// Whether the page is about a real organization, and not about a user's personal one.
     fileprivate var isNamed: Bool { scope.workspace?.identity != nil }
 
     fileprivate func offersGiftAid() async throws -> Bool {

@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// The page that an invitation's mail links to. Opening it changes nothing, because mail scanners follow links.
+/// The page that an invitation's email links to. Opening it changes nothing, because mail scanners follow links.
 struct InvitationPages: PlatformPageGroup {
     private let platform: Platform
     private let operators: Operators

@@ -11,7 +11,7 @@ struct NextSteps: Sendable {
     }
 
     let steps: [Step]
-    /// False if only optional steps remain and gifts have arrived, so that the list does not nag.
+    /// Whether the list starts expanded. It is collapsed once gifts have arrived and only optional steps remain.
     let isOpen: Bool
 
     /// Returns nil if nothing is left, and for anybody but an owner of the organization that the page is about.

@@ -27,6 +27,7 @@ struct OrganizationHomePages: OrganizerPageGroup {
         let publicPage: String?
         /// Whether the caller can, and should, complete the profile.
         let lacksProfile: Bool
+        /// Whether a role of the caller is withheld until they set up a second factor.
         let lacksSecondFactor: Bool
         let events: [Row]
         let more: String?

@@ -26,6 +26,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         let logo: String?
         let isNew: Bool
         let isSaved: Bool
+        /// Whether `security.staffLogins` is strict. A bank account can then be added only after the organization
+        /// exists.
         let guardsBankAccount: Bool
     }
 
@@ -101,8 +103,8 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         return .redirect(visit.home + "/profile?saved=1")
     }
 
-    /// Each step does nothing if its part is unchanged. The bank account comes last, because the
-    /// form may be sent again after a new login, and then lacks its file.
+    /// Saves the profile, the name, the logo and the bank account, each only if it has changed. The bank account comes
+    /// last, because the form may be sent again after a new login, and then lacks its logo file.
     private func store(
         _ input: OrganizationForm,
         _ logo: [UInt8]?,

@@ -169,7 +169,7 @@ struct OrganizationProfileRoutes: SimpleRouteGroup {
     }
 }
 
-/// A new e-mail address, without the spaces that copying adds around it.
+/// A new email address, without the spaces that copying adds around it.
 package struct ContactAddressRule: Rule {
     package init() {}
 

@@ -149,14 +149,15 @@ struct PublicOrganizationPages: PlatformPageGroup {
         return .page("organization-text", view, title: "\(headline) · \(details.identity.name)")
     }
 
-    /// The URL changes with the picture, but shared caches must drop those of an organization that is suspended.
+    /// The URL changes with the picture, but shared caches must drop the pictures of an organization that an admin has
+    /// hidden.
     @Sendable private func showPicture(_ call: PageCall) async throws -> PageReply {
         let name = call.part("name")
         try await platform.profiles.requireVisible(call.id("slug"), to: nil)
         let content = ByteBuffer(bytes: try await platform.profiles.startPageFile(name, of: call.id("slug")))
         let headers: HTTPFields = [
             .contentType: name.hasSuffix(".png") ? "image/png" : "image/jpeg", .noSniff: "nosniff",
-            // A response to a request with cookies may renew the session's.
+            // A response to a request with cookies may renew the session cookie, so it must stay out of shared caches.
             .cacheControl: (call.request.headers[.cookie] == nil ? "public" : "private") + ", max-age=86400",
         ]
         return .other(Response(status: .ok, headers: headers, body: try .counted(content, against: budget)))

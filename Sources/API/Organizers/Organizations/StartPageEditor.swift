@@ -56,7 +56,7 @@ struct StartPageEditor: OrganizerPageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        // Before a picture is converted, which is expensive.
+        // The role is checked first, because converting a picture is expensive.
         let visit = try await OrganizationVisit(call, as: .owner, platform)
         guard visit.identity != nil else { throw Problem.notFound() }
         if let name = call.form.text("remove") {

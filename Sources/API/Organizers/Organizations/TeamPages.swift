@@ -39,7 +39,7 @@ struct TeamPages: PlatformPageGroup {
     private struct MemberRow: Sendable {
         let name: String
         let role: String
-        /// The page that changes it, if the caller may.
+        /// The URL of the page that changes the membership; nil if the caller may not change it.
         let address: String?
         let isCaller: Bool
 
@@ -57,7 +57,7 @@ struct TeamPages: PlatformPageGroup {
         let email: String
         let role: String
         let until: String
-        /// Nil without a recent login.
+        /// The link that accepts the invitation; nil if showing it needs a more recent login.
         let link: String?
     }
 
@@ -66,6 +66,7 @@ struct TeamPages: PlatformPageGroup {
         let isOwner: Bool
         let invitations: [InvitationRow]
         let hasMail: Bool
+        /// Whether the owner has just sent an invitation, so that the page confirms it.
         let isInvited: Bool
         let requiresSecondFactor: Bool
     }
@@ -100,7 +101,8 @@ struct TeamPages: PlatformPageGroup {
         return PageReply.page("organization-team", view, title: "Team: " + visit.name, form: form).uncached
     }
 
-    /// The rest of the page needs no recent login, so the page asks for one only if the owner has requested the links.
+    /// Returns whether the login is recent enough to show invitation links. The rest of the page needs no recent login,
+    /// so the page asks for one only if the owner has requested the links.
     private func mayShowLinks(_ call: PageCall, _ visit: OrganizationVisit) async throws -> Bool {
         do {
             return try await sessions.perform(.invitationTokens, of: visit.id.description, call.context) { true }

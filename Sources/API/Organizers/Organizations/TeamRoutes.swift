@@ -3,7 +3,8 @@ package import APIRequestHandling
 package import APISiteServices
 import HTTPTypes
 
-/// Invitations to an organization's team, its activity log, and its managers' notifications.
+/// Invitations to an organization's team, its second-factor requirement, its activity log, and its managers'
+/// notifications.
 package struct TeamRoutes: PlatformRouteGroup {
     package static let title = "Teams"
     package static let about = """

@@ -5,7 +5,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// The page behind the link that `galactl setup` prints.
+/// The page that sets up a charity's site and its first cause. `galactl setup` prints the link to it.
 struct FirstRunPages: PlatformPageGroup {
     private let platform: Platform
     private let firstRun: FirstRun
@@ -47,7 +47,7 @@ struct FirstRunPages: PlatformPageGroup {
 
     @Sendable private func finish(_ call: PageCall) async throws -> PageReply {
         let actor = try call.actor()
-        // Before the logo is converted, which is expensive.
+        // The link is checked first, because converting the logo is expensive.
         _ = try await firstRun.outcome(of: token(call), for: actor.user)
         guard let draft = try call.read(read) else { throw Problem.internalError }
         let logo = try await call.convertedLogo()

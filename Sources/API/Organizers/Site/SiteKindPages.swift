@@ -2,7 +2,7 @@ import APIPageFramework
 import APISiteServices
 import KVStore
 
-/// The console's form for `site.organization` and `site.operator`.
+/// The console page that makes the site one charity's (`site.organization`) or a platform (`site.operator`).
 struct SiteKindPages: PlatformPageGroup {
     private static let path = "/console/site"
 

@@ -1,6 +1,7 @@
 import APISiteServices
 import KVStore
 
+/// The set-up checks that the site names its owner and has its legal pages, and that it may collect money for others.
 extension SiteRoutes {
     /// Bounds the reads of one check.
     private static let checkedEvents = 200
@@ -38,6 +39,7 @@ extension SiteRoutes {
         )
     }
 
+    /// Warns if the site's one Stripe account collects real money for other organizers without Stripe's approval.
     private func pooling(on site: SiteIdentity, _ snapshot: Snapshot) async throws -> SetupCheck {
         guard platform.payments.hasGateway, await !platform.payouts.isTestMode else {
             return SetupCheck("pooling", .ok, "the site collects no real money")

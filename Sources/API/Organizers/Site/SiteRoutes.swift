@@ -3,7 +3,7 @@ package import APISiteServices
 import HTTPTypes
 import KVStore
 
-/// Whose site this is, and the link to the first-run page.
+/// Routes that return the site's kind and owner, and create the link to the first-run page.
 struct SiteRoutes: PlatformRouteGroup {
     static let title = "Site"
     static let about = """

@@ -1,7 +1,7 @@
 import APIRequestHandling
 import APISiteServices
 
-/// Correcting, replacing and mailing guests, for staff and for the host of a table.
+/// Routes with which staff and the host of a table correct or replace guests, and email their tickets again.
 struct GuestChangeRoutes: SimpleRouteGroup {
     static let title = "Changing guests"
     static let about = """

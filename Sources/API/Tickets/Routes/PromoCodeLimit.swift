@@ -7,8 +7,8 @@ package import APISiteServices
 /// Only wrong codes use up the quota. Once it is used up, that user's correct codes get 429 too; otherwise the response
 /// would still tell them which guess is right.
 package struct PromoCodeLimit: Sendable {
-    /// For all guests of one event in one network, because a new visit costs nothing. It refills every two seconds, so
-    /// a hall's typing errors delay it only briefly.
+    /// A second limit for all guests of one event in one network, because a guest can start a new visit at no cost. It
+    /// allows another try every two seconds, so typing errors in a full hall delay guests only briefly.
     private static let guestPolicy = RateLimiter.Policy(name: "wrong-guest-promo-code", quota: 30, windowSeconds: 60)
 
     private let codes: PromoCodes
@@ -28,7 +28,8 @@ package struct PromoCodeLimit: Sendable {
         guard draft.promoCode != nil else { return }
         // Look the code up first. Taking a token and returning it later would limit concurrent correct codes.
         let isValid = try await codes.isCodeValid(in: draft)
-        // A guest's are counted per visit, so that a stranger's do not block the owner of the address.
+        // A guest's wrong codes are counted per visit, so that a stranger who types the same email address cannot block
+        // its owner.
         let user = try caller.guestMark?.keyScope ?? caller.user().description
         var limits = [(wrongCodes, user)]
         if caller.guestMark != nil {

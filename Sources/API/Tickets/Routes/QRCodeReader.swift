@@ -20,7 +20,7 @@ package struct QRCodeReader: Sendable {
             "MAGICK_THREAD_LIMIT=1", "MAGICK_WIDTH_LIMIT=4096", "MAGICK_HEIGHT_LIMIT=4096", "MAGICK_DISK_LIMIT=0",
         ]
     )
-    /// A frame that has waited is out of date.
+    /// The queue is short, because a frame that has waited long is out of date.
     private let slots = ProcessSlots(running: 2, waiting: 8)
 
     /// Returns the text of each QR code in a JPEG picture.

@@ -2,6 +2,7 @@ import APIPageFramework
 package import APIRequestHandling
 package import APISiteServices
 
+/// Routes for sales, which are reservations with their price and payments, and for their invoices and reminders.
 package struct SaleRoutes: PlatformRouteGroup {
     package static let title = "Sales"
     package static let about = """
@@ -109,7 +110,7 @@ package struct SaleRoutes: PlatformRouteGroup {
         ]
     )
 
-    /// It omits the reference, which is a note of the staff.
+    /// An offline payment. The schema omits its reference, which is a staff note that the buyer must not see.
     private static let payment = ResponseSchema<OfflineSale>(
         "SalePayment",
         [
@@ -127,7 +128,7 @@ extension BillingDetails {
     private static let aboutCompany = "For the invoice and the receipt. Defaults to the buyer."
     private static let aboutReference = "For the invoice, such as a purchase order."
 
-    /// An invoice must have the buyer's address. The API accepts one without, as it always has.
+    /// The invoice's fields. The pages require the buyer's address, but the API keeps it optional for compatibility.
     static let fields = InputFields<Self> {
         InputField("company", \.company, .text(companyCharacters), aboutCompany).inForm(tr("Company"))
         InputField("address", \.address, .text(addressCharacters, lines: true), "The postal address on the invoice.")

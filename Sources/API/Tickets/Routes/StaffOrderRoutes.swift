@@ -1,6 +1,7 @@
 package import APIRequestHandling
 package import APISiteServices
 
+/// Routes with which organizers add a guest or a table (a staff order), and record offline payments for it.
 package struct StaffOrderRoutes: PlatformRouteGroup {
     package static let title = "Staff orders"
     package static let about = """
@@ -10,6 +11,8 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
         """
     package static let problems: [ProblemKind] = []
 
+    /// How a staff order is paid. `link` holds the places until the guest pays through an emailed link. `invoice`
+    /// issues the tickets at once, unpaid.
     package enum Method: String, NamedCase {
         case free, cheque, transfer, cash, link, invoice
 

@@ -21,8 +21,8 @@ package enum TicketSchemas {
         ]
     )
 
-    /// Returns the response to a transfer. Only an organizer's has a `Location`, because a former holder cannot read the
-    /// ticket. The stored response thereby depends on the organizer's role.
+    /// Returns the response to a transfer. Only an organizer's response has a `Location`, because a former holder
+    /// cannot read the ticket. A replay of that response therefore requires the organizer's role.
     @Sendable static func transferred(_ given: VisibleTicket, isByOrganizer: Bool) -> RecordedResponse {
         ticket.recorded(given, status: 200, location: isByOrganizer ? "/v1/tickets/\(given.ticket.id)" : nil)
     }

@@ -35,6 +35,7 @@ struct TicketTypeInput: Sendable {
             .rare().inForm("Guests")
     }
 
+    /// The fields that can be changed after the type was created.
     static let changeable = fields.without("admits").described(as: ["price": "Held places keep their price."])
 
     private var price: PriceRule.Value {

@@ -2,7 +2,7 @@ package import APIRequestHandling
 package import APISiteServices
 import HTTPTypes
 
-/// Waitlists for sold-out ticket types.
+/// Waitlists for ticket types that have fewer places left than a buyer wants.
 package struct WaitlistRoutes: PlatformRouteGroup {
     package static let title = "Waitlist"
     package static let about = """

@@ -14,7 +14,8 @@ package struct CauseProgress: Sendable {
     /// The part of ``raised`` that was given offline; nil if there is none.
     let offline: String?
 
-    /// The two parts of ``raised`` on the screen of a paddle raise; nil if nothing is promised.
+    /// The two parts of ``raised`` on the screen of a paddle raise: unpaid promises and gifts. Both are nil if no
+    /// promise is open.
     let promised: String?
     let received: String?
 
@@ -65,7 +66,7 @@ package struct AgendaRow: Sendable {
     let month: String
     let time: String
     let place: String?
-    /// A label such as `Over`; nil if it is open and upcoming.
+    /// A label such as `Over`; nil if the event is open and upcoming.
     let state: String?
 
     package init(_ event: Event, _ start: Instant, now: Instant) {

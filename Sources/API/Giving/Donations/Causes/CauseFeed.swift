@@ -8,10 +8,10 @@ import KVStore
 struct CauseFeed: Sendable {
     struct State: Sendable {
         let cause: CauseState
-        /// Nil unless it is for the screen.
+        /// The guests' promises at the paddle raise. Nil unless the feed is for the projector screen.
         let raise: PaddleRaise?
 
-        /// Reads the commitments at the cause's timestamp, or one that is being paid could count twice.
+        /// Reads the promises at the timestamp of the totals. Otherwise a promise that is being paid could count twice.
         init(_ cause: CauseState, isScreen: Bool, _ platform: Platform) async throws {
             self.cause = cause
             guard isScreen else {
@@ -59,7 +59,7 @@ struct CauseFeed: Sendable {
         self.isScreen = isScreen
         broadcast = FeedBroadcast(
             next: { id, cursor in
-                // The event's own record, so that hiding it ends the feed.
+                // The wait also watches the event's own record, so that hiding the event ends the feed.
                 let others = [EventKeys.event(id)] + (isScreen ? [CommitmentKeys.parties(of: id)] : [])
                 _ = try await platform.causes.changes(of: id, and: others, after: cursor, wait: pollTimeout)
                 // Cancellation ends the wait without an error.

@@ -10,7 +10,7 @@ struct CausePages: PlatformPageGroup {
     private let platform: Platform
     private let sessions: PageSessions
     private let states: CauseStates
-    /// For the form's total, which is requested as the donor types.
+    /// Caches events for the gift form's total, which the browser requests as the donor types.
     private let events: FallbackCache<EventID, Event>
     private let feed: CauseFeed
     private var giving: GiftSubmission { GiftSubmission(platform: platform) }
@@ -66,7 +66,9 @@ struct CausePages: PlatformPageGroup {
         let giftForm: GiftFormView?
         let matching: MatchingView
         let gifts: String
+        /// When the figures were read, if the store is unavailable and the page shows the last known state.
         let oldSince: Moment?
+        /// The URL of the event's page; nil if the cause has no date.
         let happening: String?
         let hasPromises: Bool
         let promise: PromiseOffer?

@@ -3,7 +3,7 @@ import APISiteServices
 import DomainCommitments
 import KVStore
 
-/// All that a cause's page shows to everybody, from one snapshot and in no language.
+/// The data of a cause's page that is the same for all visitors and languages, read from one snapshot.
 final class CauseState: SharedState {
     private static let giftsShown = 8
 
@@ -50,7 +50,7 @@ final class CauseState: SharedState {
         site = await platform.siteIdentity()
     }
 
-    /// Returns the latest gifts of which the cause still has something.
+    /// Returns the latest gifts, except those that were returned in full.
     private static func latestGifts(
         to event: Event,
         _ totals: Causes.Totals,
@@ -87,7 +87,7 @@ final class CauseState: SharedState {
         }
 
         let gifts: [Row]
-        /// Refunded gifts are counted, and not listed.
+        /// Whether the cause has had any gift. The count includes refunded gifts, which the list omits.
         let hasCount: Bool
     }
 

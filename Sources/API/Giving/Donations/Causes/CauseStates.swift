@@ -6,7 +6,7 @@ typealias CauseStates = SharedStates<CauseState>
 extension SharedStates<CauseState> {
     private static let othersShown = 3
 
-    /// The causes that one form can give to.
+    /// The cache key for the causes that one gift form can give to: those of one organization in one currency.
     private struct Siblings: Hashable, Sendable {
         let organization: OrganizationID
         let currency: Currency

@@ -12,7 +12,7 @@ struct DonorThanks: Sendable {
     static func row(of gifts: [ReceivedGift]) -> String {
         let names = Set(gifts.compactMap(\.publicName)).sorted()
         if names.isEmpty { return "" }
-        // Isolated, so that a name written from right to left does not reorder the others.
+        // Unicode isolates keep a name that is written from right to left from reordering the other names.
         let text = names.map { "\u{2068}" + $0 + "\u{2069}" }.joined(separator: ", ")
         return PageTemplates.render("donor-thanks", Self(names: text))
     }

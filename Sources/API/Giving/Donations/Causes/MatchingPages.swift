@@ -22,6 +22,7 @@ struct MatchingPages: OrganizerPageGroup {
         let due: String?
         /// The value of ``MatchingPledge/markedPaid`` at which nothing is due.
         let settlement: Int64
+        /// Whether an organizer has marked money as paid in another way, such as by cheque.
         let isMarked: Bool
         /// The donation form, filled in for the sponsor; nil while there is nothing to pay.
         let payment: String?

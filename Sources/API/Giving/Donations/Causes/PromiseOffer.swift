@@ -3,8 +3,8 @@ import APISiteServices
 import DomainCommitments
 import KVStore
 
-/// What a visitor of a cause's page still has to pay there. It takes a session or a pass that opens the promise, so a
-/// typed address reveals nothing.
+/// A link to the visitor's unpaid promises (pledges at a paddle raise) on a cause's page. The visitor needs a session
+/// or a guest pass that opens the promise, so typing somebody's email address reveals nothing.
 struct PromiseOffer: Sendable {
     let path: String
     let due: String

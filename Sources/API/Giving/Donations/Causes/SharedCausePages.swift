@@ -6,7 +6,7 @@ import Hummingbird
 import KVStore
 import NIOCore
 
-/// The ways in which a cause is passed on: its short URL, its picture, its QR code, the box for other sites, and the
+/// The pages and files for sharing a cause: its short URL, its picture, its QR code, the box for other sites, and the
 /// screen for a projector.
 struct SharedCausePages: PlatformPageGroup {
     private let platform: Platform
@@ -51,7 +51,7 @@ struct SharedCausePages: PlatformPageGroup {
         return kept.isEmpty ? "" : "?" + kept.joined(separator: "&")
     }
 
-    /// The response to a request with cookies may renew the session's, and must stay out of shared caches.
+    /// The response to a request with cookies may renew the session cookie, so it must stay out of shared caches.
     private static func caching(_ call: PageCall, seconds: Int) -> String {
         (call.request.headers[.cookie] == nil ? "public" : "private") + ", max-age=\(seconds)"
     }
@@ -65,7 +65,8 @@ struct SharedCausePages: PlatformPageGroup {
             )
         else { throw Problem.notFound() }
         let content = ByteBuffer(bytes: try await platform.events.picture(size, of: event))
-        // The URL changes with the picture, but shared caches must drop one that an admin has hidden.
+        // The URL changes with the picture, but shared caches must drop the picture of an event that an admin has
+        // hidden.
         let headers: HTTPFields = [
             .contentType: "image/jpeg", .noSniff: "nosniff",
             .cacheControl: event.isHidden ? "private, no-store" : Self.caching(call, seconds: .secondsPerDay),
@@ -127,7 +128,7 @@ struct SharedCausePages: PlatformPageGroup {
         let matching: MatchingView
         let count: String
         let gifts: String
-        /// Nil if the cause takes no gifts.
+        /// The QR code as SVG markup; nil if the cause is closed or cancelled.
         let code: String?
         let link: String
         let withoutScript: ScriptlessReload
@@ -139,7 +140,7 @@ struct SharedCausePages: PlatformPageGroup {
         try await platform.events.requireVisible(event, to: try? call.actor())
         PageScope.update { $0.host = cause.organizer }
         let state = try await CauseFeed.State(cause, isScreen: true, platform)
-        // The guests in the room have their tickets already.
+        // The link leads to the gift form, because the guests in the room already have their tickets.
         let path = event.details.slug.map { "/c/\($0)" + (event.details.starts == nil ? "" : "/give") }
         let url = platform.site + (path ?? "/causes/\(event.id)")
         let view = Screen(

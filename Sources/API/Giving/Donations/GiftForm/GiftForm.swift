@@ -29,7 +29,7 @@ struct GiftForm: Sendable {
     let message: String?
     let currency: Currency
     let options: GiftOptions
-    /// The fee that the donor covers, if they do.
+    /// The card fee that the donor has chosen to cover; nil if they cover none.
     let fee: CardFee?
 
     static func read(_ form: inout Form, for event: Event, fee: CardFee) -> Self {

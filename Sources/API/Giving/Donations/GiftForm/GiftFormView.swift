@@ -27,10 +27,12 @@ struct GiftFormView: Sendable {
     let fee: String?
     /// The URL that returns the button's text for the form's fields.
     let totalAddress: String
-    /// The button's text for the form as it is rendered. Only the script shows it, because it follows the fields.
+    /// The button's text with the initial total. Only the page's script shows it, because only the script can keep it
+    /// current.
     let label: String
     let tax: TaxFields?
-    /// Whether an organizer owns the site, and so its account at the gateway, which names anonymous donors.
+    /// Whether an organizer of these causes owns the site. That organizer can see anonymous donors' names in its
+    /// account at the payment gateway.
     let isOwnGateway: Bool
 
     /// Creates the view, and preselects the amount and the source in `form`.

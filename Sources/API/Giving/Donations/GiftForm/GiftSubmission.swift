@@ -16,7 +16,7 @@ import NIOCore
 struct GiftSubmission: Sendable {
     let platform: Platform
 
-    /// The route of the pay button's text, and that of a provider's card page.
+    /// Returns the routes that serve the pay button's text and the step before and after a provider's card page.
     ///
     /// - Parameter event: Returns the event in the path if the caller may see it.
     func routes(event: @escaping @Sendable (PageCall) async throws -> Event) -> [PageRoute] {

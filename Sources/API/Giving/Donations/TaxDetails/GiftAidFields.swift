@@ -3,10 +3,11 @@ import APIRequestHandling
 package import APISiteServices
 package import KVStore
 
-/// The declaration on the gift form, for the partial `gift-aid-fields`.
+/// The UK Gift Aid declaration on the gift form, for the partial `gift-aid-fields`.
 package struct GiftAidFields: Sendable {
     static let name = "giftAid"
 
+    /// The wording of a declaration for this gift only. ``enduring`` also covers past and future gifts.
     let single: String
     let enduring: String
     let liability = GiftAidWording.liability
@@ -18,7 +19,7 @@ package struct GiftAidFields: Sendable {
         isDeclared = form.text(Self.name) != nil
     }
 
-    /// Returns the name for a declaration, or nil if the event's form offers none.
+    /// Returns the charity's legal name for a declaration, or nil if the event's form does not offer Gift Aid.
     package static func charity(of event: Event, in snapshot: Snapshot) async throws -> String? {
         guard event.currency == GiftAidChoice.currency, let id = event.namedOrganization else { return nil }
         return try await snapshot.offersGiftAid(id) ? snapshot.charity(id).legalName : nil

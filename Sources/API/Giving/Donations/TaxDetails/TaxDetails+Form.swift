@@ -7,7 +7,7 @@ extension TaxDetails {
     static let fieldNames = [
         "firstName", "lastName", "street", "town", "postalCode", "region", "country", companyField,
     ]
-    /// On the page of held tickets, `company` is the one on their invoice.
+    /// The field for a company as the donor. The name `company` is taken by the invoice on the page of held tickets.
     static let companyField = "donorCompany"
 
     /// A donor asks for a tax receipt by filling in any field.

@@ -8,9 +8,10 @@ package struct TaxFields: Sendable {
     let giftAid: GiftAidFields?
     let isTaxSectionOpen: Bool
     let asksCompany: Bool
+    /// Whether Gala issues tax receipts to companies in this country. If not, the form refers them to the organizer.
     let coversCompanies: Bool
 
-    /// Returns nil if the organization's country needs nothing but the payer's name.
+    /// Returns nil if the organization's country needs nothing but the payer's name, and the form has no tax details.
     init?(country: CountryProfile?, giftAidCharity: String?, _ form: Form, _ platform: Platform) {
         giftAid = giftAidCharity.map { GiftAidFields(charity: $0, form) }
         isTaxSectionOpen = TaxDetails.isWanted(in: form) || giftAid?.isDeclared == true

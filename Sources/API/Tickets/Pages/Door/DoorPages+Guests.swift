@@ -4,7 +4,7 @@ import APISiteServices
 import HTTPTypes
 import Hummingbird
 
-/// Undoing an admission, and camera frames.
+/// The door's routes that undo an admission and find QR codes in a camera frame.
 extension DoorPages {
     var guestRoutes: [PageRoute] {
         [
@@ -44,7 +44,8 @@ extension DoorPages {
 }
 
 extension Event {
-    /// Returns a warning if the event's first day has not come in its zone, so that a trial does not use tickets up.
+    /// Returns a warning if the event's first day has not come in its zone, so that staff do not use up tickets by
+    /// testing the scanner.
     func doorWarning(at now: Instant) -> String? {
         guard let starts = details.starts else { return nil }
         let zone = NamedTimeZone(storedOrUTC: details.timeZone)

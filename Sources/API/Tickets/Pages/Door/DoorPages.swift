@@ -99,8 +99,8 @@ struct DoorPages: SimplePageGroup {
         return .page("verdict", verdict, title: verdict.title, style: "door")
     }
 
-    /// Returns the address of a ticket in the guest list if its number was typed. A number is no secret, so it admits
-    /// nobody by itself.
+    /// Returns the URL of a ticket in the guest list if its number was typed. A ticket's number is not secret, so it
+    /// admits nobody by itself.
     private func searchForNumber(_ scan: DoorVerdict, gate: String, _ call: PageCall) async throws -> String? {
         let event: EventID = try call.id("event")
         guard scan.result == .unknown, let number = TicketID(typed: call.form.text("code") ?? ""),
@@ -169,6 +169,7 @@ struct DoorPages: SimplePageGroup {
         let more: String?
     }
 
+    /// Lists the offline scans that admitted a guest whose ticket turned out to be invalid.
     @Sendable private func showFlagged(_ call: PageCall) async throws -> PageReply {
         let id: EventID = try call.id("event")
         let page = try await platform.tickets.doors.checkIns(

@@ -7,7 +7,7 @@ import Hummingbird
 import KVStore
 import NIOCore
 
-/// An event's page: its total, the way to the gift form, and its ticket selection, which is preserved across sign-in.
+/// An event's page: its total, a link to the gift form, and its ticket selection, which is preserved across sign-in.
 struct EventPages: PlatformPageGroup {
     private let platform: Platform
     private let promoCodeLimit: PromoCodeLimit
@@ -61,7 +61,7 @@ struct EventPages: PlatformPageGroup {
 
     /// Returns the event's state, which may be a shared one unless that would contradict what the visitor has just done.
     private func state(of id: EventID, including own: OwnPlaces, _ call: PageCall) async throws -> EventState {
-        // The counts beside a refusal must agree with it.
+        // A rejected form gets a fresh state, so that the numbers of free places agree with the error message.
         guard call.request.isRead else { return try await states.refresh(id) }
         var changedAt = own.changedAt
         if call.isSignedIn {

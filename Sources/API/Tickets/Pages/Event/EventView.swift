@@ -27,7 +27,8 @@ struct EventView: Sendable {
     /// The URL of the organizer dashboard; nil unless the visitor is an organizer.
     let desk: String?
     let presentation: EventPresentation
-    /// Whether the form asks for a guest's name and address. Guests need a card to pay, or a mail to confirm.
+    /// Whether the form asks for a guest's name and address. Guests need a card to pay, or an email to confirm free
+    /// places.
     let admitsGuests: Bool
     let organizer: OrganizerByline?
     /// What gifts have raised; nil if the event is cancelled, or if it has tickets and no gift yet. The total leaves
@@ -166,7 +167,7 @@ struct PlaceView: Sendable {
     let options: [Option]
     let canBeChosen: Bool
     let error: String?
-    /// The URL of the waitlist, if fewer are on sale than one person may buy and the visitor has not joined it.
+    /// The URL of the waitlist, if fewer places are on sale than one person may buy and the visitor has not joined it.
     let waitlist: String?
     /// The part of the price that a buyer can deduct, if the organization's receipts state one.
     let deductible: String?
@@ -221,7 +222,7 @@ struct PlaceView: Sendable {
 }
 
 extension Availability {
-    /// Returns how many of a type a visitor can choose in place of their hold, or nil if there is no limit.
+    /// Returns how many tickets of a type a visitor can choose if their hold is released, or nil if there is no limit.
     fileprivate func available(of offered: OfType, releasing hold: Reservation?) -> Int64? {
         let type = offered.type
         let places = offered.places

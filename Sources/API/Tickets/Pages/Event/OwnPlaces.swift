@@ -8,7 +8,8 @@ struct OwnPlaces: Sendable {
     private(set) var holds: [Reservation] = []
     /// The entries that are still in the queue, or whose offer is held.
     private(set) var entries: [WaitlistEntry] = []
-    /// The hold that the visitor's next choice of tickets replaces. A guest must make it with the same address.
+    /// The hold that the visitor's next choice of tickets replaces. A guest must make that choice with the same email
+    /// address.
     private(set) var changeable: Reservation?
     /// A count of free places that is older than this may lack the visitor's own hold or release.
     private(set) var changedAt = Timestamp.zero

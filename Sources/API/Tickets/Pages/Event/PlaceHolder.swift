@@ -33,6 +33,7 @@ struct PlaceHolder: Sendable {
         return holders
     }
 
+    /// Whether the visitor may see a reservation of this user.
     func opens(_ hold: Reservation, in snapshot: Snapshot) async throws -> Bool {
         let object = GuestObject(.reservation, hold.id.rawValue)
         for pass in passes where try await snapshot.opens(pass, object) { return true }

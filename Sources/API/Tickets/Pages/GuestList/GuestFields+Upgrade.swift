@@ -1,6 +1,6 @@
 extension GuestFields {
     /// Returns the checksums by which a node of feature level 6 finds the changed fields, during a rolling upgrade.
-    /// Without them, it would accept the form and save nothing. Each is the FNV-1a of a stored text.
+    /// Without them, that node would accept the form and save nothing. Each is the FNV-1a of a stored text.
     static func releasedChecksums(of fields: [Field]) -> String {
         let checksums = fields.map { field in
             let text = field.stored ?? ""

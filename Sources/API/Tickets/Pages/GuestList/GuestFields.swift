@@ -23,6 +23,7 @@ struct GuestFields: Sendable {
         var questions: [TicketQuestion] = []
         var attendee: TicketAttendee?
         var note: String?
+        /// The outer nil omits the input, and the inner nil shows it empty. The same holds for ``paddle``.
         var table: Int64??
         var paddle: Int64??
 
@@ -47,7 +48,7 @@ struct GuestFields: Sendable {
 
         /// - Parameter key: Distinguishes the guests of a form.
         func suggest(_ key: String, in form: inout Form) {
-            // Otherwise a page of an earlier release would overwrite all its rows.
+            // Without a baseline, a form from an earlier release would overwrite every row that it shows.
             form.requireBaseline()
             for field in texts + numbers {
                 form.suggest(field.stored, for: "guest\(key)-\(field.name)")
@@ -64,11 +65,13 @@ struct GuestFields: Sendable {
     }
 
     let prefix: String
-    /// Begins with the number of the guest whom the form first showed here. Only that guest can be replaced.
+    /// The value of a hidden field: the `guestNumber` of the guest whom the form first showed, then checksums for older
+    /// nodes. The form can replace only that guest.
     let shown: String
     let inputs: [Input]
     /// The table and the paddle, which only staff can change.
     let numbers: [Input]
+    /// Whether the user has ticked that another person takes this place.
     let isReplaced: Bool
     /// Whether a rejected form has changes or errors in these inputs.
     let isTouched: Bool
@@ -151,7 +154,7 @@ struct GuestFields: Sendable {
         form.text(prefix + "shown").flatMap { UInt64($0.prefix(while: \.isNumber)) }
     }
 
-    /// A whole name may be typed into the first field.
+    /// Reads a guest's name. The user may type the whole name into the first field.
     private static func name(_ prefix: String, _ form: Form) -> GuestName? {
         let first = form.text(prefix + "first")
         let last = form.text(prefix + "last")

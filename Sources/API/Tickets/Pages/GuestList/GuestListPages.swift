@@ -7,6 +7,7 @@ import Hummingbird
 
 /// An event's guest list, in the office and at the door. It is one form: every button first saves the edited rows.
 struct GuestListPages: PageGroup {
+    /// The query parameters that keep the search, the filters and the door's name across requests.
     private static let kept = ["q", "arrival", "table", "gate"]
 
     private let lookup: OrganizerLookup
@@ -143,7 +144,7 @@ struct GuestListPages: PageGroup {
             call.query[name].flatMap { Int($0) }.map { DonorsText.count($0, noun) }
         }
         if let saved = count("saved", "guest") { notes.append("Saved: \(saved).") }
-        // A mistyped number would have the wrong person asked to pay.
+        // Warn about a shared paddle: after a mistyped number, the wrong person would be asked to pay.
         for number in (call.query["paddles"] ?? "").split(separator: ",").prefix(GuestList.mailsLimit) {
             let sharing = try await platform.tickets.guests
                 .entries(of: event, matching: String(number), for: call.user(), PageRequest(limit: 10))
@@ -294,7 +295,7 @@ struct GuestListPages: PageGroup {
                 answer: GuestChangeRoutes.sent
             )
         }
-        // The response has one number, also when it is replayed.
+        // The response's JSON has only one number, the count of emails, so its digits are read without parsing.
         for digit in response.content where (48...57).contains(digit) { count = 10 * count + Int(digit - 48) }
         return count
     }

@@ -6,6 +6,7 @@ struct GuestListParty: Sendable {
     struct Context {
         /// Nil for door staff, who can only change names.
         let questions: TicketQuestions?
+        /// Whether the event uses tables or paddles. If not, the rows have no inputs for them.
         let hasSeats: Bool
         let clock: EventTimeFormatter
         let form: Form

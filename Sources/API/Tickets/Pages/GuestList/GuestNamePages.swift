@@ -3,7 +3,7 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// Takes many guests at once, pasted or from a file: for one party, or for the whole event.
+/// The page on which organizers enter many guests at once, pasted or from a file, for one party or the whole event.
 struct GuestNamePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -98,6 +98,7 @@ struct GuestNamePages: OrganizerPageGroup {
             ? nil : "Line \(line.number): nobody has this name. Name their party, or choose a ticket for new guests."
     }
 
+    /// Adds a guest who matches no place, as a free staff order.
     private func add(_ line: PastedGuests.Line, _ type: TicketTypeID, to event: EventID, _ call: PageCall) async throws
     {
         guard line.ticket == nil, let name = line.names.first?.full else { return }

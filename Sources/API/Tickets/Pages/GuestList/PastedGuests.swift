@@ -1,15 +1,16 @@
 import APISiteServices
 
-/// Guests as staff paste or upload them: one a line, with cells between tabs, commas or semicolons.
+/// Guests as staff paste or upload them: one guest on each line, with cells between tabs, commas or semicolons.
 ///
-/// A first line with `Name` or `Last name` names the columns. Without one, a line has the name first, and then an address
-/// and answers in any order.
+/// A first line with `Name` or `Last name` names the columns. Without one, a line has the name first, and then an email
+/// address and answers in any order.
 struct PastedGuests {
     struct Line {
         let number: Int
         var names: [GuestName] = []
         var email: String?
         var ticket: TicketID?
+        /// Whether the line's status column says that the ticket was refunded or cancelled.
         var hasEnded = false
         /// The buyer's name or company, or the number of the order.
         var party: String?
@@ -48,7 +49,8 @@ struct PastedGuests {
         if lines.count > GuestChange.limit { errors = ["Enter at most \(GuestChange.limit) guests at a time."] }
     }
 
-    /// Also removes the apostrophe with which an export keeps a spreadsheet from reading a formula.
+    /// Collapses whitespace, and removes the apostrophe with which an export keeps a spreadsheet from reading a
+    /// formula.
     private static func cleaned(_ cell: String) -> String {
         let isEscaped = cell.hasPrefix("'") && cell.dropFirst().first.map("=+-@".contains) == true
         return cell.dropFirst(isEscaped ? 1 : 0).split(whereSeparator: \.isWhitespace).joined(separator: " ")

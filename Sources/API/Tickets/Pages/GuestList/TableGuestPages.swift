@@ -89,7 +89,7 @@ struct TableGuestPages: SimplePageGroup {
         }
     }
 
-    /// Numbers the places as in the sale, so that a refund between showing and saving shifts nobody.
+    /// Numbers the places as in the sale, so that a refund between showing and saving does not shift the rows.
     private static func keys(of places: [HostedGuest], _ sale: Reservation) -> [String] {
         places.map { "\((sale.tickets.firstIndex(of: $0.ticket) ?? 0) + 1)" }
     }
@@ -122,7 +122,7 @@ struct TableGuestPages: SimplePageGroup {
         guard let ticket = call.form.text("resend").flatMap({ TicketID($0) }) else {
             return .redirect("/reservations/\(id)/guests?done=saved")
         }
-        // A new address has been mailed by the change.
+        // If the change set a new email address, it has already sent the ticket there.
         if !changes.contains(where: { $0.change.ticket == ticket && $0.change.email != nil }) {
             let key = try call.key(for: .sendHostedTickets.with(id), choosing: .string("\(ticket)"))
             _ = try await call.runIdempotent {

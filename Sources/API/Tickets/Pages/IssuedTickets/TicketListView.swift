@@ -40,7 +40,8 @@ struct TicketListView: Sendable {
         }
     }
 
-    /// The tickets of such an order look free, but only an organizer can end them.
+    /// Returns the tickets' orders that are paid outside the ledger. Their tickets look free, but only an organizer can
+    /// cancel them.
     private static func ordersPricedOffline(
         among tickets: [Ticket],
         _ catalog: EventCatalog,

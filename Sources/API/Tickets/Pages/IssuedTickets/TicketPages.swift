@@ -84,7 +84,7 @@ struct TicketPages: SimplePageGroup {
         return ticket.holder == call.optionalUser ? "/me/tickets" : Self.inGuestList(ticket)
     }
 
-    /// The link that follows a ticket's loss.
+    /// Returns the link to show after the caller has returned a ticket.
     private func next(after ticket: Ticket, _ call: PageCall) -> [ResultView.Link] {
         [
             call.optionalUser?.isGuest == true
@@ -234,7 +234,8 @@ struct TicketPages: SimplePageGroup {
         return balance.chargeback.isOpen ? nil : Money(balance.defaultRefund(forPrice: price), sold.currency)
     }
 
-    /// A table is returned as a whole.
+    /// Returns the ticket, or all tickets of its table if the host still holds it, because a table is returned as a
+    /// whole.
     private func returnedTogether(with ticket: Ticket) async throws -> [Ticket] {
         guard ticket.isWithHost else { return [ticket] }
         let sale = try await platform.tickets.reservations.reservation(ticket.reservation, for: ticket.buyer)

@@ -16,6 +16,7 @@ struct AddedGiftView: Sendable {
     /// Whether the gift is a second payment, as it is until an upgrade is finalized.
     private(set) var isSeparate = false
     private(set) var tax: TaxFields?
+    /// Makes the tax partials say that they apply only to the gift, not to the tickets.
     let isWithTickets = true
 
     /// Creates the field for held places, and fills in the gift that was chosen earlier.
@@ -44,7 +45,8 @@ struct AddedGiftView: Sendable {
 
     /// Creates the note for paid places.
     ///
-    /// - Parameter pass: The visitor's. That of a mailed link opens only the reservation.
+    /// - Parameter pass: The visitor's guest pass. A pass from an emailed link opens only the reservation, so the note
+    ///   then has no link to the gift.
     init?(madeWith paid: Reservation, pass: GuestPass?) {
         guard let gift = paid.addedGift else { return nil }
         charge = MoneyText.short(paid.total(withGift: gift))

@@ -129,7 +129,7 @@ struct AttendeeFields: Sendable {
 /// The fields for all places of a reservation, for the partial `attendees`.
 struct AttendeesView: Sendable {
     let guests: [AttendeeFields]
-    /// Whether the organizer asks nothing, so that the optional names stay out of the way.
+    /// Whether the fields start collapsed, because the organizer asks nothing and no name has been entered.
     let isFolded: Bool
 
     /// Returns nil while the cluster cannot store names.

@@ -3,7 +3,8 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// A guest's free places, which wait for the link that was mailed for them.
+/// The page on which a guest confirms free places. The places stay held until the guest opens the emailed link and
+/// confirms.
 struct GuestConfirmationPages: SimplePageGroup {
     let platform: Platform
 

@@ -7,7 +7,8 @@ import Hummingbird
 import KVStore
 
 /// Paying for a reservation by card. By default the buyer pays on the gateway's page; see ``CheckoutPages``. With
-/// `gateway.cardPage`, the card is entered there and charged when the buyer returns:
+/// `gateway.cardPage`, the card is entered on the provider's page that the setting names, and charged when the buyer
+/// returns:
 ///
 ///     /reservations/{id} ──▶ …/card ──▶ the provider's page ──▶ …/card?card=TOKEN ──▶ payment ──▶ /reservations/{id}
 extension ReservationPages {

@@ -168,7 +168,7 @@ struct ReservationPages: SimplePageGroup {
                     ),
                     [page]
                 )
-            // Not reached: these have ended, or are shown with their tickets.
+            // This case is not reached: an ended sale has returned above, and `purchase` shows any other one.
             case .paid, .refunded: ResultView(.off, event.details.name, money.following(what + "."), [page])
             case .expired:
                 ResultView(
@@ -205,7 +205,7 @@ struct ReservationPages: SimplePageGroup {
             do {
                 try await call.repeating { try await platform.staffOrders.setBilling(details, of: id, by: call.user()) }
             } catch let error as DomainError where error.matches(.notPaid) {
-                // The hold has ended, which the payment reports.
+                // The hold has ended. The payment below reports that.
             }
         }
         if call.form.text("source") == "card" { return try await beginCardPayment(call, id) }
@@ -256,6 +256,7 @@ struct ReservationPages: SimplePageGroup {
         return .redirect("/reservations/\(id)" + query)
     }
 
+    /// Errors that only mean that the reservation is no longer held. Its page then shows the current state.
     static let stateErrorCodes = [
         ProblemKind.alreadyPaid, ProblemKind.paymentInProgress, ReservationRoutes.holdExpired,
     ]
@@ -288,11 +289,11 @@ struct HoldView: Sendable {
     var otherMethods = ""
     let isFree: Bool
     var attendees: AttendeesView?
-    /// Replaces the countdown of an order that staff have made.
+    /// The due date of an order that staff have made. The page shows it in place of the countdown.
     var payBy: String?
     /// False if the wallet is empty and a card can pay.
     let offersWallet: Bool
-    /// A guest has no wallet.
+    /// Whether the buyer is a guest, who has no wallet.
     let isGuest: Bool
     var addedGift: AddedGiftView?
 

@@ -40,6 +40,6 @@ extension ResultView {
 }
 
 extension VisibleReservation {
-    /// Whether its payment is disputed. Always false in lists, which have no tickets.
+    /// Whether the reservation's payment is disputed. It is always false in lists, which do not load the tickets.
     var isSuspended: Bool { tickets?.contains { $0.ticket.status == .suspended } == true }
 }

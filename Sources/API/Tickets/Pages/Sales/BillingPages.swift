@@ -46,7 +46,8 @@ struct BillingPages: SimplePageGroup {
         return .redirect("/reservations/\(id)/invoice")
     }
 
-    /// Keeps staff from issuing an incomplete invoice. A buyer cannot add the note, so theirs is replaced later.
+    /// Rejects a staff member's form if the organization lacks the note that explains why an invoice has no VAT. A
+    /// buyer cannot add the note, so a buyer's invoice is issued without it and replaced later.
     static func requireNote(at event: Event, _ call: PageCall, _ platform: Platform) async throws {
         guard try await platform.receipts.lacksInvoiceNote(event.organizationID) else { return }
         var form = call.form

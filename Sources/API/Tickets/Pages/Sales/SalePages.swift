@@ -105,14 +105,14 @@ struct SalePages: OrganizerPageGroup {
         let tickets: [TicketRow]
         let canRefund: Bool
         let hasLiveTickets: Bool
-        /// Whether the cluster's feature level allows tickets together with an amount.
+        /// Whether the cluster's feature level allows one refund to name both tickets and an amount.
         let takesBoth: Bool
-        /// The money that has gone back without ending a ticket.
+        /// The amount that was refunded without cancelling a ticket.
         let advance: String?
         let isDisputed: Bool
         /// Whether a chargeback keeps further refunds from going to the card.
         let refundsToWallet: Bool
-        /// Whether the refund was rejected, or a link has chosen its ticket.
+        /// Whether the refund form starts expanded, because it was rejected or a link has preselected a ticket.
         let opensRefund: Bool
         /// The largest amount that can be refunded; nil if there is none.
         let refundable: String?
@@ -128,9 +128,9 @@ struct SalePages: OrganizerPageGroup {
         let hasReceipt: Bool
         let invoice: String?
         let offersInvoice: Bool
-        /// Whether staff can add its guest again, because its link has expired.
+        /// Whether this is a staff order whose payment link has expired. Staff can then add the guest again.
         let isExpiredOrder: Bool
-        /// Whether staff have added it, and the guest has yet to pay.
+        /// Whether this is a staff order that is held until the guest pays.
         let awaitsPayment: Bool
         let isHeld: Bool
     }

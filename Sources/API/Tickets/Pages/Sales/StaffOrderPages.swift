@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// Adds a guest or a table, and collects the payment of one that pays later.
+/// The pages on which organizers add a guest or a table (a staff order), record offline payments and send reminders.
 struct StaffOrderPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -24,9 +24,11 @@ struct StaffOrderPages: OrganizerPageGroup {
         let donorSource: String
         let types: [SelectOption]
         let currency: String
+        /// Whether staff can send the guest a link to pay.
         let offersLinks: Bool
         let asksPostmark: Bool
         let added: String?
+        /// Whether the organizer's daily email quota is used up or has a backlog, so that the guest's email will wait.
         let isMailDelayed: Bool
     }
 

@@ -88,7 +88,7 @@ struct SeatingListPages: OrganizerPageGroup {
         }
     }
 
-    /// A guest without a name follows their host.
+    /// Sorts guests by last name. A guest without a name follows their host.
     private static func byLastName(_ guests: [GuestListEntry]) -> [GuestListEntry] {
         guests.map { (order: $0.guestName?.sortKey ?? GuestName($0.buyerName ?? "").sortKey + "\t", guest: $0) }
             .sorted { $0.order < $1.order }.map(\.guest)
@@ -96,7 +96,7 @@ struct SeatingListPages: OrganizerPageGroup {
 
     private static func text(_ number: Int64?) -> String { number.map { "\($0)" } ?? "–" }
 
-    /// Counts each answer. Waiters need the names too, but not for a whole room.
+    /// Counts each answer. Waiters need names too, so an answer of up to 12 guests lists them.
     private static func answers(of guests: [GuestListEntry], to questions: [TicketQuestion]) -> [Row] {
         questions.flatMap { question -> [Row] in
             let asked = guests.filter { question.type ?? $0.ticket.type == $0.ticket.type }

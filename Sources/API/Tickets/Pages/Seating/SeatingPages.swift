@@ -20,7 +20,7 @@ struct SeatingPages: OrganizerPageGroup {
         let details: String
         let field: FormField
 
-        /// - Parameter guests: Those of its guests that are in this list.
+        /// - Parameter guests: The party's guests at one table, or those without a seat.
         init(_ party: SeatingChart.SeatedParty, _ guests: [GuestListEntry], _ form: Form) {
             id = party.id.description
             name = guests[0].company ?? party.name ?? "No name"
@@ -115,7 +115,7 @@ struct SeatingPages: OrganizerPageGroup {
         return .redirect("/organize/\(event)/seating")
     }
 
-    /// Guests who are already seated keep their seats.
+    /// Reads the table typed for each party, and assigns it to the party's guests who have no seat yet.
     private static func seats(_ form: inout Form, _ chart: SeatingChart) -> [(ticket: TicketID, table: Int64?)] {
         chart.parties.flatMap { party -> [(ticket: TicketID, table: Int64?)] in
             let field = "table-\(party.id)"

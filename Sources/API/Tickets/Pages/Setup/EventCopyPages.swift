@@ -3,6 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
+/// The page on which an organizer copies an event into a new draft, as for next year's event.
 struct EventCopyPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -16,7 +17,8 @@ struct EventCopyPages: OrganizerPageGroup {
         let event = try await lookup.event(call).record
         var form = call.form
         form.suggest(event.details.name, for: "name")
-        // 52 weeks later is the same day of the week. The time of day is copied as text, whatever the clocks do.
+        // 52 weeks later is the same day of the week. The time of day is copied as text, so daylight saving time does
+        // not shift it.
         if let local = LocalTime.text(event.details.starts, in: event.pageTimeZone),
             let day = CalendarDate(String(local.prefix(10))), day.year < 9_999
         {

@@ -105,7 +105,7 @@ struct PromoCodePages: OrganizerPageGroup {
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (event, used) = try await find(call)
         var form = call.form.editing { Self.suggest(used.code, in: &$0, at: event) }
-        // A node of feature level 6 compares the end with this, and may get the form during an upgrade.
+        // A node of feature level 6 compares the code's end with this field, and may get the form during an upgrade.
         form.suggest(LocalTime.text(used.code.ends, in: event.pageTimeZone), for: "shownEnd")
         let view = Editor(
             row: Row(used, at: platform.services.now),
@@ -116,7 +116,8 @@ struct PromoCodePages: OrganizerPageGroup {
         return .page("promo-code-editor", view, title: "Code \(used.code.code): \(event.details.name)", form: form)
     }
 
-    /// Keeps the code's text, its kind of discount, and the terms that only the API can set.
+    /// Reads the edit form. The code's text, its kind of discount, and the terms that only the API can set stay as
+    /// stored.
     private func read(_ form: inout Form, _ known: PromoCode, _ event: Event) -> PromoCode {
         let fields = PromoCode.fields.without("code", known.percentOff == nil ? "percentOff" : "amountOff")
         let code = fields.read(&form, over: known, at: event)

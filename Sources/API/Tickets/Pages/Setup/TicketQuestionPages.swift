@@ -139,7 +139,7 @@ struct TicketQuestionPages: OrganizerPageGroup {
         var kind = form.optional("kind\(index)", "Answer type", .choice(TicketQuestion.Kind.self)) ?? .text
         let choices = (form.text("choices\(index)") ?? "").split(separator: "\n").map { String($0).trimmed }
             .filter { !$0.isEmpty }
-        // Whoever types answers for a new question wants them offered.
+        // A new text question with typed answers becomes a choice, because the organizer wants to offer those answers.
         if id == nil, kind == .text, !choices.isEmpty { kind = .choice }
         return TicketQuestion(
             id: id ?? 0,

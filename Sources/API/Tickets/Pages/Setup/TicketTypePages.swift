@@ -52,7 +52,8 @@ struct TicketTypePages: OrganizerPageGroup {
         return .page("ticket-types", view, title: "Tickets for " + event.details.name)
     }
 
-    /// Says when a type is sold and can be returned, so that a date that did not move with the event is seen.
+    /// Describes when a type is sold and can be returned, so that the organizer notices a date that did not move with
+    /// the event.
     private func dates(of details: TicketTypeDetails, at event: Event) -> [String] {
         let now = platform.services.now
         func line(_ time: Instant?, coming: String, passed: String) -> String? {
@@ -71,6 +72,7 @@ struct TicketTypePages: OrganizerPageGroup {
         let headline: String
         let currency: String
         let zone: String
+        /// Whether the form edits an existing ticket type instead of creating one.
         let isSaved: Bool
         let button: String
     }
@@ -176,7 +178,8 @@ struct TicketTypePages: OrganizerPageGroup {
 }
 
 extension TicketTypeDetails {
-    /// Earlier releases have stored exactly these values. Later fields are added by their declarations.
+    /// Returns the idempotency fingerprint of the form. The listed values must stay as earlier releases stored them.
+    /// `TicketTypeInput.fields` adds any later field.
     fileprivate func fingerprint(_ form: Form) -> JSONInput {
         let released = [
             "name", "transferable", "price", "quantity", "blocked", "perUser", "valueReceived", "admits",

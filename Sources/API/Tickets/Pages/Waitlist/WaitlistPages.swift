@@ -50,7 +50,7 @@ struct WaitlistPages: PlatformPageGroup {
         let type = try await type(of: id, call)
         try await PageScope.host([event], platform)
         let own = try await OwnPlaces(.waitlist, at: id, call, sessions, platform)
-        // A guest user has an entry for each visit.
+        // A guest can have several entries for one type, one for each visit, so the URL may name the entry.
         let entries = own.entries.filter { $0.type == type.id }
         let named = entries.first { $0.id.description == call.query["entry"] }
         if let entry = named ?? entries.first { return Self.page(of: entry, type) }
