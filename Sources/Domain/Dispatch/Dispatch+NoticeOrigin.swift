@@ -3,7 +3,8 @@ package import DomainNotifications
 package import KVStore
 
 extension DispatchCapability: NoticeOriginProvider {
-    /// Offers and engagements come from the site, because anybody can engage anybody.
+    /// Returns the organization of an order or a request as the sender of its notices. Notices about offers and
+    /// engagements come from the site instead, because any organization can engage any user.
     package static func origin(
         of subject: NoticeSubject,
         for user: UserID,

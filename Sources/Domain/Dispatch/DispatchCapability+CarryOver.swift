@@ -1,5 +1,6 @@
 import DomainCore
 
+/// No dispatch data is carried from a rehearsal into the live cluster.
 extension DispatchCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = [
         "dispatch-services": "dispatch services", "refused-organizations": "associates", "associates": "associates",

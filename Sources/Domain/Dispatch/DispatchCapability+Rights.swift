@@ -2,6 +2,7 @@ package import DomainAccounts
 package import DomainCore
 import KVStore
 
+/// Ends the orders, bookings and assignments of a blocked user, a hidden service or a suspended organization.
 extension DispatchCapability: RightsProvider {
     package static let grants = [
         Grant("dispatch-services", endsWith: [.block, .hiding]),
@@ -74,7 +75,8 @@ extension DispatchCapability: RightsProvider {
         try await OrderEditor.withdraw(order, by: nil, context, in: txn)
     }
 
-    /// Cancels a request that is scheduled or assigned, so that nobody plans for it. A search notices a bar by itself.
+    /// Cancels a request that is scheduled or assigned, so that nobody plans for it. A running search makes this check
+    /// itself.
     private static func cancelBookingIfBarred(_ id: DispatchRequestID, in txn: Transaction) async throws {
         var editor = try await DispatchRequestEditor(id, in: txn)
         let request = editor.request

@@ -5,7 +5,8 @@ import DomainPositions
 package import KVStore
 
 extension FeatureLevel {
-    /// Reassigned and corrected orders, cash guarantors, further rounds of offers, managers' alerts and hidden services.
+    /// The level that adds reassigned and corrected orders, cash guarantors, further rounds of offers, managers' alerts
+    /// and hidden services.
     static let managedOrders: FeatureLevel = 4
     /// The level from which only a person ends an order, managers can raise a bill, and unanswered doors are recorded.
     /// It also adds the notifications about those, about callers' orders and about new or delayed bookings.

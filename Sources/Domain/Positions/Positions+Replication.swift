@@ -5,7 +5,7 @@ import Synchronization  // impure: the lock of `Positions`
 /// Each node sends the reports that it received to all others. A backlog holds users, not reports, so it is never larger
 /// than the table, however long a peer is away.
 extension Positions: SoftState {
-    /// 160 KiB a message.
+    /// The most updates in one message, which then has 160 KiB.
     private static let batchSize = 4_096
 
     /// Starts to exchange positions with the other nodes. Call it once per node.

@@ -4,12 +4,12 @@ import Synchronization  // impure: a briefly held lock, so that positions are re
 
 /// Users' current positions, as soft state: every node holds all of them in memory, and none is ever stored.
 ///
-/// A position that is lost is replaced by the device's next one. Nothing but reachability and the choice among
-/// associates may depend on positions, because nodes can briefly disagree about them.
+/// A position that is lost is replaced by the device's next one. Nodes can briefly disagree about positions, so no
+/// invariant of stored data may depend on them.
 package final class Positions: Sendable {
     package enum Outcome: Hashable, Sendable {
         case applied
-        /// A newer position is known.
+        /// A newer position is known, or the user was erased.
         case ignored
         /// This node accepted another report from the user less than a second ago.
         case tooFrequent

@@ -1,7 +1,7 @@
 package import DomainAccounts
 package import DomainCore
 
-/// A position gives no access by itself, and expires two minutes after its user's last request.
+/// A position gives no access by itself, and expires two minutes after it was measured.
 extension PositionsCapability: RightsProvider {
     package static let grants: [Grant] = []
     package static let unconditionalJobs: [JobKind] = []

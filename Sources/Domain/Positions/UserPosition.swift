@@ -31,8 +31,8 @@ package enum PositionLimits {
     package static let maxUsers = 200_000
     package static let maxAccuracyMeters = 10_000_000
 
-    /// Whether something from `time` still counts. A time far ahead does not: a node's estimate of cluster time steps
-    /// back after an outage, which must not extend a position's life by the length of that outage.
+    /// Returns whether a measurement at `time` is still valid. A time far ahead is not: a node's estimate of cluster
+    /// time steps back after an outage, which must not extend a position's life by the length of that outage.
     static func isCurrent(_ time: Instant, at now: Instant) -> Bool {
         let age = Int64(now.milliseconds) - Int64(time.milliseconds)
         return age <= Int64(lifetimeSeconds) * 1_000 && age >= Int64(maxLeadSeconds) * -1_000

@@ -11,7 +11,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
     case allRefunds = "all_refunds"
     case allDonations = "all_donations"
 
-    /// What a row is, for users.
+    /// A sentence for users that says what the table's rows are.
     package var about: String {
         switch self {
         case .allGifts: "A row for each gift: online, offline or imported."

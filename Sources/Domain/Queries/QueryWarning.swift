@@ -12,7 +12,7 @@ package struct QueryWarning: Hashable, Sendable {
     /// One or two sentences, which make sense without the query's text.
     package let detail: String
 
-    /// A line for files and mails.
+    /// A line for files and emails.
     package var text: String { "Warning: " + detail }
 }
 

@@ -33,7 +33,8 @@ extension RecordView {
         return chain
     }
 
-    /// An organization's case belongs to its present organizers, whoever raised it.
+    /// Returns whether a user may act as a case's requester. An organization's case belongs to its current managers and
+    /// owners, whoever raised it.
     func isRequester(_ user: UserID, of found: SupportCase) async throws -> Bool {
         if let organization = found.organization { return try await organizes(user, organization) }
         guard let address = found.requester.mailAddress else { return found.requester == .user(user) }

@@ -157,7 +157,8 @@ extension SupportCapability: PersonalDataProvider {
         }
     }
 
-    /// The last pass no longer knows the address, but finds the adopted cases, with any mail that joined them meanwhile.
+    /// Gives the cases of the user's addresses to their account, and removes those addresses from correspondents. The
+    /// erasure's last pass no longer knows the addresses, but then finds these cases, with any email added meanwhile.
     @Sendable private static func eraseAddress(_ context: inout ErasureContext) async throws -> [UInt8]? {
         let person = try await SupportPerson(context.user, context.snapshot)
         let cases = context.registry[SupportCases.self]

@@ -1,5 +1,6 @@
 import DomainCore
 
+/// No support data is carried from a rehearsal into the live cluster.
 extension SupportCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["support-teams": "support teams"]
 

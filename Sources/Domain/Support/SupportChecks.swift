@@ -8,7 +8,7 @@ import KVStore
 /// - A merged case is closed, and its target lists it and all that it lists. Lists thus grow along a chain of merges,
 ///   which therefore cannot be circular.
 /// - No internal message is stored among the visible ones.
-/// - The original of each message and held mail exists, and is bound to it.
+/// - The original of each message and held email exists, and is bound to it.
 struct SupportChecks: VerificationRule {
     private static let rule = "support-case"
 

@@ -129,7 +129,7 @@ extension SupportSearchText: TableRecord {
         key: { SupportKeys.searchText($0.source, of: $0.caseID) }
     )
 
-    /// As old as its records, which `Backfill.supportWords` writes.
+    /// The index needs no backfill of its own, because `Backfill.supportWords` writes its records.
     static let byWord = TableIndex<Self>(
         .supportWords,
         "support-words",

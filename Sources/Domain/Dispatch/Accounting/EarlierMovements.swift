@@ -3,7 +3,7 @@ import DomainLedger
 import DomainPayments
 import KVStore
 
-/// Notes an ``OrderMovement`` for each transfer of an earlier feature level.
+/// Backfills an ``OrderMovement`` for each transfer that was posted at an earlier feature level.
 enum EarlierMovements {
     static let scans = [invoiced, uninvoiced]
 
@@ -17,7 +17,7 @@ enum EarlierMovements {
         try await OrderMovement.noteEarlier(movements, in: database)
     }
 
-    /// No record lists the transfers of chargebacks and repayments.
+    /// Scans all transfers for those that no invoice lists, such as chargebacks and repayments.
     private static let uninvoiced = BackfillScan(.orderMovements, over: transferTable) { rows, snapshot, database in
         var movements: [OrderMovement] = []
         for row in rows {

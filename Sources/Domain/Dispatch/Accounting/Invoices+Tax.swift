@@ -3,7 +3,7 @@ package import DomainCore
 package import DomainPayments
 import KVStore
 
-/// A month's tax with its seller's present name.
+/// The tax that a seller collected in one month, with the seller's current name.
 package struct SellerTax: Sendable {
     package let tax: CollectedTax
     package let sellerName: String?

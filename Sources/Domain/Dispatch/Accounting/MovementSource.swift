@@ -5,7 +5,7 @@ import DomainLedger
 import DomainPayments
 import KVStore
 
-/// What the books need to know of an order beside its transfers.
+/// The facts about an order that its ``OrderMovement`` records need in addition to the transfers.
 struct MovementSource {
     private let order: OrderID
     private let seller: OrganizationID

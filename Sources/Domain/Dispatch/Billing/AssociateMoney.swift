@@ -93,7 +93,7 @@ package struct AssociateMoney: Sendable {
         }
     }
 
-    /// A user who is no longer engaged can still settle their balance.
+    /// Throws `not-found` unless the user is or was an associate. A former associate can still settle their balance.
     private func requireAssociate(_ user: UserID) async throws {
         let snapshot = try await services.database.snapshot()
         guard try await snapshot.associate(user) == nil else { return }

@@ -2,8 +2,8 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// A manager's statement of what an order costs, until it is paid. The price never exceeds that of the minutes, which
-/// ``Order/maxMinutes(at:hasTrustedSeller:)`` limits.
+/// A manager's correction of an unpaid order's minutes or price. The price never exceeds the price of the minutes,
+/// which ``Order/maxMinutes(at:hasTrustedSeller:)`` limits.
 ///
 /// Its values are absolute, so repeating it changes nothing.
 package struct BillCorrection: Hashable, Sendable {
@@ -81,7 +81,7 @@ extension OrderEditor {
         guard correction.minutes != nil else {
             throw DomainError.invalid("/minutes", "missing", "is required until the work has ended")
         }
-        // Otherwise such a seller could bill a request in the moment of accepting it.
+        // Otherwise an untrusted seller could bill a request at the moment of accepting it.
         if order.arrivedAt == nil, now < order.arriveBy,
             order.isLimitedToEstimate(hasTrustedSeller: try await txn.hasTrustedSeller(order))
         {
@@ -100,8 +100,8 @@ extension OrderEditor {
         return corrected
     }
 
-    /// The end of the work has returned the rest of the reservation to the promo code's budget. If others have taken it
-    /// since, the discount is limited to what is left.
+    /// Reserves a raised bill's discount in the promo code's budget. The unused reservation was returned when the work
+    /// ended, so the discount is limited to what other requests have left.
     private mutating func reserveHigherDiscount() async throws {
         guard let promo = order.billing.promo else { return }
         let discount = order.computedBill.discount
@@ -122,14 +122,14 @@ extension Order {
         return min(elapsed, max(details.minutes ?? 0, terms.rules.minimumMinutes))
     }
 
-    /// A late arrival may have been tapped earlier, without a signal. A seller that anybody could have founded does not
-    /// get the benefit of that doubt.
+    /// Returns whether a late or missing arrival may really have been in time, because the phone had no signal. Only
+    /// the orders of a trusted seller (the site's own charity) and orders for callers get the benefit of that doubt.
     func doubtsArrival(hasTrustedSeller: Bool) -> Bool {
         !arrivedInTime && (hasTrustedSeller || details.isForCaller)
     }
 
-    /// Without the requester's code, nothing proves the visit. A seller that anybody could have founded can then bill
-    /// only the estimate, which also limits its cancellation fee.
+    /// Returns whether at most the estimate can be billed: the requester's code has not proved the start of the work,
+    /// the order is not for a caller, and the seller is not the site's own charity.
     package func isLimitedToEstimate(hasTrustedSeller: Bool) -> Bool {
         startedAt == nil && !details.isForCaller && !hasTrustedSeller
     }

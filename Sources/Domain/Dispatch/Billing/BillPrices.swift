@@ -70,7 +70,8 @@ package struct BillPrices: Hashable, Sendable {
         return completed(bill)
     }
 
-    /// Returns a bill whose gross is at most `price`. The time gives way first, then the surcharge and the base fee.
+    /// Returns a bill whose gross is at most `price`. The charge for time is lowered first, then the surcharge, and
+    /// then the base fee.
     func lowering(_ bill: OrderBill, to price: Int64, promo: PromoTerms?) -> OrderBill {
         var lowered = bill
         lowered.baseFee = min(bill.baseFee, price)
@@ -82,6 +83,7 @@ package struct BillPrices: Hashable, Sendable {
 
     private func limited(_ minutes: Int) -> Int { min(max(minutes, minimumMinutes), maximumMinutes) }
 
+    /// Returns the bill with its tax and commission computed.
     private func completed(_ bill: OrderBill) -> OrderBill {
         var bill = bill
         bill.tax = Int64((Int128(bill.gross - bill.discount) * Int128(taxBasisPoints) + 5_000) / 10_000)

@@ -17,7 +17,7 @@ extension BillingPart {
             let page = try await context.snapshot.entries(of: .associate(context.user), context.page)
             return (page.items.map(row), page.next)
         },
-        // In the transaction, so that a concurrent transfer either refuses the erasure or follows it.
+        // The check runs in the transaction, so that a concurrent transfer either blocks the erasure or follows it.
         .begin { user, _ in { try await requireSettledAccount(of: user, $0) } },
         .each("waiver-reasons", under: OrderKeys.orders(ofParty:)) { (entry: Stored<OrderEntry>, context) in
             guard let stored = try await context.snapshot.order(entry.record.id),

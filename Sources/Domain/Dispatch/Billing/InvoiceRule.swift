@@ -6,7 +6,7 @@ import DomainPayments
 ///
 /// - The numbers of an organization and year run from 1 to the stored latest one. Only a ``NumberSeries`` skips any.
 /// - A paid order has its invoice, with the same bill, and its credit notes add up to what it counts as credited.
-/// - Each has its transfers, and a credit note has its refund.
+/// - Each document has its transfers, and a credit note has its refund.
 struct InvoiceRule: GlobalVerificationRule {
     private static let rule = "invoice"
 

@@ -7,7 +7,8 @@ import KVStore
 /// A closed or cancelled order can never be billed. Such an order therefore stays `unpaid` with a total of 0, until a
 /// manager states the minutes or waives it.
 extension Order {
-    /// Whether the order waits for a manager's statement. Nobody can pay it, and it is not a debt of its requester.
+    /// Whether the order waits for a manager to state its minutes. Nobody can pay it, and it is not a debt of its
+    /// requester.
     package var awaitsMinutes: Bool { endsOnlyByHand && status == .unpaid && closedAt == nil && bill.total == 0 }
 
     fileprivate func hasOverdueStep(at now: Instant, hasTrustedSeller: Bool) -> Bool {

@@ -5,9 +5,10 @@ import DomainPayments
 package struct OrderBill: Record, Hashable {
     package let currency: Currency
     package internal(set) var baseFee: Int64 = 0
+    /// The charge for the billed minutes.
     package internal(set) var time: Int64 = 0
     package internal(set) var surcharge: Int64 = 0
-    /// The platform bears it, so it does not lower the associate's earnings.
+    /// The platform pays the discount, so it does not lower the associate's earnings.
     package internal(set) var discount: Int64 = 0
     package internal(set) var tax: Int64 = 0
     package internal(set) var tip: Int64 = 0
@@ -17,6 +18,7 @@ package struct OrderBill: Record, Hashable {
     /// Creates a bill in which every amount is 0.
     package init(_ currency: Currency) { self.currency = currency }
 
+    /// The price before discount, tax and tip.
     package var gross: Int64 { baseFee + time + surcharge }
     /// The amount that the requester pays.
     package var total: Int64 { gross - discount + tax + tip }
@@ -24,7 +26,7 @@ package struct OrderBill: Record, Hashable {
     package var earnings: Int64 { gross - commission + tip }
     package var money: Money { Money(total, currency) }
 
-    /// False for a difference of bills in which one is not a part of the other.
+    /// Whether no amount is negative. It is false after subtracting a bill that is not a part of this one.
     var isConsistent: Bool {
         [baseFee, time, surcharge, discount, tax, tip, commission, gross - discount, gross - commission].allSatisfy {
             $0 >= 0

@@ -3,7 +3,7 @@ package enum OrderSettlement: String, Hashable, Sendable, CaseIterable {
     case paid
     case partlyRefunded = "partly-refunded"
     case refunded
-    /// In full or in part, with or without refunds. It ends if the dispute is won.
+    /// The payment is charged back in full or in part, with or without refunds. A won dispute ends this state.
     case chargedBack = "charged-back"
 
     /// The name used in the API.

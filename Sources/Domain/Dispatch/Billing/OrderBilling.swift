@@ -25,8 +25,8 @@ package struct OrderBilling: Record, Hashable {
     package internal(set) var correctionReason: String?
     /// The manager who made the latest correction. Nil for one below feature level 8.
     package internal(set) var correctedBy: UserID?
-    /// The manager who has confirmed cash in the associate's place, and so owes its commission and tax. The
-    /// managers of a trusted seller do not.
+    /// The manager who has confirmed cash in the associate's place, and so owes its commission and tax. Nil for a
+    /// trusted seller (the site's own charity), whose associates always owe them.
     package internal(set) var cashGuarantor: UserID?
     package var unknownFields = UnknownFields()
 
@@ -82,9 +82,9 @@ package struct OrderPayment: Record, Hashable {
     package let at: Instant
     /// The card payment.
     package internal(set) var id: PaymentID?
-    /// Set if that payment has succeeded without a card.
+    /// The method of a gateway payment that has succeeded without a card.
     package internal(set) var gatewayMethod: GatewayMethod?
-    /// The reason for a waiver. That for a decline is not copied here, because only the payer may read it.
+    /// The reason for a waiver. The reason for a declined card is not copied here, because only the payer may read it.
     package internal(set) var reason: String?
     /// The page on which the requester enters or confirms their card. Not stored: it is set only in the response to
     /// the payment, and the card payment has its current value.
@@ -107,7 +107,7 @@ package struct OrderPayment: Record, Hashable {
         case processing = 1
         /// The requester pays cash, and the associate has not confirmed it.
         case awaitingCash = 2
-        /// The associate has not received the cash. A manager decides.
+        /// The associate or a manager has reported that no cash was received. A manager decides.
         case disputed = 3
         /// The card was declined, or a manager decided that no cash was paid.
         case declined = 4

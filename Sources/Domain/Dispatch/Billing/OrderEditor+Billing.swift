@@ -5,7 +5,7 @@ import DomainNotifications
 import DomainPayments
 import KVStore
 
-/// The money side of an order's changes. Each writes its transfers and its invoice in the editor's transaction.
+/// The money side of an order's changes. Each method writes its transfers and its invoice in the editor's transaction.
 ///
 /// Ids are minted here, for each attempt anew: an order also closes within a timer or a cancellation, which cannot know
 /// beforehand that they need any.
@@ -58,8 +58,8 @@ extension OrderEditor {
         order.billing.invoice = InvoiceID(ids[0])
     }
 
-    /// Reverses the part of the bill that a refund returns, and issues its credit note. A trusted seller's refund also
-    /// voids the payouts that it uncovers.
+    /// Reverses the part of the bill that a refund returns, and issues its credit note. If the seller is the site's own
+    /// charity, it also voids the open payouts that the associate's balance no longer covers.
     ///
     /// - Returns: The transfers to the requester's wallet or card. The caller posts them, or holds them for the gateway.
     mutating func credit(_ refund: Refund, by actor: UserID?) async throws -> [Transfer] {
@@ -106,7 +106,7 @@ extension OrderEditor {
         guard (0...order.bill.total).contains(total) else {
             throw TransactionError.unreadable("a chargeback exceeds the bill of order \(order.id)")
         }
-        // It exceeds the rest only while the overlap of several disputes with a refund is being corrected.
+        // `total` exceeds `rest` only while the overlap of several disputes with a refund is being corrected.
         order.billing.chargedBack = (total <= rest.total ? rest : order.bill).portion(total)
         let booking = OrderBooking(before - order.billing.chargedBack, of: order)
         let ids = try await mint(booking.legs.count)
@@ -118,8 +118,8 @@ extension OrderEditor {
         if amount > 0 { try await Payouts.voidUncovered(ofAssociate: order.associate, order.bill.currency, in: txn) }
     }
 
-    /// Lists the accounts that a booking may overdraw. Money that it returns first reverses the write-offs since
-    /// `takenAt`, or a forgiven debt would turn into earnings.
+    /// Lists as a debtor each user whose balance the booking lowers. Money that the booking returns to a user first
+    /// reverses their write-offs since `takenAt`. Otherwise a forgiven debt would turn into earnings.
     private func updateDebts(after booking: OrderBooking, takenAt: Instant?) async throws {
         if txn.level < .associateDebts, try await !txn.maintains(EarlierOrders.backfill) { return }
         for user in [order.associate, order.billing.cashGuarantor].compactMap(\.self) {

@@ -20,7 +20,8 @@ extension OrderEditor {
         try await close(paidBy: .cash, .paid, by: user)
     }
 
-    /// Disputes the cash. If it is disputed already, a manager who is no party leaves the order to be paid anew.
+    /// Marks the cash as disputed. If it is disputed already, a manager who is not a party to the order thereby decides
+    /// that no cash was paid, and the requester must pay again.
     mutating func denyCash(by user: UserID, as role: Order.Role) async throws {
         if order.billing.payment?.status != .disputed {
             order.billing.payment = OrderPayment(.cash, .disputed, at: now)

@@ -12,7 +12,7 @@ package enum OrderPaymentSource: Hashable, Sendable {
     case cash
 }
 
-/// Pays orders. Every way reads and rewrites the order, so of two concurrent attempts only one takes effect.
+/// Pays orders. Every payment method reads and rewrites the order, so of two concurrent attempts only one takes effect.
 package struct OrderPayments: Sendable {
     private let context: DispatchContext
     private let payments: Payments
@@ -104,9 +104,10 @@ package struct OrderPayments: Sendable {
     }
 
     /// Records whether cash was received. For the associate or a manager; once the associate has denied it, only for a
-    /// manager, whose denial leaves the order to be paid anew. Commission and tax are owed by the one who confirms.
+    /// manager, whose denial leaves the order to be paid anew. The user who confirms owes the commission and tax.
     ///
-    /// With a trusted seller, the associate always owes them, and may withdraw their denial by confirming.
+    /// With a trusted seller (the site's own charity), the associate always owes them, and may withdraw their denial by
+    /// confirming.
     ///
     /// - Parameters:
     ///   - tip: Nil for the tip that the requester has announced, if any.

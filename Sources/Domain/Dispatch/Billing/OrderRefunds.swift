@@ -22,7 +22,7 @@ package struct OrderRefunds: Sendable {
         self.refunds = refunds
     }
 
-    /// Refunds an order in full or in part. For managers, and for admins if the seller is trusted.
+    /// Refunds an order in full or in part. For managers, and for admins if the seller is the site's own charity.
     ///
     /// - Parameter amount: Nil for all that has not been refunded.
     /// - Returns: The outcome. Refusals: `not-paid`, `refund-too-large`, `disputed`, `insufficient-funds`,

@@ -11,7 +11,7 @@ package struct AssignmentView: Hashable, Sendable {
     package let estimate: OrderBill
     /// Nil once the assignment is accepted.
     package let answerBy: Instant?
-    /// Set from the acceptance until the order begins, so that the associate can plan the journey. So is ``address``.
+    /// Like ``address``, it is set from the acceptance until the order begins, so that the associate can plan the trip.
     package let place: GeoPoint?
     package let address: String?
     package let order: OrderID?

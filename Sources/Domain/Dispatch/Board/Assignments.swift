@@ -107,7 +107,7 @@ package enum AssignmentObstacle: Hashable, Sendable {
     case unqualified
     /// The associate owes this amount, which exceeds the limit. Only the charity that owns the site is told.
     case inDebt(Money)
-    /// A block, a debt or too many assignments. They may concern other organizations, so they are not told apart.
+    /// A block, a debt or too many assignments. The cause is hidden, because it may concern another organization.
     case unavailable
 
     /// Continues a sentence about the associate.

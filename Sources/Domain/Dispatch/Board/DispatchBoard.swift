@@ -9,13 +9,16 @@ package struct DispatchBoard: Sendable {
 
     /// Why a manager should act, most urgent first.
     package enum Concern: Comparable, Sendable {
+        /// The associate has reported that nobody was at the place, and no manager has seen that yet.
         case unansweredDoor
         /// The associate arrived a while ago, and has neither started nor reported a no-show.
         case notStarted
         /// The order has ended, and a manager must state how long the work took.
         case awaitsMinutes
-        /// The associate has arrived at a caller, who has no page with the code.
+        /// The associate has arrived at a caller (a client without an account), who cannot see the code that starts
+        /// work.
         case awaitsStart
+        /// The associate has not arrived by ``Order/arriveBy``.
         case late
         /// The assignment is due, and its associate is on another order.
         case associateBusy
@@ -23,9 +26,12 @@ package struct DispatchBoard: Sendable {
         case unanswered
         /// The chosen associate will not come.
         case dropped
+        /// The search has ended without an associate.
         case unserved
+        /// The work has lasted longer than expected.
         case overrun
         case cashDisputed
+        /// The payment is overdue.
         case overdue
     }
 
@@ -40,9 +46,9 @@ package struct DispatchBoard: Sendable {
         }
     }
 
-    /// Those with a concern come first, by urgency. Otherwise the earliest comes first.
+    /// Items with a concern come first, by urgency. Otherwise the earliest comes first.
     package let items: [Item]
-    /// False if there were too many to read.
+    /// False if there were too many requests or orders to read.
     package let isComplete: Bool
 
     init(_ requests: [DispatchRequest], _ orders: [OrderView], isComplete: Bool, at now: Instant) {

@@ -98,11 +98,11 @@ package struct DispatchBoards: Sendable {
     package struct Candidate: Sendable {
         package let associate: EngagedAssociate
         package let obstacle: AssignmentObstacle?
-        /// Whether they are on an order of this organization.
+        /// Whether the associate is on an order of this organization.
         package let isWorking: Bool
         /// The start of another assignment of this organization that would overlap.
         package let overlap: Instant?
-        /// Whether a complaint keeps the automatic search from matching them with this requester.
+        /// Whether a complaint keeps the automatic search from matching the associate with this requester.
         package let isAvoided: Bool
     }
 

@@ -21,7 +21,8 @@ extension DispatchRequestEditor {
         announce(.assignmentOffered, associate: user, by: manager)
     }
 
-    /// The requester was told that nobody would come, so cancelling or being absent must cost them nothing.
+    /// Searches again for an unserved request, and drops its cancellation fee: the requester was told that nobody would
+    /// come, so cancelling or being absent must cost them nothing.
     private mutating func reopen() async throws {
         try take(.reopen)
         request.searchFrom = now
@@ -49,7 +50,7 @@ extension DispatchRequestEditor {
         try await save()
     }
 
-    /// Takes the timer's step, and saves the request.
+    /// Handles a due timer: the assignment ends, becomes an order, or waits for its busy associate. Saves the request.
     mutating func advance(_ assignment: RequestAssignment, _ context: DispatchContext) async throws {
         let user = assignment.associate
         if !assignment.isAccepted {
@@ -91,6 +92,7 @@ extension DispatchRequestEditor {
         try await giveUpIfBarred()
     }
 
+    /// Removes the assignment from the request and its associate. Unlike `endAssignment`, it starts no search.
     mutating func closeAssignment(as kind: DispatchEvent.Kind, by actor: UserID?) async throws {
         guard let user = request.assignment?.associate else { return }
         // The requester counts on an associate who has accepted.

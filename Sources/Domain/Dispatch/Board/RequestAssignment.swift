@@ -2,7 +2,8 @@ package import DomainCore
 package import KVStore
 
 extension FeatureLevel {
-    /// Assignments, requests for callers, contact numbers, paused services, and searches that last until the start.
+    /// The level that adds assignments, requests for callers, contact numbers, paused services, and searches that last
+    /// until the start of the work.
     package static let dispatchBoard: FeatureLevel = 7
 }
 

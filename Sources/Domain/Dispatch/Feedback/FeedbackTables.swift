@@ -10,7 +10,7 @@ extension Table {
 extension OrderFeedbacks {
     static let tables: [any DeclaredTables] = [
         SocialPost.table,
-        // A post's row is no index entry, because no key pattern separates it from the parties' rows.
+        // A post's row is not an index entry, because no key pattern separates it from the parties' rows.
         TableDeclaration(
             .orderFeedback,
             "order-feedback",

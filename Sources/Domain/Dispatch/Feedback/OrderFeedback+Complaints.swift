@@ -1,7 +1,7 @@
 import DomainCore
 import KVStore
 
-/// A party must be able to complain about somebody who knows where they live, and to rate without fear of revenge.
+/// A *complaint* is a rating of 1 or 2. The rated party cannot read it, so that its author need not fear revenge.
 extension OrderFeedback {
     private static let complaints = 1...2
 

@@ -65,7 +65,8 @@ package struct OrderFeedback: Record, Hashable {
     }
 }
 
-/// The ratings that a user has received in one role. Those as a requester do not affect their offers as an associate.
+/// The ratings that a user has received in one role. Their ratings as a requester do not affect their offers as an
+/// associate.
 package struct DispatchRating: Record, Hashable {
     package private(set) var count = 0
     package private(set) var sum = 0

@@ -39,7 +39,7 @@ package struct SocialPost: Record, Hashable {
 
     package enum Status: UInt8, Hashable, Sendable, CaseIterable {
         case matched = 1
-        /// It names no order, and waits for an admin.
+        /// The post names no order, and waits for an admin.
         case quarantined = 2
 
         package var name: String { "\(self)" }
@@ -59,7 +59,7 @@ package struct SocialPost: Record, Hashable {
         DomainKey(.socialPosts, in: Bucket(of: id)).appending(id)
     }
 
-    /// The entry that makes a post count once.
+    /// Returns the key of the index entry by which a repeated post is recognized.
     static func key(of content: Content) -> DomainKey {
         DomainKey(.socialPostIndexes, in: Bucket(of: content.postID)).appending(byte: 0)
             .appending(content.network.lowercased()).appending(content.postID)

@@ -8,13 +8,13 @@ package struct Associate: Record, Hashable {
     package let user: UserID
     package internal(set) var isOnline = false
     package internal(set) var task = Work.none
-    /// The offers that have expired since they last answered one or went online.
+    /// The offers that have expired since the associate last answered one or went online.
     package internal(set) var expiries = 0
-    /// When they were last released from an order.
+    /// When the associate was last released from an order.
     package internal(set) var lastOrderAt: Instant?
     /// The requests whose ``RequestAssignment`` names them.
     var assignments: [DispatchRequestID] = []
-    /// Those among them that wait for the end of the current order. They precede automatic offers.
+    /// The ``assignments`` that wait for the end of the current order. They take precedence over automatic offers.
     var dueAssignments: [DispatchRequestID] = []
     package var unknownFields = UnknownFields()
 
@@ -70,8 +70,9 @@ package struct Engagement: Record, Hashable {
     /// Names of zones, or nil for all.
     package let zones: [String]?
     package let createdAt: Instant
+    /// Whether the user has consented to the engagement. A user who is only invited still gets offers.
     var isAccepted = false
-    /// The manager whose mail quota pays until the user accepts. Nil if they were engaged below feature level 4.
+    /// The manager whose email quota is charged until the user accepts. Nil for an engagement from below level 4.
     var invitedBy: UserID?
     package var unknownFields = UnknownFields()
 

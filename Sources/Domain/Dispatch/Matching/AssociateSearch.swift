@@ -12,10 +12,12 @@ struct AssociateSearch: Record, Hashable {
     let needsOffer: Bool
     let organization: OrganizationID
     let place: GeoPoint
+    /// The radius of the search.
     let meters: Int
     /// The zone and the skills are folded: see ``Swift/String/searchable``.
     let zone: String
     let skills: [String]
+    /// The users whom the search does not ask, unless they are also in ``missed``.
     let skipped: [UserID]
     /// See ``DispatchRequest/missed``.
     private(set) var missed: [UserID] = []

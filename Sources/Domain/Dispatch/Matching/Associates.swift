@@ -156,7 +156,7 @@ package struct Associates: Sendable {
 
     /// Begins or ends a shift. Ending it declines an open offer, and an order goes on.
     ///
-    /// - Throws: `not-found` if the user is no associate, or a store error.
+    /// - Throws: `not-found` if the user is not an associate, or a store error.
     package func setShift(online isOnline: Bool, of user: UserID) async throws -> AssociateStatus {
         let declined = try await services.database.transact { txn -> DispatchRequestID? in
             var declined: DispatchRequestID?
@@ -227,6 +227,7 @@ package struct Associates: Sendable {
 package struct EngagedAssociate: Sendable {
     package let engagement: Engagement
     package let isOnline: Bool
+    /// Whether the associate is online and this node has a current position of them.
     package let isReachable: Bool
 }
 
@@ -235,13 +236,13 @@ package struct AssociateStatus: Sendable {
     package let user: UserID
     /// The organizations that have engaged them.
     package let organizations: [OrganizationID]
-    /// Those among them whose engagement they have not accepted.
+    /// The ``organizations`` whose engagement the associate has not accepted.
     package let invitations: [OrganizationID]
     package let isOnline: Bool
     package var isReachable: Bool
     package let rating: DispatchRating
     package let offer: DispatchOffer?
-    /// Until the associate is released from it.
+    /// The current order, until the associate is released from it.
     package let order: OrderView?
     /// Earliest first.
     package let assignments: [AssignmentView]

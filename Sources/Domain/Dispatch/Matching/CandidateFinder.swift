@@ -32,6 +32,7 @@ struct CandidateFinder {
         let meters: Double
         var lastOrderAt: Instant?
 
+        /// The distance in steps of ``MatchingLimits/bandMeters``. Candidates in one band count as equally near.
         var band: Int { Int(meters / MatchingLimits.bandMeters) }
     }
 
@@ -110,6 +111,7 @@ struct CandidateFinder {
         /// Qualified associates who have not been returned, nearest first.
         var found: [Candidate] = []
         var batchSize = CandidateFinder.firstBatch
+        /// Whether the walk covers only a small organization's own associates instead of all users nearby.
         var isOfPool = false
 
         init(_ users: some Sequence<Candidate>) {

@@ -29,7 +29,7 @@ package struct DispatchOffer: Record, Hashable {
         case accepted = 2
         case declined = 3
         case expired = 4
-        /// The request was cancelled, or its organization dismissed the associate.
+        /// The request was cancelled or assigned, the associate was dismissed, or they took a conflicting assignment.
         case withdrawn = 5
 
         package var name: String { "\(self)" }

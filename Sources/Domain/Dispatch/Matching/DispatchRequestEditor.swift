@@ -57,7 +57,7 @@ struct DispatchRequestEditor {
         try await giveUp()
     }
 
-    /// Ends a waiting search whose requester or service an admin has barred.
+    /// Ends a waiting search if its requester is blocked, its service is hidden, or its organization is suspended.
     mutating func giveUpIfBarred() async throws {
         guard request.isWaiting, try await txn.isBarred(request.terms, for: request.requester) else { return }
         events.removeAll { $0.kind == .searchResumed }

@@ -14,7 +14,8 @@ package struct DispatchRequestView: Sendable {
     init(_ request: DispatchRequest, for reader: UserID) {
         var request = request
         isForManager = request.requester != reader
-        // Managers get the number with the order. A caller receives no notifications, so they always get theirs.
+        // Managers get the number with the order. They always see a caller's number, because a caller gets no
+        // notifications.
         if isForManager, !request.details.isForCaller { request.details.contactPhone = nil }
         self.request = request
     }
@@ -143,7 +144,7 @@ package struct DispatchRequests: Sendable {
     }
 
     package enum Scope: Sendable {
-        /// The caller's own requests, and those to all organizations that they manage.
+        /// The user's own requests, and those to all organizations that they manage.
         case readable
         case own
         case organization(OrganizationID)
@@ -151,7 +152,7 @@ package struct DispatchRequests: Sendable {
 
     /// Lists requests, newest first.
     ///
-    /// - Throws: `not-found` for an organization that the caller does not manage, or a store error.
+    /// - Throws: `not-found` for an organization that the user does not manage, or a store error.
     package func list(_ scope: Scope, for user: UserID, _ page: PageRequest) async throws -> Page<DispatchRequestView> {
         let snapshot = try await services.database.snapshot()
         let entries = try await snapshot.entries(under: try await lists(scope, for: user, snapshot), page)

@@ -21,7 +21,7 @@ package struct DispatchService: Record, Hashable {
     package struct Details: Hashable, Sendable {
         package var name: String
         package var zones: [ServiceZone]
-        /// An associate needs all of them.
+        /// The skills that an associate must have, all of them.
         package var skills: [String]
         package var terms: ServiceTerms
         /// A paused service takes no new requests. The existing ones go on.

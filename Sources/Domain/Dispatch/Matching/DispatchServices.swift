@@ -226,6 +226,7 @@ extension RecordView {
 }
 
 extension Services {
+    /// Throws `upgrade-not-finished` below feature level 3, which introduced dispatch.
     func requireMatchingLevel() throws {
         guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
     }

@@ -13,6 +13,7 @@ extension Engagement {
         level < .consent ? value : namedUser.disclose { _ in value }
     }
 
+    /// Returns whose quota an email to the associate counts against: a manager's, until the associate has accepted.
     func mailCause(in snapshot: Snapshot) async throws -> MailCause {
         if isAccepted { return .recipient }
         if let invitedBy { return .account(invitedBy, for: organization) }
@@ -32,7 +33,8 @@ extension Transaction {
         try await save(accepted, replacing: old)
     }
 
-    /// A shift counts for all organizations, so beginning one is consent only if there is just one.
+    /// Accepts a user's engagement when they begin a shift, if they have only one. A shift counts for all
+    /// organizations, so with several engagements it does not show consent to any of them.
     func acceptOnlyEngagement(of user: UserID) async throws {
         let all = try await allRecords(Engagement.self, under: MatchingKeys.engagements(of: user))
         if all.count == 1 { try await acceptEngagement(of: user, in: all[0].record.organization) }

@@ -19,12 +19,12 @@ struct Matcher: Sendable {
     private let queue = SearchQueue()
     private let choosers = Choosers()
 
-    /// The rounds after an operation, if other nodes take the chosen associates first.
+    /// The most attempts after an operation, if other nodes take the chosen associates first.
     private static let maxRounds = 3
     private static let offersPerOperation = 3
     private static let offersPerPass = 200
-    /// No further commit begins after this time. An operation keeps its caller waiting, and a pass the other jobs of
-    /// its home.
+    /// The times after which an operation or a pass begins no further commit. An operation keeps its client waiting,
+    /// and a pass delays the other jobs of its home.
     private static let operationBudget = Duration.seconds(1)
     private static let passBudget = Duration.seconds(3)
 
@@ -189,7 +189,7 @@ struct MatchingRound {
         }
     }
 
-    /// Serves the requests that could ask an associate, until one has.
+    /// Serves the waiting requests that could ask an associate, oldest first, until one of them has chosen that user.
     mutating func employ(_ user: UserID) async throws {
         while pairs.count < limit, let search = try await oldestRequest(for: user) { try await serve(search) }
     }

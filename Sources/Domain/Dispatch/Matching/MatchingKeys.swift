@@ -10,7 +10,7 @@ enum MatchingKeys {
         case associates = 2
         case requestsOfOrganization = 3
         case requestsOfUser = 4
-        /// Those that are scheduled or searching.
+        /// The requests that are scheduled or searching.
         case openRequestsOfUser = 5
         /// The organizations that a user has left, and that may not engage them again.
         case refusals = 6

@@ -14,7 +14,7 @@ package enum MatchingLimits {
     /// For `freeCancelSeconds`, `noShowSeconds` and `paymentSeconds`.
     package static let graceSeconds = 0...86_400
     package static let daysAhead = 366
-    /// A user's scheduled and searching requests. Concurrent requests may exceed it slightly.
+    /// The most scheduled and searching requests of one user. Concurrent requests may exceed it slightly.
     package static let openRequests = 200
 
     /// A scheduled request begins its search this long before the work should start.
@@ -27,7 +27,7 @@ package enum MatchingLimits {
     static let maxTimerDelay = Duration.hours(1)
     /// How long after its search an unserved request can be assigned.
     static let reopeningTime = Duration.days(1)
-    /// The assignments of one associate. Removing the associate ends them in one commit.
+    /// The most assignments of one associate. Removing the associate ends them in one commit.
     static let assignments = 50
     /// Distances within the same multiple of this count as equal.
     static let bandMeters = 250.0
@@ -37,6 +37,6 @@ package enum MatchingLimits {
     static let expiries = 3
     /// Bounds the list of asked associates in a request's record.
     static let offersPerSearch = 1_000
-    /// The free associates that are counted for a service.
+    /// The most free associates that are counted for a service.
     static let countedAssociates = 10
 }

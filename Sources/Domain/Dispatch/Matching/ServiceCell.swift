@@ -10,9 +10,11 @@ struct ServiceCell: Hashable {
     private let row: Int
     private let column: Int
 
-    /// Less than one degree of latitude, and less than two of longitude up to ``polarDegrees`` + 1.
+    /// The largest radius of a zone that is listed in the cell of its center. It is less than one degree of latitude,
+    /// and less than two of longitude up to ``polarDegrees`` + 1.
     private static let reachMeters = 100_000
     private static let polarDegrees = 60.0
+    /// The shared cell of all larger zones.
     private static let wide = ServiceCell(row: 255, column: 0)
 
     private init(row: Int, column: Int) {

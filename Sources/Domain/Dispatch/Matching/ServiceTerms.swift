@@ -13,10 +13,15 @@ package struct ServiceTerms: Record, Hashable {
     package var maximumMinutes = 480
     /// Associates who are farther from the place get no offer.
     package var searchMeters = 10_000
+    /// How long a search for an associate lasts.
     package var searchSeconds = 600
+    /// How long an associate has to answer an offer.
     package var offerSeconds = 45
+    /// How long after the acceptance the requester can cancel without a fee, unless the associate has arrived.
     package var freeCancelSeconds = 120
+    /// How long an associate must wait at the place before reporting a no-show.
     package var noShowSeconds = 300
+    /// How long the requester has to pay. See ``Order/paymentDueAt``.
     package var paymentSeconds = 300
     package var unknownFields = UnknownFields()
 

@@ -2,11 +2,11 @@ import DomainCore
 import KVStore
 
 extension FeatureLevel {
-    /// ``DispatchEvent`` and its new templates, reminders of unpaid orders, and associates whom a search avoids.
+    /// The level that adds ``DispatchEvent``, reminders of unpaid orders, and associates whom a search avoids.
     static let dispatchEvents: FeatureLevel = 7
 }
 
-/// Notifies those whom a change of a request, an order or an engagement affects.
+/// Notifies the people affected by a change of a request, an order or an engagement.
 ///
 ///     change ──▶ DispatchEvent ──▶ NoticeTable ──▶ DispatchNotifier ──▶ notifications
 ///
@@ -15,6 +15,7 @@ struct DispatchEvent: Job {
     static let kind = JobKind(214, "dispatch-event")
 
     enum Kind: UInt64 {
+        /// A request was made for a later time.
         case booked = 1
         case offered = 2
         case searchResumed = 3
@@ -38,6 +39,7 @@ struct DispatchEvent: Job {
 
         /// An entry of the order's history: see ``DispatchEvent/change``.
         case orderChanged = 32
+        /// Scheduled in advance, like `overrun` and `notStarted`. ``NoticeTable`` checks whether it still applies.
         case late = 33
         case overrun = 34
         case cashContested = 35
@@ -47,11 +49,12 @@ struct DispatchEvent: Job {
 
         case engaged = 48
         case dismissed = 49
+        /// An associate has ended their own engagement.
         case left = 50
         case wentOffline = 51
     }
 
-    /// The recipients who are left to this job.
+    /// The recipients whom this job has to notify.
     enum Audience: UInt64 {
         case everybody = 1
         case parties = 2

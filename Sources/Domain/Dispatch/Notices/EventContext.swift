@@ -14,7 +14,7 @@ struct EventContext {
     private(set) var openOffer: DispatchOffer?
     /// Whether moderation has stopped the requester, the service or the organization. Read only where a row needs it.
     private(set) var isBarred = false
-    /// The cause of mail to the associate, if they are engaged. Read only where a row needs it.
+    /// The cause of emails to the associate, if they are engaged. Read only where a row needs it.
     private var engagementCause: MailCause?
 
     var awaitsAnswer: Bool { request?.assignment.map { $0.associate == event.associate && !$0.isAccepted } ?? false }
@@ -75,9 +75,9 @@ struct EventContext {
         return message
     }
 
-    /// Anybody can make requests and engage users, so those mails count against their sender's quota.
+    /// Anybody can make requests and engage users, so the emails about those events count against their sender's quota.
     ///
-    /// - Returns: Nil if such a mail has no sender.
+    /// - Returns: Nil if such an email has no sender.
     private func cause(of row: NoticeRow) -> MailCause? {
         switch (event.kind, row.recipient) {
         case (.offered, _), (.engaged, _): engagementCause
@@ -100,7 +100,7 @@ struct EventContext {
         return NoticeSubject(request == nil ? "dispatch-associates" : "dispatch-request", event.subject)
     }
 
-    /// They name no person and no place, so an erasure need not find them.
+    /// Returns the notice's arguments. They name no person and no address, so an erasure need not find them.
     private func arguments(for recipient: NoticeRow.Recipient) -> [NoticeArgument] {
         guard let terms else { return [] }
         var arguments = [NoticeArgument("service", .text(terms.serviceName))]

@@ -7,14 +7,14 @@ struct NoticeRow {
         case associate
         /// The manager who has confirmed cash on their own account, if there is one.
         case guarantor
-        /// Those who have accepted their role, and get no other row of the event.
+        /// The managers and owners who have accepted their role, did not cause the event, and get no other row of it.
         case managers
     }
 
     enum Option {
-        /// The recipient gets it even if they caused the event.
+        /// The recipient gets the notice even if they caused the event.
         case includesActor
-        /// It would be outdated before a mail is read, and an unconfirmed address gets few mails a day.
+        /// No email is sent: it would be outdated when read, and an unconfirmed address gets only a few emails a day.
         case omitsMail
     }
 

@@ -3,7 +3,7 @@ import DomainLedger
 
 /// The money that one refund, or one change of a chargeback, has moved. In minor units.
 struct OrderReversal: Record {
-    /// What the requester gets back. Negative if a chargeback is undone.
+    /// The amount that the requester gets back. Negative if a chargeback is undone.
     let amount: Int64
     /// The change of the associate's balance.
     let associateChange: Int64

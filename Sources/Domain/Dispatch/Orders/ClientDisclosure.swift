@@ -2,7 +2,7 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// How much a reader of an order or its invoice learns about the client. An associate's access ends with its reason.
+/// How much a reader of an order or its invoice learns about the client. An associate sees only what they still need.
 enum ClientDisclosure {
     case everything
     /// The work is over, so the place, address, recipient, skills and note are hidden.

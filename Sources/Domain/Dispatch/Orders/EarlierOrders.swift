@@ -25,7 +25,7 @@ enum EarlierOrders {
         }
     }
 
-    /// An order is no consent to an engagement that began after it.
+    /// An order does not show consent to an engagement that began after it.
     private static func lacksConsent(_ order: Order, _ view: some RecordView) async throws -> Bool {
         guard let found = try await view.engagement(of: order.associate, in: order.organization) else { return false }
         return !found.isAccepted && found.createdAt <= order.acceptedAt

@@ -3,7 +3,8 @@ import KVStore
 
 /// An unpaid order gets one reminder, and is not archived until it is closed.
 extension Order {
-    /// It is stored, because nodes of every feature level must derive the same timer from a record.
+    /// The state of the reminder. It is stored, so that nodes of every feature level derive the same timer from a
+    /// record.
     enum Reminder: UInt64, Hashable, Sendable {
         case pending = 1
         case done = 2
@@ -13,7 +14,7 @@ extension Order {
 
     fileprivate var isDebt: Bool { status == .unpaid && !awaitsMinutes || status == .processing }
 
-    /// Nil while the gateway decides on a payment.
+    /// When the reminder is due. Nil if none is pending, and while the gateway decides on a payment.
     var remindAt: Instant? {
         reminder == .pending && status == .unpaid && !awaitsMinutes
             ? paymentDueAt?.advanced(by: Self.reminderDelay) : nil
@@ -24,7 +25,7 @@ extension Order {
         return (reminder == .done ? closedAt : endedAt)?.advanced(by: OrderLimits.archiveAfter)
     }
 
-    /// Plans the reminder of a debt that has none. One whose time has passed is left out, so an upgrade mails nobody.
+    /// Plans the reminder of a debt that has none. An overdue reminder is skipped, so that an upgrade sends no emails.
     mutating func trackDebt(at now: Instant) {
         guard isDebt, reminder == nil, let due = paymentDueAt?.advanced(by: Self.reminderDelay) else { return }
         reminder = due > now ? .pending : .done

@@ -32,7 +32,7 @@ extension Order {
         package var name: String { self == .noShow ? "no-show" : "\(self)" }
     }
 
-    /// A caller's relation to an order. A party who also manages the organization has the party's role.
+    /// A user's relation to an order. A party who also manages the organization has the party's role.
     package enum Role: UInt64, Hashable, Sendable, CaseIterable {
         case requester = 1
         case associate = 2
@@ -135,7 +135,7 @@ extension Order {
     /// From this time on, an unpaid order holds its associate no longer, and blocks its requester's new requests.
     package var paymentDueAt: Instant? { (billedAt ?? endedAt)?.advanced(by: .seconds(terms.rules.paymentSeconds)) }
 
-    /// Returns the fee that the requester would owe for a cancellation, if any. An associate who is late forfeits it.
+    /// Returns the fee that the requester would owe for a cancellation, if any. None is due if the associate is late.
     package func cancellationFee(at now: Instant) -> OrderBill? {
         guard terms.rules.cancelFee > 0 else { return nil }
         let freeUntil = acceptedAt.advanced(by: .seconds(terms.rules.freeCancelSeconds))
@@ -167,6 +167,7 @@ package enum OrderLimits {
     /// How long a timer below feature level 8 waits for the associate to arrive, or to report a no-show.
     static let timeout = Duration.hours(1)
     static let archiveAfter = Duration.days(90)
+    /// How much longer than expected the work may last before managers are alerted.
     static let overrunMinutes = 30
     /// An associate is at the place if both their distance from it and their accuracy are within this.
     package static let arrivalMeters = 200

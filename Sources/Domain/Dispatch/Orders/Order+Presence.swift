@@ -31,7 +31,7 @@ extension UserPosition {
 }
 
 extension Order {
-    /// A late arrival forfeits the fee for a cancellation or a no-show.
+    /// Whether the associate arrived by ``arriveBy``. Otherwise no fee is due for a cancellation or a no-show.
     package var arrivedInTime: Bool { arrivedAt.map { $0 <= arriveBy } ?? false }
 
     /// Returns a party's position if the other party may see it. A requester may have ordered for somebody else, so

@@ -7,7 +7,7 @@ package struct OrderID: HomedIdentifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// The work of one associate for one request, from the acceptance of an offer until it is paid.
+/// The work of one associate for one request, from the acceptance of an offer or assignment until it is paid.
 ///
 /// Every change of its status goes through ``OrderEditor``.
 package struct Order: Record, Hashable {

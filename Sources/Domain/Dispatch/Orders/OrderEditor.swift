@@ -132,7 +132,7 @@ package struct OrderEditor {
 // MARK: Changes that begin with the request
 
 extension OrderEditor {
-    /// Creates the order of an accepted offer.
+    /// Creates the order of an accepted offer or assignment.
     package static func create(
         _ id: OrderID,
         from request: DispatchRequest,
@@ -190,6 +190,7 @@ extension OrderEditor {
 }
 
 extension Order {
+    /// Whether the order is ongoing and its work, which needs the requester's code, has not started.
     var needsCode: Bool { status == .accepted || status == .arrived }
 
     fileprivate var awaitsStart: Bool { status == .arrived && endsOnlyByHand }

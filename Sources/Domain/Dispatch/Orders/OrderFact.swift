@@ -19,8 +19,8 @@ struct OrderFact: Job {
         var order = order
         order.details.erase()
         order.billing.correctionReason = nil
-        // One commit may hold several changes.
         order.code = ""
+        // One commit may hold several changes.
         order.status = change.status
         self.order = order
         self.change = change

@@ -4,7 +4,7 @@ package import DomainCore
 package enum OrderList: UInt8, Hashable, Sendable, CaseIterable {
     case ongoing = 1
     case completed = 2
-    /// Also the no-shows.
+    /// Includes the no-shows.
     case cancelled = 3
     case archived = 4
 

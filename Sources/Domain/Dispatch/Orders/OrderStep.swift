@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// A step that a caller takes in an order's life cycle. Payments are not steps: see ``OrderPayments``.
+/// A step that a party or a manager takes in an order's life cycle. Payments are not steps: see ``OrderPayments``.
 package enum OrderStep: Hashable, Sendable {
     case arrive(code: String?)
     case start(code: String)
@@ -78,7 +78,7 @@ extension Order {
         Self.status(after: event == .corrected && endedAt == nil ? .finished : event, from: status) != nil
     }
 
-    /// Returns the steps that the status allows a caller to take.
+    /// Returns the steps that the status allows a user in this role to take.
     func possibleSteps(for role: Role, isManager: Bool) -> [OrderStep.Kind] {
         OrderStep.Kind.allCases.filter { allows($0.event) && $0.isAllowed(on: self, for: role, isManager: isManager) }
     }

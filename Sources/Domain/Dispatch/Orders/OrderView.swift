@@ -3,19 +3,19 @@ package import DomainCore
 import DomainNotifications
 package import KVStore
 
-/// An order as one caller sees it.
+/// An order as one user sees it.
 package struct OrderView: Hashable, Sendable {
     package var order: Order
     package let role: Order.Role
     package let requester: OrderParty
     package let associate: OrderParty
-    /// Whether the caller manages the organization. For a party, only ``Orders/order(_:for:)`` finds that out.
+    /// Whether the user manages the organization. For a party, only ``Orders/order(_:for:)`` finds that out.
     package internal(set) var isManager: Bool
 
-    /// The names of the steps that the order's status allows the caller to take.
+    /// The names of the steps that the order's status allows the user to take.
     package var possibleSteps: [String] { order.possibleSteps(for: role, isManager: isManager).map(\.rawValue) }
 
-    /// The order's code, for its requester. A caller has no page, so managers see theirs.
+    /// The order's code, for its requester. Managers see it if the order is for a caller, who has no account.
     package var code: String? { role == .requester || isManager && order.details.callerName != nil ? order.code : nil }
 
     fileprivate init(

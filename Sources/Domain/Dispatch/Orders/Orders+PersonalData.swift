@@ -3,7 +3,8 @@ import DomainCore
 import DomainPositions
 import KVStore
 
-/// An order's place, notes and all that is said about it are its requester's data. An associate's is their comment.
+/// An order's place, notes and all that is said about it are its requester's data. An associate's data is their own
+/// comment.
 extension Orders {
     static let personalData: [PersonalDataPart] = [
         .export("orders", exportOrders),

@@ -9,7 +9,7 @@ extension Orders {
     ///
     /// Only the API's released member `associateId` uses this. The pages choose an associate with ``Assignments``.
     ///
-    /// - Throws: `associate-unavailable` whatever the reason, which could reveal where an invited user is.
+    /// - Throws: `associate-unavailable` without the reason, because that could reveal where an invited user is.
     func offer(_ id: DispatchRequestID, to user: UserID, in txn: Transaction) async throws {
         var editor = try await DispatchRequestEditor(id, in: txn)
         let terms = editor.request.terms

@@ -114,7 +114,7 @@ extension Orders {
         throw order.illegalTransition(for: role, isManager: isManager)
     }
 
-    /// Inlined, it crashes the optimizer of Swift 6.3 ("While splitting coroutine").
+    /// Inlining this function crashes the optimizer of Swift 6.3 ("While splitting coroutine").
     @inline(never)
     private func apply(
         _ step: OrderStep,
@@ -149,7 +149,7 @@ extension Orders {
 
     // MARK: Codes
 
-    /// A manager can read the code, so their tries need no limit.
+    /// Checks a code that `checkCode` has not counted. Only a manager may get here: they can read the code anyway.
     @inline(never)
     private static func checkUncountedCode(
         of step: OrderStep,

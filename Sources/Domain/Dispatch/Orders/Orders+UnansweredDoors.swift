@@ -16,7 +16,7 @@ extension Order {
 extension Orders {
     /// Records that a manager has seen an order's unanswered door. Does nothing if it has no unseen one.
     ///
-    /// - Throws: `not-found`, `forbidden` for a party who is no manager, or a store error.
+    /// - Throws: `not-found`, `forbidden` for a party who is not a manager, or a store error.
     package func markDoorSeen(of id: OrderID, by actor: Actor) async throws {
         _ = try await database.transact { txn in
             let (found, role) = try await txn.order(id, for: actor, context)

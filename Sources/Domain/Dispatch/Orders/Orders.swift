@@ -59,7 +59,7 @@ package struct Orders: Sendable {
         try await pageForAdmin([.unpaid], of: user, for: actor, page)
     }
 
-    /// Likewise lists a user's orders that are not archived.
+    /// Lists a user's orders that are not archived, newest first and without their place and notes. For admins.
     package func recent(of user: UserID, for actor: Actor, _ page: PageRequest) async throws -> Page<OrderView> {
         try await pageForAdmin(Self.indexes(of: nil), of: user, for: actor, page)
     }

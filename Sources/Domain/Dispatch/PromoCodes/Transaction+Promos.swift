@@ -9,7 +9,7 @@ package import KVStore
 ///     order closed     the discount is used
 ///     otherwise        everything returns
 extension Transaction {
-    /// Reserves a code's maximum discount for a request. The code may be in any case.
+    /// Reserves a code's maximum discount for a request. The code may be in upper or lower case.
     ///
     /// - Throws: ``DomainError`` `unknown-promo-code` or `promo-exhausted`; or ``TransactionError``.
     package func reservePromo(

@@ -14,8 +14,9 @@ struct QueryCollector: Sendable {
     private let plan: QueryPlan
     private let evaluator: QueryEvaluator
     private let capacity: Int
+    /// The source rows to sort or, if the query groups, the first row of each group.
     private var sources: [[QueryValue]] = []
-    /// For each group, one for each of the plan's aggregates.
+    /// One accumulator for each group and each of the plan's aggregates, ordered by group.
     private var accumulators: [Accumulator] = []
     private var indexByKey: [[QueryValue]: Int] = [:]
     private var distinctInputs: Set<Input> = []

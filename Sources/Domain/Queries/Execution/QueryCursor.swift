@@ -38,7 +38,7 @@ package struct QueryCursor: Record, Hashable {
     }
 }
 
-/// A position in a table, which consists of sections: an event's rows, or a meeting's.
+/// A position in a table, which consists of sections: see ``TableSection``.
 struct TablePosition: Hashable, Sendable {
     var section = 0
     /// The section's entries up to this id have been read.

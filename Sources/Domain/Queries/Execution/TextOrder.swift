@@ -15,5 +15,6 @@ enum TextOrder: Hashable, Sendable {
 }
 
 extension FeatureLevel {
+    /// The level from which `order by` sorts text as ``TextOrder/alphabetical``.
     static let alphabeticalOrder: FeatureLevel = 7
 }

@@ -1,5 +1,6 @@
 import DomainCore
 
+/// Checks the *tests* of a query, which are the conditions in `where` and `having`.
 extension QueryChecker {
     /// Returns nil after an error.
     mutating func test(_ test: QuerySyntax.Test, _ context: Context) -> QueryPlan.Test? {

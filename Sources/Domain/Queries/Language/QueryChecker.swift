@@ -9,7 +9,7 @@ struct QueryChecker {
     struct Context {
         /// The clause or function that works on single rows; nil where aggregates are allowed.
         var rowClause: String?
-        /// Whether a name that is no column can be that of an item.
+        /// Whether a name that is not a column can refer to a selected item.
         var knowsItems = true
     }
 

@@ -1,3 +1,4 @@
+/// Parses the *tests* of a query, which are the conditions in `where` and `having`.
 extension QueryParser {
     mutating func disjunction(depth: Int) throws(QueryError) -> QuerySyntax.Test {
         var parts: [QuerySyntax.Test] = []

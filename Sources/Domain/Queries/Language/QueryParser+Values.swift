@@ -1,5 +1,5 @@
 extension QueryParser {
-    /// Parses a value anywhere but on the right of a comparison. A literal in such a position is an extension.
+    /// Parses a value anywhere but on the right of a comparison. A literal in such a position sets ``isExtended``.
     mutating func reference() throws(QueryError) -> QuerySyntax.Value {
         let value = try sum(depth: 0)
         if value.literal != nil { isExtended = true }

@@ -5,11 +5,11 @@ struct QueryParser {
         "select", "from", "where", "group", "order", "by", "limit", "as", "desc", "and", "or", "not", "in", "is",
         "null", "contains", "true", "false",
     ]
-    /// Tokens that only an extended query has.
+    /// Tokens that nodes below feature level 4 refuse.
     private static let extensions = Set(
         ["distinct", "having", "asc", "nulls", "offset", "between", "like"].map(QueryToken.Kind.word) + [.symbol(";")]
     )
-    /// Advice for those who know SQL, by the word at which parsing fails.
+    /// Advice for users who know SQL, by the word at which parsing fails.
     private static let hints = [
         "*": "Name the columns instead of “*”.",
         "null": "To test for null, write “is null” or “is not null”.",

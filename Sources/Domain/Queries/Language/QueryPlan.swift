@@ -6,6 +6,7 @@ import DomainCalendar
 package struct QueryPlan: Sendable {
     /// The maximum length of a query, in Unicode code points.
     package static let maxCharacters = 4_000
+    /// The most conditions in `where` and `having` together.
     package static let maxTests = 50
     /// Bounds the depth of an expression, and the work for a row.
     static let maxOperators = 100
@@ -19,16 +20,16 @@ package struct QueryPlan: Sendable {
     package internal(set) var columns: [QueryColumn] = []
     /// The warnings that hold for any period.
     package internal(set) var warnings: [QueryWarning] = []
-    /// Whether it has syntax or columns that nodes below feature level 4 refuse.
+    /// Whether the query has syntax or columns that nodes below feature level 4 refuse.
     package internal(set) var isExtended = false
 
-    /// Whether it has columns that nodes below feature level 5 refuse.
+    /// Whether the query has columns that nodes below feature level 5 refuse.
     package var readsSalePrices: Bool { fields.contains { [.price, .paid, .paidBack, .due].contains($0) } }
 
-    /// Whether it has a table that nodes below feature level 6 refuse.
+    /// Whether the query has a table that nodes below feature level 6 refuse.
     package var readsOfflineMovements: Bool { [.allDonations, .allSales, .allRefunds].contains(table) }
 
-    /// Whether it has columns that nodes below feature level 7 refuse.
+    /// Whether the query has columns that nodes below feature level 7 refuse.
     package var readsNetOrders: Bool {
         table == .orders && QueryTable.netOrderFields.contains { fields.contains($0.0) }
     }
@@ -47,6 +48,7 @@ package struct QueryPlan: Sendable {
     var dropsDuplicates = false
     var limit: Int?
     var offset = 0
+    /// Whether the query refers to `:from`. ``usesTo`` is the same for `:to`.
     var usesFrom = false
     var usesTo = false
 

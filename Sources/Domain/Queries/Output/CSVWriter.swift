@@ -5,7 +5,7 @@ import DomainCore
 /// Quotes alone do not prevent that, so text that could start a formula also gets a leading `'`. Numbers do not: a
 /// negative amount must stay a number.
 struct CSVWriter: Sendable {
-    /// Without it, Excel assumes a legacy encoding.
+    /// Without this mark, Excel assumes a legacy encoding.
     static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
 
     let formatter: QueryFormatter

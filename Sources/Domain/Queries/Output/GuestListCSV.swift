@@ -9,7 +9,7 @@ package struct GuestListCSV: Sendable {
         "Name", "E-mail", "Bought by", "Ticket type", "Status", "Price", "Currency", "Admitted at", "Ticket number",
         "Reservation",
     ]
-    /// After all others, whose positions are released.
+    /// These columns come last, so that the columns of earlier releases keep their positions.
     private static let lastColumns = ["First name", "Last name", "Company", "Unpaid", "Staff note"]
 
     private let writer: CSVWriter

@@ -31,7 +31,8 @@ extension RowBuilder {
         }
     }
 
-    /// An offline gift has only a day. It begins in the query's zone, so that it is in the same month in every zone.
+    /// Returns a row for each offline gift that is not void. Such a gift has only a date. Its time is the start of that
+    /// day in the query's zone, so that it is in the same month in every zone.
     func offlineGifts(
         _ entries: [EntryPage.Entry],
         in zone: NamedTimeZone,
@@ -42,7 +43,7 @@ extension RowBuilder {
         }
     }
 
-    /// Returns a row for each receipt and bounce, on its own day, as the books have them.
+    /// Returns a row for each received payment and each bounce, on its own day, as the books have them.
     func offlineDonations(
         _ entries: [EntryPage.Entry],
         in zone: NamedTimeZone,

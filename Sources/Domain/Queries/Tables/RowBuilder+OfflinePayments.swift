@@ -4,11 +4,11 @@ import DomainPayments
 import DomainTickets
 import KVStore
 
-/// A movement that changes the income: a receipt or a bounce.
+/// A movement of an offline payment that changes the income: the money was received, or the payment bounced.
 struct OfflineIncome {
     let date: CalendarDate
     let paid: Money
-    /// As with a card, the refunds are shown beside what they have paid back.
+    /// The refunded part. As with a card, it is shown in the row of the payment.
     let paidBack: Money
 }
 
@@ -26,7 +26,8 @@ extension Sale {
     var offlineIncome: [OfflineIncome] { offlinePayments.flatMap(\.payment.income).sorted { $0.date < $1.date } }
 }
 
-/// A movement has only a day. It begins in the query's zone, so that it is in the same month in every zone.
+/// Rows for offline payments. A movement has only a date. Its time is the start of that day in the query's zone, so
+/// that it is in the same month in every zone.
 extension RowBuilder {
     func refunds(
         of payment: OfflinePayment,

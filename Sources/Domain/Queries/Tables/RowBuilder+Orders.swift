@@ -32,7 +32,7 @@ extension RowBuilder {
     private static func value(of field: QueryField, in order: Order) -> QueryValue {
         let bill = order.bill
         let payment = order.billing.payment
-        // An estimate is no revenue, and neither is a bill that nobody pays.
+        // An estimate is not revenue, and neither is a bill that nobody pays.
         let isBilled = order.endedAt != nil && order.status != .cancelled && payment?.status != .waived
         func money(_ amount: Int64) -> QueryValue { isBilled ? .money(Money(amount, bill.currency)) : .null }
         func net(_ amount: (OrderBill) -> Int64) -> QueryValue {

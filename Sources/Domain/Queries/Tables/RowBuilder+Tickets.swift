@@ -75,8 +75,8 @@ extension RowBuilder {
         }
     }
 
-    /// A sale has the time of its movement, so that both tables agree for any period. Free tickets have none, and use
-    /// the reservation's time.
+    /// Returns the time of each sale's transfer, so that `tickets` and `movements` agree for any period. A sale without
+    /// a transfer has the reservation's time.
     private func saleTimes(of reservations: [Reservation]) async throws(TransactionError) -> [ReservationID: Instant] {
         var times = Dictionary(uniqueKeysWithValues: reservations.map { ($0.id, $0.made) })
         let sales = reservations.compactMap { reservation in reservation.sale.map { (reservation.id, $0) } }

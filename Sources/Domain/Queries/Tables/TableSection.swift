@@ -13,9 +13,9 @@ struct EventSummary: Sendable {
     var homes: CauseHomes
     /// The number of gifts. Read only for the tables that list them.
     var gifts = 0
-    /// Whether its sales have paid for refunds. Read only for the table of tickets.
+    /// Whether the event's sales have paid for refunds. Read only for `tickets` and `all_sales`.
     var hasRefunds = false
-    /// Whether they bear chargebacks.
+    /// Whether the event's sales bear chargebacks.
     var hasChargebacks = false
 
     init(_ event: Event) {

@@ -28,6 +28,7 @@ extension SupportCase {
         case replied = 5
         /// An agent wrote an internal message.
         case noted = 6
+        /// An agent set the case to `pending`.
         case waiting = 7
         case reopened = 8
         case closed = 9
@@ -37,17 +38,18 @@ extension SupportCase {
         /// The case was pending for too long.
         case expired = 12
         case archived = 13
+        /// The case missed its target for the first answer or for closing.
         case overdue = 14
         case rated = 15
         /// An agent erased the case, or the requester's account was erased.
         case erased = 16
-        /// The mail with an answer did not reach the requester.
+        /// The email with an answer did not reach the requester.
         case undelivered = 17
 
         package var name: String { "\(self)" }
     }
 
-    /// The events that change the status. Any event may also leave it as it is.
+    /// The events that change the status. An event without a transition leaves the status as it is.
     static let lifeCycle = LifeCycle<Status, Event>([
         .init(.new, .claimed, .open), .init(.new, .edited, .open), .init(.new, .answered, .open),
         .init(.open, .waiting, .pending),

@@ -26,7 +26,7 @@ package struct SupportCaseID: Identifier {
 /// Requesters see this record and its version. Internal messages therefore never write it: see ``SupportThread``.
 package struct SupportCase: Record, Hashable {
     package let id: SupportCaseID
-    /// Short and ascending, for people to quote.
+    /// A short, ascending number for people to quote.
     package let number: UInt64
     package internal(set) var subject: String
     package internal(set) var requester: SupportParty
@@ -54,7 +54,8 @@ package struct SupportCase: Record, Hashable {
     /// Other addresses whose replies join the case: those that a requester copied, and former requesters. Gala sends
     /// them no emails.
     package internal(set) var correspondents: [String] = []
-    /// How often an agent has set the requester. A link to a file is valid only until this number changes.
+    /// How often the requester was set by an agent, a merge or an erasure. A link to a file is valid only until this
+    /// number changes.
     var requesterRevision: UInt64 = 0
     package var unknownFields = UnknownFields()
 
@@ -183,9 +184,9 @@ package enum SupportLimits {
     package static let nameCharacters = 200
     package static let categoryCharacters = 100
     package static let commentCharacters = 2_000
-    /// Visible messages of one case. Internal ones are counted separately, against the same limit.
+    /// The most visible messages of one case. Internal ones are counted separately, against the same limit.
     package static let messages: UInt64 = 1_000
-    /// Cases merged into one. This also bounds the length of a chain of merges.
+    /// The most cases that can be merged into one. This also bounds the length of a chain of merges.
     package static let mergedCases = 50
     /// Cases that one user may raise in a day. Each notifies a whole team.
     package static let casesPerDay = 100

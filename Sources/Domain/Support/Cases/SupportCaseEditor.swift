@@ -4,8 +4,7 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Changes one case in one transaction. It is the only writer of cases, and keeps the history, the clocks and the
-/// search texts in step with them.
+/// Changes one case in one transaction. It keeps the history, the clocks and the search texts in step with them.
 ///
 /// Keys that a concurrent change would also choose are written without a condition. The reads already make one of the
 /// two conflict and run again, whereas a failed insert would refuse it for good.
@@ -20,7 +19,7 @@ struct SupportCaseEditor {
     private let originalThread: SupportThread
     private let settings: ClusterSettings
     private let txn: Transaction
-    /// A closed case keeps the name of a former agent, until it is reopened.
+    /// Whether the assignee of a closed case is no longer an agent. Reopening the case then unassigns it.
     private var hasFormerAssignee = false
 
     /// - Parameter earliest: A lower bound for the time of the change, because clocks of nodes differ.
@@ -191,6 +190,7 @@ struct SupportCaseEditor {
         return message
     }
 
+    /// Subscribes organizers to the case's notifications, and drops the oldest subscribers beyond the limit.
     mutating func follow(_ users: [UserID]) {
         for user in users where !thread.subscribers.contains(user) { thread.subscribers.append(user) }
         thread.subscribers = Array(thread.subscribers.suffix(SupportLimits.subscribers))

@@ -3,7 +3,8 @@ import DomainAttachments
 import DomainCore
 import KVStore
 
-/// Each of these takes commits of its own, because deleting files and indexed words takes many operations.
+/// Erases cases and their messages. Each method takes commits of its own, because deleting files and indexed words
+/// takes many operations.
 extension SupportCases {
     /// Erases a case with all that are merged with it. A job erases the messages. Idempotent.
     ///

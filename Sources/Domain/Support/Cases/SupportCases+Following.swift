@@ -2,6 +2,7 @@ package import DomainAccounts
 import DomainCore
 package import KVStore
 
+/// Long polls for the new messages and other changes of a case.
 extension SupportCases {
     /// Messages with the timestamps of their commits, and the timestamp up to which there are no others.
     package struct News: Sendable {

@@ -83,12 +83,12 @@ extension SupportCases {
         guard role == .requester else { return role == .agent }
         if message.isInternal { return false }
         if owner.part == message.id.rawValue { return true }
-        // An original has its sender's reply address, with which a reader could write in their name.
+        // The original email has its sender's reply address, with which a reader could write in their name.
         guard let stored = try await snapshot.record(SupportMessage.self, at: message.key)?.record else { return false }
         return try await SupportPerson(actor.user, snapshot).wrote(stored)
     }
 
-    /// Whether a bounce has stopped mail to a case's requester.
+    /// Whether a bounce has stopped emails to a case's requester.
     package func isMailBlocked(in found: SupportCase, _ view: some RecordView) async throws -> Bool {
         if let address = found.requester.mailAddress { return try await bounces.isBlocked(address, in: view) }
         guard let id = found.requester.user, let user = try await view.user(id) else { return false }

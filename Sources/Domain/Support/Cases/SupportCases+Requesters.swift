@@ -2,7 +2,7 @@ package import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// What agents do in another person's name.
+/// Lets agents open a case for a person who has telephoned, and change a case's requester.
 extension SupportCases {
     /// What a caller said.
     package struct PhoneCall: Sendable {
@@ -32,7 +32,7 @@ extension SupportCases {
         let id = SupportCaseID(ids[0])
         let number = SupportCaseNumber()
         return try await requests.run(key, .init(.supportCase, id)) { txn in
-            // A rejected effect makes the recorded result replay, without using up a number.
+            // If this request was made before, throwing here replays its recorded result without using up a number.
             if let key, try await txn.get(key.place.bytes) != nil { throw DomainError.notFound }
             let caller = try await call.caller.resolve(txn)
             var first = SupportMessageDraft(SupportMessageID(ids[1]), text: call.text, author: caller.party)

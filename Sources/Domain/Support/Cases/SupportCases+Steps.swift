@@ -6,6 +6,7 @@ extension SupportCases {
     /// A step in a case's life cycle that needs no further input.
     package enum Step: String, Hashable, Sendable, CaseIterable {
         case claim
+        /// Sets the case to `pending`, so that it waits for the requester.
         case wait
         case close
         case reopen
@@ -117,6 +118,7 @@ extension SupportCases {
         return edited
     }
 
+    /// Returns whether a user is an agent and is not a party to the case.
     func mayHandle(_ user: UserID, _ found: SupportCase, _ view: some RecordView) async throws -> Bool {
         guard try await view.isAgent(user, for: .access(under: policy, at: services.database.level)) else {
             return false

@@ -66,7 +66,7 @@ package final class SupportCases: Sendable {
         first.attachments = draft.attachments
         let number = SupportCaseNumber()
         return try await requests.run(key, .init(.supportCase, id)) { txn in
-            // A rejected effect makes the recorded result replay, without using up a number.
+            // If this request was made before, throwing here replays its recorded result without using up a number.
             if let key, try await txn.get(key.place.bytes) != nil { throw DomainError.notFound }
             if let organization = draft.organization, try await !txn.organizes(user, organization) {
                 throw DomainError.invalid("/organizationId", "unknown", "must be an organization that you organize for")
@@ -217,7 +217,7 @@ package final class SupportCases: Sendable {
             try editor.announce(.message, by: author, to: .everybody, message: message)
         case .request:
             try editor.record(.replied, by: author, about: subject, keepsStatus: draft.isAutomatic)
-            // Notifying nobody of automatic mail ends a loop between two machines.
+            // Notifying nobody of automatic email ends a loop between two machines.
             if draft.isAutomatic { break }
             let audience: SupportFact.Audience = author == nil || draft.isRedirected ? .agents : .everybody
             try editor.announce(.message, by: author, to: audience, message: message)
@@ -240,6 +240,7 @@ package final class SupportCases: Sendable {
         return .agent
     }
 
+    /// Throws `upgrade-not-finished` below feature level 3, which introduced support cases.
     func requireLevel() throws(DomainError) {
         guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
@@ -254,7 +255,8 @@ package final class SupportCases: Sendable {
 extension User {
     var confirmedSupportAddress: String? { isEmailConfirmed ? address.text : nil }
 
-    /// The address whose cases are this user's. Agents have none: they forward customers' mail, and must handle it.
+    /// The address whose cases are this user's. Agents have none: they forward customers' emails, and must be able to
+    /// handle the resulting cases.
     var requesterAddress: String? { roles.handlesCases ? nil : confirmedSupportAddress }
 }
 

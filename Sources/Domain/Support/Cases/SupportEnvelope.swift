@@ -3,7 +3,7 @@ package import DomainCore
 import KVStore
 
 extension FeatureLevel {
-    /// Envelopes, held mail, correspondents, and the changes of a case's requester.
+    /// The level that adds envelopes, held emails, correspondents, and changes of a case's requester.
     static let supportMail: FeatureLevel = 4
 }
 
@@ -20,7 +20,7 @@ package struct SupportEnvelope: Record, Hashable {
     }
 
     package let channel: Channel
-    /// The mail, without agents' reply tokens. It has no uploader, and is deleted with its message.
+    /// The email as a file, without agents' reply tokens. It has no uploader, and is deleted with its message.
     package internal(set) var original: AttachmentID?
     /// The address in `From`, if the author is the one in `Reply-To`.
     package internal(set) var sentBy: String?
@@ -28,6 +28,7 @@ package struct SupportEnvelope: Record, Hashable {
     package internal(set) var copies: [String] = []
     /// The beginning of what the message's text leaves out: quoted history, and alternative parts that differ.
     package internal(set) var omittedText: String?
+    /// The agent who wrote down a call.
     package internal(set) var loggedBy: UserID?
     package var unknownFields = UnknownFields()
 
@@ -53,7 +54,8 @@ package struct SupportEnvelope: Record, Hashable {
 }
 
 extension AttachmentOwner {
-    /// An original has fewer readers than its message's files, so its own id is the part.
+    /// Returns the owner of an original email. Its part is the file's own id, because an original has fewer readers
+    /// than the message's other files.
     static func original(_ file: AttachmentID, in id: SupportCaseID) -> Self {
         Self(.supportMessage, id, part: file.rawValue)
     }

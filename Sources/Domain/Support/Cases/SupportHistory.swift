@@ -8,7 +8,7 @@ package struct SupportHistoryEntry: Record, Hashable {
     package let event: SupportCase.Event
     /// The status afterwards.
     package let status: SupportCase.Status
-    /// Nil for a timer, and for a requester without an account.
+    /// Nil for a job, such as a timer or an erasure, and for a requester without an account.
     package let actor: UserID?
     package let at: Instant
     package let changes: [Change]
@@ -77,7 +77,7 @@ struct SupportThread: Record, Hashable {
     var internalCount: UInt64 = 0
     /// Organizers who wrote in the case without having raised it.
     var subscribers: [UserID] = []
-    /// The `Message-ID` of the requester's latest mail.
+    /// The `Message-ID` of the requester's latest email.
     var mailID: String?
     /// The position of the latest visible message.
     var visiblePosition: UInt64 = 0

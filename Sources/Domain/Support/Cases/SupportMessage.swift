@@ -20,9 +20,9 @@ package struct SupportMessageDraft: Sendable {
     /// See ``InboundMessage/isRedirected``.
     var isRedirected = false
     var language: Language?
-    /// Whether a case that this message opens is acknowledged by mail.
+    /// Whether a case that this message opens is acknowledged by email.
     package var sendsMail = true
-    /// The `Message-ID` of the mail that it came in, so that answers join the sender's thread.
+    /// The `Message-ID` of the email that it came in, so that answers join the sender's thread.
     package var mailID: String?
     var envelope: SupportEnvelope?
 
@@ -57,7 +57,8 @@ package struct SupportMessage: Record, Hashable {
     package private(set) var attachments: [AttachmentID]
     package let createdAt: Instant
     package internal(set) var envelope: SupportEnvelope?
-    /// What became of the mail that told the requester of it. It is not stored here, and only agents get it.
+    /// The delivery state of the email that sent this message to the requester. It is not stored here, and only agents
+    /// see it.
     package internal(set) var mailFate: MailFate?
     package var unknownFields = UnknownFields()
 

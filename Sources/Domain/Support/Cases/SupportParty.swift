@@ -1,9 +1,9 @@
 package import DomainCore
 
-/// Who raised a case or wrote a message.
+/// The person who raised a case or wrote a message.
 package enum SupportParty: Hashable, Sendable {
     case user(UserID)
-    /// A folded mail address.
+    /// An email address, normalized by ``FoldedAddress``.
     case mail(String)
     /// A handle in a chat or on social media, or a telephone number. Gala sends nothing to it.
     case chat(String)

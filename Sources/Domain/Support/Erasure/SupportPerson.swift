@@ -22,7 +22,8 @@ struct SupportPerson {
 
     func matches(_ party: SupportParty) -> Bool { party == .user(user) || addresses.contains { party == .mail($0) } }
 
-    /// Whether their erasure takes all messages of a case. It does not once another organizer has written in it.
+    /// Returns whether the person's erasure includes all messages of a case. The person must be its requester, and no
+    /// other organizer may have written in it.
     func owns(_ found: SupportCase, _ snapshot: Snapshot) async throws -> Bool {
         guard matches(found.requester) else { return false }
         guard found.organization != nil, let last = try await snapshot.supportCase(following: found.id) else {
@@ -32,7 +33,8 @@ struct SupportPerson {
         return thread?.subscribers.allSatisfy { $0 == user } ?? true
     }
 
-    /// Whether it is their own message as a requester. An agent may have logged a call for the wrong person.
+    /// Returns whether the person wrote a message as a requester. A logged call does not count. An agent may have
+    /// logged a call for the wrong person.
     func wrote(_ message: SupportMessage) -> Bool {
         message.kind == .request && matches(message.author) && message.envelope?.loggedBy == nil
     }

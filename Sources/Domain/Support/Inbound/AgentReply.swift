@@ -1,6 +1,6 @@
 import DomainAccounts
 
-/// An agent's mail without the notification that it quotes.
+/// An agent's email without the notification that it quotes.
 package struct AgentReply: Sendable {
     /// The first line of an agent's notification. It is one word, so no mail program wraps it.
     package static let marker = "[reply-above-this-line]"
@@ -10,6 +10,7 @@ package struct AgentReply: Sendable {
     let text: String
     /// What was removed from the marker on, without the marker.
     let quotation: String
+    /// Whether the email contains ``marker``.
     let hasMarker: Bool
     /// Whether ``text`` may be incomplete, or have words that are not meant for the requester.
     let isDoubtful: Bool
@@ -31,7 +32,7 @@ package struct AgentReply: Sendable {
     }
 
     /// Returns whether ``noteMark`` is on a line without `>`. A notification has it only in quotation marks, because
-    /// some programs quote without `>`.
+    /// some mail programs quote without `>`.
     static func marksNote(_ text: String) -> Bool {
         text.split(separator: "\n").contains { line in
             // Notifications of earlier releases end in this phrase.
@@ -81,7 +82,8 @@ extension InboundMessage {
         return words.contains { $0.contains(AgentReply.noteMark) && !$0.contains("://") }
     }
 
-    /// Returns the message with the text that an agent's answer or note gets. A note loses nothing to a doubt.
+    /// Returns the message with the text that an agent's answer or note gets. A note keeps the whole text if removing
+    /// the quotation would remove its `#note` mark.
     func fromAgent(as kind: SupportMessage.Kind) -> InboundMessage {
         let reply = agentReply
         let cutsNote = AgentReply.marksNote(text) && !AgentReply.marksNote(reply.text)

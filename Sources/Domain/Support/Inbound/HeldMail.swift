@@ -3,22 +3,28 @@ package import DomainCore
 import KVStore
 
 extension FeatureLevel {
-    /// Held spam and answers, the case of a held mail, and the language of a case.
+    /// The level that adds held spam and answers, ``HeldMail/caseID``, and the language of a case.
     static let heldAnswers: FeatureLevel = 7
 }
 
-/// A mail that Gala cannot apply without a guess. It waits until an agent releases or discards it.
+/// An email that Gala cannot apply without a guess. It waits until an agent releases or discards it.
 package struct HeldMail: Record, Hashable {
     package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
         case noSender = 1
+        /// The sender or the reply address is Gala's own mailbox.
         case ownAddress = 2
+        /// The sender's automatic emails have opened too many cases today.
         case automaticLimit = 3
         case automaticReply = 4
+        /// The email looks like an agent's reply, but Gala could not verify it or add it to its case.
         case unverifiedAgent = 5
+        /// See ``InboundMessage/isReport``.
         case report = 6
         /// This and later reasons belong to feature level 7.
         case spam = 7
+        /// An agent's answer could not be separated from the notification that it quotes.
         case unclearQuotation = 8
+        /// See ``AgentReply/hasMaskedLink``.
         case maskedLink = 9
 
         package var name: String {
@@ -36,15 +42,15 @@ package struct HeldMail: Record, Hashable {
         }
     }
 
-    /// A case that its release opens gets this id.
+    /// The id of the held email. If its release opens a case, the case gets the same id.
     package let id: SupportCaseID
     package let reason: Reason
     package let sender: SupportParty
     package let subject: String
-    /// For an agent's reply, all that they wrote.
+    /// The beginning of the text or, for an agent's reply, all that the agent wrote.
     package private(set) var excerpt: String
     package let original: AttachmentID
-    /// As in its future ``InboundReceipt``.
+    /// The digest under which the release stores the email's ``InboundReceipt``.
     let digest: String
     package let createdAt: Instant
     /// The case of an agent's reply. The original no longer has the token that names it.
@@ -53,7 +59,7 @@ package struct HeldMail: Record, Hashable {
     package private(set) var isNote = false
     package var unknownFields = UnknownFields()
 
-    /// No message has this id.
+    /// The ``AttachmentOwner`` part that marks a held email's original. No message has this id.
     static let ownerPart: UInt64 = 0
     private static let excerptCharacters = 2_000
 
@@ -135,7 +141,7 @@ extension HeldMail: TableRecord {
 }
 
 extension Transaction {
-    /// Returns false if there is no such mail.
+    /// Returns false if there is no such email.
     func removeHeldMail(_ id: SupportCaseID) async throws -> Bool {
         guard let held = try await record(HeldMail.self, at: SupportKeys.heldMail(id))?.record else { return false }
         try await remove(held)

@@ -6,8 +6,8 @@ import KVStore
 /// Finds the case that an inbound message answers, provided that its sender may write in it.
 ///
 /// Anybody can forge a sender. A message joins the case of an account, in that account's name, only with a token that
-/// shows that it answers a mail about the case. The case of an address can also be named by an earlier message's id or
-/// by its number, because a forger gains nothing over opening a case in that name.
+/// shows that it answers an email about the case. The case of an address can also be named by an earlier message's id
+/// or by its number, because a forger gains nothing over opening a case in that name.
 ///
 /// An agent's reply needs the token that only their own notification had, and must also come from their address.
 struct InboundMatcher: Sendable {
@@ -110,7 +110,7 @@ struct InboundMatcher: Sendable {
 
     // MARK: Requesters
 
-    /// Returns the user with the sender's address, among the requesters who get the case's mail.
+    /// Returns the user with the sender's address, among the requesters who get the case's emails.
     private func requester(
         of found: SupportCase,
         at sender: SupportParty,
@@ -141,7 +141,7 @@ struct InboundMatcher: Sendable {
         return ids
     }
 
-    /// Returns the cases of the mails that a reply to all refers to. Their sender is among its first addressees.
+    /// Returns the cases of the emails that a reply to all refers to. Their sender is among its first addressees.
     private func copiedCases(in message: InboundMessage, _ view: some RecordView) async throws -> [SupportCaseID] {
         var ids: [SupportCaseID] = []
         for reference in message.references.prefix(3) + message.references.dropFirst(3).suffix(1) {

@@ -31,22 +31,23 @@ package struct InboundMessage: Sendable {
     /// The ids of the messages that it answers, the most recent first.
     package var references: [String] = []
     package var recipients: [String] = []
-    /// Those of the ``recipients`` that are in `To` and `Cc`.
+    /// The ``recipients`` that are in `To` and `Cc`.
     package var addressees: [String] = []
-    /// Those of the ``addressees`` that are in `To`.
+    /// The ``addressees`` that are in `To`.
     package var directAddressees: [String] = []
-    /// The mail, byte for byte except for masked tokens.
+    /// The email, byte for byte except for masked tokens.
     package var original: [UInt8]?
     /// Whether it is a mail server's report on an answer, in a form that Gala cannot read.
     package var isReport = false
     package var files: [FileUpload] = []
     package var isAutomatic = false
-    /// Whether a mailbox rule has marked it as automatic. It counts as a person's, within the limits of automatic mail.
+    /// Whether the email has an `Auto-Submitted` header only because a mailbox rule redirected it. It is treated as a
+    /// person's email, but counts against the limits of automatic ones.
     package var isRedirected = false
     package var isSpam = false
-    /// The sender's language, in which a new case's mail is written.
+    /// The sender's language, in which a new case's emails are written.
     package var language: Language?
-    /// Separates ``text`` from a quoted notification. Only an agent's mail needs it.
+    /// Separates ``text`` from a quoted notification. Only an agent's email needs it.
     package var readAgentReply: @Sendable (String) -> AgentReply = {
         AgentReply(text: $0, hasMarker: false, isDoubtful: false)
     }
@@ -59,7 +60,7 @@ package struct InboundMessage: Sendable {
     /// Stands for a sender whom nobody can answer.
     package static let unknownSender = "(unknown sender)"
 
-    /// - Parameter from: Anything but a deliverable mail address is taken for a handle, which gets no mail.
+    /// - Parameter from: Anything but a deliverable email address is treated as a chat handle, which gets no email.
     package init(_ channel: Channel, id: String, from: String, subject: String, text: String) {
         self.channel = channel
         self.id = id
@@ -77,7 +78,7 @@ package struct InboundMessage: Sendable {
         senderName = name
     }
 
-    /// A loop would follow from answering Gala's own address.
+    /// Drops a `Reply-To` address in Gala's own mailbox, because answering it would cause a loop.
     mutating func avoid(mailbox: String) {
         if replyTo?.mailAddress.map({ FoldedAddress($0).mailbox }) == mailbox { replyTo = nil }
     }

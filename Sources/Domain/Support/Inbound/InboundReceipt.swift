@@ -8,7 +8,8 @@ struct InboundReceipt: Record {
 
     init(_ caseID: SupportCaseID) { self.caseID = caseID }
 
-    /// A mail's id counts only together with its sender. Otherwise a stranger could suppress a mail by using its id first.
+    /// Returns a receipt's key. An email's id counts only together with its sender. Otherwise a stranger could suppress
+    /// an email by using its id first.
     static func key(
         _ id: String,
         _ channel: InboundMessage.Channel,

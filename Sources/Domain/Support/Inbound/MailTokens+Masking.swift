@@ -1,10 +1,10 @@
 import DomainNotifications
 
-/// Whoever reads an agent's reply address can answer in their name, so no stored mail keeps its token.
+/// Whoever reads an agent's reply address can answer in their name, so no stored email keeps its token.
 extension MailTokens {
     /// Two ids and their MAC in base 32.
     private static let agentTokenLength = 42
-    /// Bounds the MACs that one mail costs.
+    /// Bounds the MACs that one email costs.
     private static let candidatesLimit = 1_000
 
     /// Overwrites the token of each agent's reply address with as many `x`.
@@ -31,7 +31,7 @@ extension MailTokens {
 }
 
 extension InboundMessage {
-    /// Leaves ``recipients``, which are matched and never stored.
+    /// Masks the tokens in all texts and the original. ``recipients`` keep theirs: they are matched and never stored.
     mutating func maskAgentTokens(_ tokens: MailTokens) {
         text = tokens.maskingAgentTokens(in: text)
         replyText = replyText.map(tokens.maskingAgentTokens)

@@ -33,7 +33,7 @@ struct QuotedNotification {
         let body = QuotationCursor(quotation).skipping(header)
         let isWithoutMessage = body.skipping(footer).isAtEnd
 
-        // A logged call begins at the first revision.
+        // A logged call begins with a `requesterRevision` of 1 instead of 0.
         var firstRevision: UInt64 = 0
         var authors: Set<SupportParty> = []
         var firstMessage: SupportMessageID?

@@ -5,7 +5,7 @@ import DomainNotifications
 import KVStore
 
 extension FeatureLevel {
-    /// The level from which a refused answer becomes a note at once. An earlier node lacks the text that tells its author.
+    /// The level from which a refused answer becomes a note at once. An earlier node lacks the notice to its author.
     fileprivate static let unsentAnswers: FeatureLevel = 8
 }
 

@@ -4,12 +4,12 @@ package import DomainCore
 import DomainNotifications
 import KVStore
 
-/// The queue of held mail. Only agents use it.
+/// The queue of held emails. Only agents use it.
 extension SupportInbound {
-    /// Ends a loop with a program that answers each of these notifications.
+    /// The most notices about held replies for one agent a day. It ends a loop with a program that answers each one.
     private static let heldNoticesPerDay = 10
 
-    /// Below level 4 it throws, so that the mail server keeps the mail.
+    /// Holds an email for an agent's review. Below feature level 4 it throws, so that the mail server keeps the email.
     func hold(
         _ message: InboundMessage,
         _ reason: HeldMail.Reason,
@@ -59,13 +59,13 @@ extension SupportInbound {
         try await txn.notify(agent, ofUnsentReply: held.id.rawValue, in: found, objection: nil)
     }
 
-    /// Lists the held mails, newest first.
+    /// Lists the held emails, newest first.
     package func held(_ page: PageRequest, for actor: Actor) async throws -> Page<Stored<HeldMail>> {
         try actor.require(.agent)
         return try await services.database.snapshot().records(under: SupportKeys.heldMails, page)
     }
 
-    /// Deletes a held mail with its original. Idempotent.
+    /// Deletes a held email with its original. Idempotent.
     package func discard(_ id: SupportCaseID, by actor: Actor) async throws {
         try actor.require(.agent)
         _ = try await services.database.transact { txn in

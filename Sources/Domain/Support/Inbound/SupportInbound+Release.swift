@@ -8,13 +8,13 @@ extension SupportInbound {
     package enum Release: Sendable {
         /// An answer if only its sender was in doubt and it still passes the guards, and otherwise a note.
         case asWritten
-        /// A note with the releasing agent's text, or else the mail's.
+        /// A note with the releasing agent's text, or else the email's.
         case note(String?)
         /// An answer with the text that the releasing agent has reviewed.
         case answer(String)
     }
 
-    /// Adds a held mail to the case that it answers, or opens one without an acknowledgement. Idempotent.
+    /// Adds a held email to the case that it answers, or opens one without an acknowledgement. Idempotent.
     ///
     /// An agent's reply is added in the name of the caller, who vouches for it. A release with the caller's own text
     /// fails with `not-found` if another release came first, so that the text is not lost unnoticed.
@@ -44,7 +44,7 @@ extension SupportInbound {
                 guard try await cases.role(of: actor, in: found, snapshot) == .agent else {
                     throw DomainError.forbidden
                 }
-                // The caller has decided to act, so the case's assignee is no objection.
+                // The caller has decided to act, so the case's assignee does not block the answer.
                 let answer = InboundMatcher.Match(caseID: named, author: .user(actor.user), kind: .answer)
                 let reply = try await review(message, as: answer, knowing: found.assignee, snapshot)
                 let kind = try release.kind(of: held, reply)
@@ -93,7 +93,7 @@ extension SupportInbound {
         }
     }
 
-    /// The receipt by which a repeated release finds the case that the mail has joined. No digest has a space.
+    /// The receipt by which a repeated release finds the case that the email has joined. No digest has a space.
     private func releaseKey(_ id: SupportCaseID) -> DomainKey { InboundReceipt.key(digest: "released \(id)") }
 
     /// The receipt that distinguishes a retry from a release by another agent, or with another text.
@@ -118,7 +118,7 @@ extension SupportInbound.Release {
         switch self {
         case .note: return .note
         case .answer:
-            // The page of held mail does not show who the requester is.
+            // The page of held emails does not show who the requester is.
             guard reply.objection != .otherRequester else { throw SupportAnswerObjection.otherRequester }
             return .answer
         case .asWritten:

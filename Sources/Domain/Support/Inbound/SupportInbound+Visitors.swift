@@ -10,7 +10,7 @@ package struct SupportQuestion: Sendable {
     let name: String?
     let subject: String
     let text: String
-    /// The language of the mail to the visitor.
+    /// The language of the emails to the visitor.
     package var language: Language?
 
     package init(email: String, name: String?, subject: String, text: String, language: Language? = nil) {

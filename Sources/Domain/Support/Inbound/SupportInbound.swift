@@ -5,16 +5,16 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Adds mail and chat messages to support cases, each exactly once.
+/// Adds emails and chat messages to support cases, each exactly once.
 ///
 /// The message and its ``InboundReceipt`` are one commit. Files are staged before it, so those of a duplicate that loses
 /// the race are deleted by their timers.
 package final class SupportInbound: Sendable {
-    /// Where a message is.
+    /// The result of taking a message.
     package enum Outcome: Hashable, Sendable {
         case added(to: SupportCaseID)
         case held(SupportCaseID)
-        /// Inbound messages are disabled, or a program has answered a mail about an account.
+        /// Inbound messages are disabled, or a program has answered an email about an account.
         case ignored
 
         package var caseID: SupportCaseID? { if case .added(let id) = self { id } else { nil } }
@@ -30,9 +30,10 @@ package final class SupportInbound: Sendable {
     let matcher: InboundMatcher
     private let templates: TemplateCatalog
 
-    /// Ends a loop with a program that answers each notification without referring to it.
+    /// The most cases that one sender's automatic emails open a day. It ends a loop with a program that answers each
+    /// notification without referring to it.
     private static let automaticCasesPerDay = 10
-    /// Smaller mails do not count against `support.inboundMiB`, so that a flood of files delays no plain question.
+    /// Smaller emails do not count against `support.inboundMiB`, so that a flood of files delays no plain question.
     private static let largeMailBytes = 100 << 10
     /// The links that give access to an account or a team.
     private static let accountLinks = [
@@ -84,11 +85,12 @@ package final class SupportInbound: Sendable {
         return try await open(for: message)
     }
 
-    /// Such a reply may quote a link that no agent must see. A mail to an address without an account leaves no record.
+    /// Returns whether a message answers an email about an account, and so may quote a link that no agent must see. It
+    /// also looks for such links, because an email to an address without an account leaves no record.
     private func answersAccountMail(_ message: InboundMessage, _ snapshot: Snapshot) async throws -> Bool {
         let domain = ownMailbox.drop { $0 != "@" }
         let answered = message.references.first { $0.lowercased().hasSuffix(domain) }
-        // A mail service may have replaced the id of Gala's mail.
+        // A mail service may have replaced the id of Gala's email.
         let isReply = answered != nil || message.isAutomatic && !message.references.isEmpty
         guard isReply, matcher.signedCases(in: message).isEmpty else { return false }
         if let answered, try await templates.isAccountMail(answered, in: snapshot) { return true }
@@ -193,7 +195,7 @@ package final class SupportInbound: Sendable {
             let outcome = try await store(txn)
             guard let id = outcome.caseID else { return outcome }
             txn.put(InboundReceipt(id), at: receiptKey(message))
-            // A person's mail suggests that their mailbox works again.
+            // A person's email suggests that their mailbox works again.
             if message.channel == .mail, !message.isAutomatic, !message.isSuspect,
                 let address = message.sender.mailAddress
             {
@@ -229,9 +231,9 @@ package final class SupportInbound: Sendable {
         }
     }
 
-    /// Throws if a limit is reached, so that the retries of a mail do not stage its files again.
+    /// Throws if a limit is reached, so that the retries of an email do not stage its files again.
     ///
-    /// It counts a large mail's bytes at once, because they are stored even if its commit fails. Anybody can forge a
+    /// It counts a large email's bytes at once, because they are stored even if its commit fails. Anybody can forge a
     /// sender, so all senders share that limit.
     func requireAllowance(for message: InboundMessage) async throws {
         guard let allowance = allowance(for: message) else { return }
@@ -240,7 +242,7 @@ package final class SupportInbound: Sendable {
             if try await allowance.isUsedUp(at: now, txn) { try await allowance.require(at: now, txn) }
             guard let size = message.original?.count, size > Self.largeMailBytes else { return }
             let bytes = Allowance.messages(to: "large mails", perDay: settings[.supportInboundMiB] << 20)
-            // The mail that reaches the limit is accepted, so that none is too large for every day.
+            // The email that reaches the limit is accepted. Otherwise one above the daily limit would never be.
             try await bytes.require(at: now, txn)
             _ = try await bytes.take(min(size - 1, bytes.remaining(at: now, txn).amount), at: now, txn)
         }

@@ -3,14 +3,15 @@ import DomainNotifications
 
 /// The notifications about cases.
 ///
-/// A stored notification holds only the case's number. The subject and the message are added when a mail is sent, so
+/// A stored notification holds only the case's number. The subject and the message are added when an email is sent, so
 /// that erasing a requester leaves none of their words in other users' inboxes.
 enum SupportNotices {
     static let subjectType = "case"
 
-    /// The `news` that acknowledges a mail. Otherwise it is the name of a ``SupportFact/News``.
+    /// The `news` that acknowledges an email. Except for these three constants, `news` is the name of a
+    /// ``SupportFact/News``.
     static let received = "received"
-    /// The `news` that tells an agent that their reply waits among the held mail.
+    /// The `news` that tells an agent that their reply waits among the held emails.
     static let held = "held"
     /// The `news` that tells an agent that their reply became a note. It belongs to feature level 8.
     static let notSent = "notSent"
@@ -19,7 +20,7 @@ enum SupportNotices {
 
     /// - Parameters:
     ///   - mailNumber: A new id, for the `Message-ID`. The fact's sequence would reveal internal messages.
-    ///   - takesReplies: Whether the cluster reads inbound mail.
+    ///   - takesReplies: Whether the cluster reads inbound email.
     ///   - objection: The reason for ``notSent``.
     static func facts(
         _ message: SupportMessageLocator?,
@@ -71,7 +72,7 @@ enum SupportNotices {
     )
     .exempt(.recipient, .staff, .visitor)
 
-    /// The sentences with which a mail about a change can begin, in all languages.
+    /// The sentences with which an email about a change can begin, in all languages.
     static var openings: [String] { [changeTitles, overdueTitles].flatMap { $0.values.joined() } }
 
     private static let changed = template(152, "case-changed", opening: "{news}.\n\n", changeTitles)
@@ -134,7 +135,7 @@ enum SupportNotices {
     ]
 
     /// - Parameters:
-    ///   - opening: Begins a mail that quotes no message.
+    ///   - opening: Begins an email that quotes no message.
     ///   - titles: For each value of the argument `news`, the title in English, German, Spanish and French.
     private static func template(
         _ number: UInt64,

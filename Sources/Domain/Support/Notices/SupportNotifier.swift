@@ -92,7 +92,7 @@ struct SupportNotifier: Sendable {
     // MARK: Recipients
 
     private func address(for fact: SupportFact, _ found: SupportCase, _ snapshot: Snapshot) async throws -> String? {
-        // Until an agent has answered, the sender may be forged: closing spam must not mail its subject to them.
+        // Until an agent has answered, the sender may be forged: closing spam must not email its subject to them.
         guard let address = found.requester.mailAddress, fact.news == .created || found.answeredAt != nil else {
             return nil
         }

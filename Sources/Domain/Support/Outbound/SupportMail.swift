@@ -6,24 +6,24 @@ import KVStore
 
 /// The purposes of the tokens in reply addresses and message ids.
 enum SupportToken {
-    /// The case, and in a message id also the mail.
+    /// The token names the case and, in a message id, also the email.
     static let thread = "case"
-    /// The case and the agent.
+    /// The token names the case and the agent, whose reply goes to the requester.
     static let answer = "case-answer"
-    /// Like ``answer``, in a mail about an internal message or an unsent reply. A reply to it is internal too.
+    /// Like ``answer``, in an email about an internal message or an unsent reply. A reply to it is internal too.
     static let note = "case-note"
 }
 
-/// Composes a mail about a case at the time that it is sent.
+/// Composes an email about a case at the time that it is sent.
 ///
-/// ``QuotedNotification`` must know each part of an agent's mail. Otherwise all replies that quote it are held.
+/// ``QuotedNotification`` must know each part of an agent's email. Otherwise all replies that quote it are held.
 struct SupportMail {
     private let mail: MailContext
     private let found: SupportCase
     private let message: SupportMessage?
     private let role: SupportRole
 
-    /// Returns nil if the recipient may no longer read what the mail would say.
+    /// Returns nil if the recipient may no longer read what the email would say.
     init?(_ mail: MailContext) async throws {
         guard let found = try await mail.snapshot.supportCase(SupportCaseID(mail.subject.id))?.record,
             let role = try await Self.role(ofRecipient: mail, in: found)
@@ -42,7 +42,7 @@ struct SupportMail {
         content.arguments["details"] = agentsReplyAddress == nil ? details : AgentReply.quotingNoteMarks(in: details)
         if agentsReplyAddress != nil { content.replyMarker = AgentReply.marker }
         content.arguments["footer"] = footer
-        // Each recipient gets another id, because a mailbox keeps only one mail of an id.
+        // Each recipient gets another id, because a mailbox keeps only one email with each id.
         let recipient = (mail.user?.rawValue ?? 0).byteSwapped
         let number = (mail.text("mailNumber").flatMap { UInt64($0) } ?? 0) ^ recipient
         content.messageID = mail.tokens.address(SupportToken.thread, [found.id.rawValue, number])
@@ -58,7 +58,7 @@ struct SupportMail {
 
     /// Returns the text above the footer, and adds its files and its author.
     private func details(_ content: inout MailContent) async throws -> String {
-        // Anybody can forge the sender of a mail, so its acknowledgement repeats none of its words.
+        // Anybody can forge the sender of an email, so its acknowledgement repeats none of its words.
         if mail.text("news") == SupportNotices.received { return phrases.acknowledgement }
         if mail.text("news") == SupportNotices.held { return "\(phrases.held)\n\(mail.settings.siteURL)/support/held" }
         if let objection = mail.text("objection").flatMap(SupportAnswerObjection.init) {
@@ -78,7 +78,7 @@ struct SupportMail {
 
     private var takesReplies: Bool { mail.text("replies") == nil }
 
-    /// Whether an agent's reply to this mail becomes a note.
+    /// Whether an agent's reply to this email becomes a note.
     private var isInternal: Bool {
         message?.isInternal == true || [SupportNotices.held, SupportNotices.notSent].contains(mail.text("news"))
     }
@@ -99,7 +99,7 @@ struct SupportMail {
         return page + "\n\n" + (isInternal ? phrases.noteHint : phrases.answerHint)
     }
 
-    /// Attaches the files of an answer that fit into a requester's mail, and returns a paragraph for each other file.
+    /// Attaches the files of an answer that fit into a requester's email, and returns a paragraph for each other file.
     private func attachFiles(to content: inout MailContent) async throws -> [String] {
         guard let message else { return [] }
         var bytesLeft = MailAttachment.bytesLimit

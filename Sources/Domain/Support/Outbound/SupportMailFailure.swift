@@ -7,7 +7,7 @@ import KVStore
 struct SupportMailFailure: Job {
     static let kind = JobKind(160, "support-mail-failure")
 
-    /// The case.
+    /// The id of the case.
     let subject: UInt64
     /// The message's position.
     let revision: UInt64

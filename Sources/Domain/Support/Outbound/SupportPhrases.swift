@@ -1,6 +1,6 @@
 import DomainNotifications
 
-/// The fixed sentences in the mail about a case.
+/// The fixed sentences in the emails about a case.
 struct SupportPhrases {
     let language: Language
 

@@ -2,7 +2,7 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// Whom a case belongs to.
+/// The person, and possibly the organization, to whom a case belongs.
 struct SupportRequester {
     let party: SupportParty
     var name: String?
@@ -17,7 +17,7 @@ extension SupportRequester {
 
 /// A person as an agent names them.
 package struct SupportContact: Sendable {
-    /// A user name, a mail address or a telephone number.
+    /// A user name, an email address or a telephone number.
     private let text: String
     /// Ignored for a user.
     private let name: String?
@@ -25,7 +25,7 @@ package struct SupportContact: Sendable {
 
     /// How `text` gives a username.
     package enum UsernameSpelling: Sendable {
-        /// As it is, which programs send to the API.
+        /// Without a prefix, as programs send it to the API.
         case plain
         /// With `@` in front, so that a caller's first name is not taken for a stranger's account.
         case marked

@@ -15,7 +15,7 @@ struct SupportSearchText: Record, Hashable {
     let message: SupportMessageLocator?
     var unknownFields = UnknownFields()
 
-    /// Neither is a valid id.
+    /// The ``source`` values of a case's subject and of its requester's names. Neither is a valid id.
     static let subjectSource: UInt64 = 0
     static let requesterSource: UInt64 = 1 << 63
     /// A new case writes its subject, its requester, a message and 20 files in one transaction.

@@ -7,7 +7,8 @@ import KVStore
 enum SupportHandover {
     private static let pageSize = 25
 
-    /// Reads the whole queue. In the assignee's own list, a case moves when its deadline changes.
+    /// The sweep reads the whole queue. It could miss a case in the assignee's own list, where a case moves when its
+    /// deadline changes.
     static func sweep(_ settings: ClusterSettings) -> RightsSweep {
         .handover("support-cases") { role, cursor, run in
             guard role.organization == nil else { return nil }
