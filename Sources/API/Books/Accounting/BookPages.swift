@@ -28,7 +28,7 @@ struct BookPages: PlatformPageGroup {
 
     // MARK: Periods
 
-    /// Returns the running month if the form has an error.
+    /// Reads the period or payout that the form selects. Returns the current month if the form has an error.
     private static func selection(_ form: inout Form) -> Books.Selection {
         if let id = form.text("payout") { return .payout(id) }
         let from = form.optional("from", "From", .date)
@@ -74,6 +74,7 @@ struct BookPages: PlatformPageGroup {
         let monthName: String
         let nextDay: String
         let lastClosed: String?
+        /// Whether the month has not ended yet, so that closing it would be early.
         let isRunning: Bool
         let remainders: BankRemaindersView
     }

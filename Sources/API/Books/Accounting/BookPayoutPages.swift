@@ -1,7 +1,8 @@
 import APIPageFramework
 import APISiteServices
 
-/// The payouts of the gateway and of the platform, and an organization's lines in an automatic one.
+/// Lists the payouts of the payment gateway and of the platform, and shows an organization's lines in an automatic
+/// gateway payout.
 struct BookPayoutPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -91,6 +92,8 @@ struct BookPayoutPages: OrganizerPageGroup {
         let id: String
         let day: String
         let isReturned: Bool
+        /// Whether the page shows only the organization's share, because the whole payout would reveal other people's
+        /// money.
         let isPartial: Bool
         let figures: [BookFigure]
         let lines: [Line]

@@ -1,7 +1,7 @@
 import APIPageFramework
 import APISiteServices
 
-/// The view of the template `books`.
+/// The balances and lines of one period or payout of the books, for the template `books`.
 struct BookPeriodView: Sendable {
     struct Section: Sendable {
         let name: String
@@ -36,7 +36,7 @@ struct BookPeriodView: Sendable {
                 line.gatewayID,
             ]
             .compactMap(\.self).joined(separator: " · ")
-            // Between a helper and the bank, the sign is that on the bank statement.
+            // A payment between a helper and the bank is shown with the sign that it has on the bank statement.
             let sign: Int64 = line.asset == .helpers && line.kind.account == .bank ? -1 : 1
             amount = MoneyText.exact(Money(sign * line.money.amount, line.money.currency))
         }
@@ -53,7 +53,7 @@ struct BookPeriodView: Sendable {
     let accounts: [Section]
     /// The hidden fields of the export's form.
     let selectors: [FormField]
-    /// Nil unless a payout ends the period.
+    /// What the selected payout consists of. Nil if the period was selected by its days.
     private(set) var explanation: String?
     private(set) var causes: [Line] = []
     private(set) var neighbours: [Link] = []
@@ -108,7 +108,7 @@ struct BookPeriodView: Sendable {
         }
     }
 
-    /// By currency, then name. Income without a cause comes last.
+    /// Returns each cause's net income, sorted by currency and then by name. Income without a cause comes last.
     private static func causes(_ summary: BookSummary) -> [Line] {
         let all = summary.accounts.filter(\.account.isIncomeOrExpense)
         return Set(all.map(\.currency)).sorted().flatMap { currency -> [Line] in
@@ -157,6 +157,7 @@ struct BookPeriodView: Sendable {
 }
 
 extension BookAccount {
+    /// Whether the account is a liability, whose credit balance the page shows as a positive amount.
     fileprivate var isOwed: Bool { self == .helpers || self == .tax }
     fileprivate var hasSection: Bool { isCarried || isOwed || self == .bank || self == .elsewhere }
     fileprivate var isIncomeOrExpense: Bool { !hasSection && ![.opening, .conversions, .unassigned].contains(self) }

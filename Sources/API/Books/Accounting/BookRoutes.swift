@@ -161,6 +161,7 @@ package struct BookRoutes: PlatformRouteGroup {
         return (month, body.optional("early", .rareFlag, about) ?? false)
     }
 
+    /// The first day of the books, or nil if the books contain all gifts.
     private struct Start: Sendable {
         let day: CalendarDate?
     }

@@ -1,7 +1,7 @@
 import APIPageFramework
 import APISiteServices
 
-/// A treasurer's visit to the books of the organization in the path.
+/// A request for a page of the books of the organization in the path. Creating it requires the manager role.
 package struct BooksVisit: Sendable {
     package static let path = "/organizations/{organization}/books"
 
@@ -9,7 +9,7 @@ package struct BooksVisit: Sendable {
     let books: Books
     let zone: NamedTimeZone
     let today: CalendarDate
-    /// Whether it is the site's charity, which Stripe pays directly.
+    /// Whether the organization is the site's own charity, which Stripe pays directly.
     let ownsGateway: Bool
 
     init(_ call: PageCall, _ platform: Platform) async throws {

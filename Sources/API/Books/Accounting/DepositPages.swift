@@ -2,7 +2,7 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// Grouping cheques and cash into deposits.
+/// The pages that group cheques and cash into bank deposits, and correct or cancel a deposit.
 struct DepositPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -29,6 +29,7 @@ struct DepositPages: OrganizerPageGroup {
         let amount: String
         var exists = true
         var isTicked = false
+        /// The day on which the payment bounced.
         var returned: String?
 
         init(_ id: UInt64, _ money: Money, _ gift: ReceivedGift?) {
@@ -77,6 +78,7 @@ struct DepositPages: OrganizerPageGroup {
 
     private struct ListView: Sendable {
         let gifts: [GiftRow]
+        /// Whether the list also offers cheques and cash from before the first day of the books.
         let hasHistory: Bool
         let moreGifts: String?
         let deposits: [DepositRow]
@@ -139,7 +141,6 @@ struct DepositPages: OrganizerPageGroup {
     private struct DepositView: Sendable {
         let deposit: DepositRow
         let gifts: [GiftRow]
-        /// The imported lines that have booked this deposit's money as a gift.
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {

@@ -10,7 +10,7 @@ import KVStore
 /// the entries, so that typing never waits for the network.
 struct ClerkPages: SimplePageGroup {
     private static let entriesShown = 30
-    /// Without preset levels, a first entry of this many whole units is an outlier, and a later one of ten times the highest.
+    /// Without preset levels, the first entry is an outlier if it is at least this many whole currency units.
     private static let firstOutlier: Int64 = 10_000
 
     let platform: Platform
@@ -137,7 +137,8 @@ struct ClerkPages: SimplePageGroup {
         }
     }
 
-    /// A paddle's number that is typed into the level's field must not reach the screen.
+    /// Returns whether the clerk must confirm the level, which is neither preset nor recently used and may be a typo. A
+    /// paddle number that was typed into the level's field must not reach the room's screen.
     private func isOutlier(_ amount: Int64, at event: Event, _ call: PageCall) async throws -> Bool {
         let presets = try await platform.commitments.levels(of: event.id, for: call.user())
         if presets.contains(amount) { return false }
@@ -152,7 +153,7 @@ struct ClerkPages: SimplePageGroup {
         return !presets.isEmpty || amount >= threshold
     }
 
-    /// - Returns: The query that reports the entry.
+    /// - Returns: The query parameter with which the next page reports the entry.
     private func enter(_ call: PageCall, _ event: Event) async throws -> String {
         let (amount, paddle) = try call.read { form in
             if form.text("amount") == nil {

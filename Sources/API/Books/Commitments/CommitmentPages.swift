@@ -5,7 +5,7 @@ import APISpreadsheets
 import DomainCommitments
 import KVStore
 
-/// The organizers' pages for each guest's commitments and payments.
+/// The organizers' pages for the promises that guests made at a paddle raise (commitments), and for their payments.
 struct CommitmentPages: PageGroup {
     private static let path = "/organize/{event}/commitments"
 
@@ -35,7 +35,7 @@ struct CommitmentPages: PageGroup {
         let amount: String
         let state: String
         let tone: String
-        /// Nil if the whole amount is paid, due or written off.
+        /// The paid, due and written-off parts as text. Nil if the whole amount is in one of these states.
         let parts: String?
         let isOpen: Bool
         let isPartlyPaid: Bool
@@ -87,6 +87,7 @@ struct CommitmentPages: PageGroup {
         let writtenOff: String
         let parties: [Row]
         let sign: String
+        /// Whether a guest has yet to be emailed the link to pay.
         let hasUnsent: Bool
         let isSent: Bool
         let isSaved: Bool
@@ -163,8 +164,10 @@ struct CommitmentPages: PageGroup {
         let offersReceipt: Bool
         let takesAddress: Bool
         let asksPostmark: Bool
+        /// Whether the fields for the tax terms start unfolded.
         let opensTerms: Bool
         let gifts: [GiftRow]
+        /// Existing gifts that may be this guest's payment, and that staff can attach.
         let likely: [GiftRow]
         let opensGifts: Bool
         let donor: DonorField
@@ -226,7 +229,7 @@ struct CommitmentPages: PageGroup {
         return .page("party-commitments", view, title: "Paddle raise: " + row.who, form: form)
     }
 
-    /// The person's own record needs no question if it has their email address.
+    /// Asks whether the typed payer is a known donor. Returns nil if the payer is the guest and has an email address.
     private func donorQuestion(
         _ found: CommitmentStatement,
         at event: Event,

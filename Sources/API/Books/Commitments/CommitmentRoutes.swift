@@ -5,6 +5,7 @@ import APISpreadsheets
 package import DomainCommitments
 import KVStore
 
+/// The routes of a paddle raise, for clerks, organizers and guests.
 struct CommitmentRoutes: SimpleRouteGroup {
     static let title = "Commitments"
     static let about = """
@@ -163,6 +164,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
         ]
     }
 
+    /// The routes with which organizers set the levels and manage promisers. The guests' own routes are in `ofGuests`.
     private var ofPromisers: [Route] {
         let path = "/v1/events/{event}/promisers"
         return [

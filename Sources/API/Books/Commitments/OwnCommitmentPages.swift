@@ -28,7 +28,7 @@ struct OwnCommitmentPages: SimplePageGroup {
             let amount: String
             let state: String
             let tone: String
-            /// Only if it is not wholly paid or due.
+            /// The paid and due parts as text. Nil if the whole promise is paid or the whole promise is due.
             let parts: String?
         }
 
@@ -53,7 +53,7 @@ struct OwnCommitmentPages: SimplePageGroup {
         var canCancel = false
     }
 
-    /// Whose promises the path names.
+    /// The reservation or promiser in the path, whose promises the page shows.
     private struct Place: Sendable {
         let kind: GuestObject.Kind
         let id: PromiserID

@@ -5,7 +5,8 @@ import APISiteServices
 import HTTPTypes
 import Hummingbird
 
-/// Serves the API's receipts, statements and tickets to browser sessions.
+/// Serves the API's downloads to browser sessions: receipts, statements, letters, invoices and tickets as PDF files,
+/// the CSV exports of receipts and Gift Aid claims, and the signature image.
 struct PDFPages: PageGroup {
     private let pdfRoutes: [String: Route]
     private let dependencies: RouteDependencies

@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// Adds and deletes contacts, and corrects any donor.
+/// Adds and deletes contacts (the donors whom staff have entered), and corrects the details of any donor.
 struct ContactPages: SimplePageGroup {
     private static let path = "/organizations/{organization}/contacts"
 
@@ -22,6 +22,7 @@ struct ContactPages: SimplePageGroup {
         /// Nil for a new contact.
         var link: String?
         var who: String?
+        /// Whether the donor is a user or a guest, and not a contact.
         var isUser = false
     }
 

@@ -3,7 +3,7 @@ import APISiteServices
 
 /// A text input that suggests the known donors, for the partial `donor-field`.
 ///
-/// A hidden input has the id and the text of the chosen suggestion. It counts only while the visible text is the same,
+/// A hidden input holds the id and text of the chosen suggestion. The id counts only while the visible text matches,
 /// so typing over a donor never keeps their id, with or without JavaScript.
 struct DonorField: Sendable {
     let label: String

@@ -34,7 +34,7 @@ struct DonorListPages: PlatformPageGroup {
         ]
     }
 
-    /// Leads from an event's pages to its organization's, with the event chosen.
+    /// Redirects from an event's pages to the matching page of its organization, with the event preselected.
     @Sendable private func leadFromEvent(_ call: PageCall) async throws -> PageReply {
         let event = try await platform.events.event(call.id("event")).record
         let visit = try await DonorsVisit(call, platform, of: event.organizationID)
@@ -46,7 +46,7 @@ struct DonorListPages: PlatformPageGroup {
         return .redirect("\(visit.root)/\(page)\(event.id)")
     }
 
-    /// The name of a ranking follows.
+    /// Returns the start of a link to a new report. The template appends the name of a ranking.
     private static func reportRoot(of organization: OrganizationID) -> String {
         "/reports/of/\(organization)/queries/new?ranking="
     }
@@ -58,7 +58,9 @@ struct DonorListPages: PlatformPageGroup {
         let gifts: [ReceivedGiftRow]
         let reports: String
         let sum: String?
+        /// Whether a filter other than the search text is set.
         let isNarrowed: Bool
+        /// Whether any filter is set, including the search text.
         let isFiltered: Bool
         let export: String
         let more: String?
@@ -90,7 +92,8 @@ struct DonorListPages: PlatformPageGroup {
         return .page("received-gifts", view, title: "Gifts", form: form)
     }
 
-    /// Adds up a period if it has few enough gifts, and otherwise the page.
+    /// Returns the total of all matching gifts if the filter has a first day and matches few enough gifts. Otherwise
+    /// returns the total of this page.
     private func sum(
         of page: Page<ReceivedGift>,
         isFirst: Bool,
@@ -229,9 +232,9 @@ struct ReceivedGiftRow: Sendable {
     let tribute: String?
     /// What the organization has kept.
     let amount: String
-    /// Why that is less than the gift.
+    /// Why `amount` is less than the gift, if it is.
     let reduction: String?
-    /// Its numbers and its fee.
+    /// The gift's transaction id, receipt number, gateway id and card fee, as one line.
     let numbers: String
     let receiptLink: String?
     let refundLink: String?

@@ -29,6 +29,7 @@ struct DonorProfileView: Sendable {
     }
 
     let isErased: Bool
+    /// Whether email to the donor's address has bounced.
     let isBounced: Bool
     let consentDay: String?
     let merged: [DonorCard]
@@ -40,7 +41,7 @@ struct DonorProfileView: Sendable {
         let donor = profile.summary.whole
         isErased = donor.name == nil
         isBounced = profile.isBounced
-        // After an unsubscription, the date is that of a consent which no longer holds.
+        // After the donor has unsubscribed, `consentAt` is the date of a consent that no longer holds.
         let isCurrent = profile.summary.donor.allowsContact == donor.details.allowsContact
         consentDay =
             isCurrent ? donor.consentAt.map { DonorsText.day(NamedTimeZone(storedOrUTC: nil).date(at: $0)) } : nil

@@ -20,7 +20,7 @@ struct DonorRecordPages: SimplePageGroup {
         ]
     }
 
-    /// Makes a change, and leads to the donor's page.
+    /// Runs `body`, and redirects to the donor's page, which reports `outcome`.
     private func change(
         _ call: PageCall,
         _ donor: DonorID,
@@ -34,7 +34,7 @@ struct DonorRecordPages: SimplePageGroup {
         }
     }
 
-    /// See the partial `donor-choice`.
+    /// The results of a search for another donor, for the partial `donor-choice`. `verb` labels each result's button.
     private struct Choice {
         let verb: String
         var found: [DonorCard] = []

@@ -30,7 +30,8 @@ struct DonorSuggestionPages: OrganizerPageGroup {
 }
 
 extension [Donor] {
-    /// Each donor's name with a detail that tells namesakes apart. None is a bare name, which staff may be typing.
+    /// Each donor's name with a detail that distinguishes namesakes. No label is a bare name, so that a name that staff
+    /// are typing never equals a suggestion.
     var distinctLabels: [String] {
         let labels = map { donor in
             let postal = donor.details.address?.split(whereSeparator: \.isNewline).joined(separator: ", ")

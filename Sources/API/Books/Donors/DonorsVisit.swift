@@ -22,7 +22,7 @@ struct DonorsVisit: Sendable {
 
     func event(named text: String?) -> Event? { event(text.flatMap { EventID($0) }) }
 
-    /// The events that can get offline gifts, with their currencies. Running ones come first, as the default.
+    /// Returns the events that are not cancelled, with their currencies. Running events come first, as the default.
     func causeOptions(chosen: String?) -> [SelectOption] {
         func isRunning(_ event: Event) -> Bool {
             event.status == .open && !event.isDraft && !event.details.isOver(at: now)
@@ -34,7 +34,7 @@ struct DonorsVisit: Sendable {
         }
     }
 
-    /// Money may still arrive for these.
+    /// Returns the cancelled events, for which an offline gift may still arrive.
     func cancelledOptions(chosen: String?) -> [SelectOption] {
         overview.events.filter { $0.status == .cancelled }.map { event in
             let text = "\(event.details.name) (\(event.currency.code), cancelled)"

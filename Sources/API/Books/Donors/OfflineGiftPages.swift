@@ -6,7 +6,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Records and shows offline gifts.
+/// Records and shows offline gifts, serves their receipts, and changes their deductible part.
 struct OfflineGiftPages: PlatformPageGroup {
     private static let path = "/organizations/{organization}/offline-gifts"
 
@@ -142,6 +142,7 @@ struct OfflineGiftPages: PlatformPageGroup {
         let asksPostmark: Bool
         let importLink: String?
         let payment: PaymentView
+        /// Whether the gift is older than the first day of the books, and so is not in the books.
         let isHistory: Bool
         let isVoid: Bool
         let wasRecorded: Bool

@@ -3,7 +3,7 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The members of the API and the fields of the partial `tax-terms-fields`, wherever staff record a gift.
+/// Reads a gift's tax terms from an API body or from the partial `tax-terms-fields`, wherever staff record a gift.
 extension TaxTerms {
     private static let benefitRule = TextRule.text(1...benefitCharacters)
 
@@ -36,7 +36,7 @@ extension TaxTerms {
         return terms
     }
 
-    /// Whether the fields must be shown unfolded.
+    /// Returns whether the form states any tax terms, in which case the page shows their fields unfolded.
     static func areStated(in form: Form) -> Bool {
         form.text("benefit") != nil || form.text("valueReceived") != nil || form.isTicked("noTaxReceipt")
     }

@@ -3,7 +3,7 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// Recording and amending Gift Aid declarations.
+/// The pages on which managers list, record, correct, cancel and void Gift Aid declarations.
 struct DeclarationPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -18,7 +18,7 @@ struct DeclarationPages: OrganizerPageGroup {
     // MARK: Lists
 
     private struct ListView: Sendable {
-        /// The person for whom one can be recorded.
+        /// The name of the donor for whom the page can record a declaration. Nil for a company and in the full list.
         let person: String?
         let rows: [DeclarationView]
         let more: String?

@@ -9,7 +9,7 @@ struct DeclarationView: Sendable {
     let home: String
     let wording: String
     let day: String
-    /// Nil while it is active.
+    /// The label of a void or cancelled declaration. Nil for any other declaration.
     let state: String?
     let isOpen: Bool
 

@@ -2,7 +2,7 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// Preparing, making and withdrawing Gift Aid claims.
+/// The pages that preview, make and withdraw Gift Aid claims, and record the payment by HMRC, the UK tax authority.
 struct GiftAidClaimPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

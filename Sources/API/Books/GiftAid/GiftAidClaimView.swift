@@ -25,7 +25,7 @@ struct GiftAidClaimView: Sendable {
     let day: String
     let amount: String
     let tax: String
-    /// The two boxes above HMRC's schedule, in its formats.
+    /// `earliest` and `overclaimed` fill the two boxes above HMRC's schedule, in HMRC's formats.
     let earliest: String?
     let overclaimed: String?
     let hasMore: Bool
@@ -35,10 +35,11 @@ struct GiftAidClaimView: Sendable {
     let owed: String?
     private(set) var gifts: [Line] = []
     private(set) var adjustments: [Line] = []
+    /// The gifts that are left out until their declaration is corrected.
     private(set) var held: [Line] = []
     /// One sentence for each pair of merged names.
     private(set) var merges: [String] = []
-    /// For example `2 imported gifts`.
+    /// How many imported gifts the claim leaves out, such as `2 imported gifts`.
     private(set) var omitted: String?
 
     init(_ claim: GiftAidClaim, _ visit: GiftAidVisit) {

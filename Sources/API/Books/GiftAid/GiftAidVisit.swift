@@ -1,7 +1,7 @@
 import APIPageFramework
 import APISiteServices
 
-/// A manager's visit to the Gift Aid pages of the organization in the path.
+/// A request for a Gift Aid page of the organization in the path. Creating it requires the manager role.
 package struct GiftAidVisit: Sendable {
     package static let path = "/organizations/{organization}/gift-aid"
     static let pageSize = 50

@@ -2,7 +2,7 @@ import APIGiving
 import APIPageFramework
 import APISiteServices
 
-/// The view of the template `line-decision`.
+/// One line of a confirmed import with the decision about it, for the template `line-decision`.
 struct DecidedLineView: Sendable {
     let upload: String
     let line: String
@@ -10,6 +10,7 @@ struct DecidedLineView: Sendable {
     let state: String
     let mayBeDuplicate: Bool
     let donor: DonorField
+    /// Whether staff must import the file again to change the decision, in which case `options` is empty.
     let needsFile: Bool
     /// Each value is a decision, followed by the kind and the id of its target if it needs one.
     let options: [SelectOption]

@@ -2,8 +2,8 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The form of a preview. It keeps only what differs from the stored import, because a correction reads the whole file
-/// again.
+/// Reads an import preview's form. It keeps only what differs from the stored import, because a correction reads the
+/// whole file again.
 struct GiftImportForm {
     private let upload: GiftImport
     private(set) var correction = GiftImports.Correction()
@@ -90,6 +90,7 @@ extension Form {
         optional(name, label, IntegerRule.integer(0...Int64(ImportLayout.maxColumns - 1))).map { Int($0) }
     }
 
+    /// Reads a hidden field that lists line numbers, separated by spaces.
     fileprivate func lineNumbers(_ name: String) -> [Int] {
         (text(name) ?? "").split(separator: " ").compactMap { UInt32($0) }.map { Int($0) }
     }

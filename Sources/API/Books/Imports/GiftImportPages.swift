@@ -79,6 +79,8 @@ struct GiftImportPages: SimplePageGroup {
         return .page("gift-import-preview", view, title: "Check the import", form: form)
     }
 
+    /// Adds the unanswered rows to the plan, and notes whether rows fall before the books' first day or in a closed
+    /// month.
     private func complete(_ plan: inout GiftImportView.Plan, of upload: GiftImport, for user: UserID) async throws {
         if !plan.openTexts.isEmpty {
             let open = try await imports.lines(of: upload.id, .open, PageRequest(limit: 50), for: user)

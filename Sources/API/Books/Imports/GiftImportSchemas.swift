@@ -321,6 +321,7 @@ package enum GiftImportSchemas {
         full.recorded(upload, location: "/v1/imports/\(upload.id)")
     }
 
+    /// The 202 response to confirming or undoing an import, whose work continues in the background.
     package static func begun(_ upload: GiftImport) -> RecordedResponse {
         full.recorded(upload, status: 202, location: "/v1/imports/\(upload.id)")
     }

@@ -2,7 +2,7 @@ import APIGiving
 import APIPageFramework
 import APISiteServices
 
-/// The tick boxes of a preview.
+/// The tick boxes and rows of an import's preview, with which staff choose what is imported.
 extension GiftImportView {
     struct Tick: Sendable {
         let id: String

@@ -3,6 +3,7 @@ import APIPageFramework
 import APISiteServices
 
 extension GiftImportView {
+    /// A gift or payment that undoing the import has left in place, with the reason.
     struct Kept: Sendable {
         let id: String
         let what: String

@@ -2,7 +2,7 @@ import APIGiving
 import APIPageFramework
 import APISiteServices
 
-/// What a preview says about the books.
+/// The part of an import's preview that compares the file's rows with the money that is already in the books.
 extension GiftImportView {
     struct Figure: Sendable {
         let label: String
@@ -17,7 +17,7 @@ extension GiftImportView {
         let options: [SelectOption]
     }
 
-    /// Answers all open rows of a doubt.
+    /// A button that gives one answer to many unanswered rows at once.
     struct Shortcut: Sendable {
         let name: String
         let value: String
@@ -34,7 +34,7 @@ extension GiftImportView {
         var openLines: [Line] = []
         /// The first day of the books, if some rows are older.
         var firstDay: String?
-        /// The last closed day, if rows that are no history may fall before it.
+        /// The last day of the closed books, or nil if this import cannot book gifts on or before that day.
         var closedThrough: String?
         var earliest = ""
 
@@ -101,7 +101,7 @@ extension GiftImportView {
 }
 
 extension ImportLine {
-    /// What the row is to the books, as a sentence.
+    /// A sentence that says whether the row is new, is already in the books, or replaces a recorded gift.
     var standingText: String? {
         let other = gift.map { gift in
             let parts = [gift.donor?.name, MoneyText.short(gift.money), DonorsText.day(gift.date), gift.cause]

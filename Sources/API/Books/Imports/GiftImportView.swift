@@ -3,7 +3,7 @@ import APIPageFramework
 import APISiteServices
 import KVStore
 
-/// The view of the templates `gift-import-preview` and `gift-import`.
+/// An import's preview, progress or result, for the templates `gift-import-preview` and `gift-import`.
 struct GiftImportView: Sendable {
     struct LineError: Sendable {
         let line: String
@@ -34,10 +34,13 @@ struct GiftImportView: Sendable {
     let leftOut: String?
     let deducted: String?
     let updated: String?
+    /// How many booked gifts have a transaction id that an earlier import has for another day.
     let repeated: String?
+    /// How many probably known rows had no answer when the import was confirmed.
     let unasked: String?
     var lines: [Line] = []
     var answered: [Line] = []
+    /// `askedLines` and `tickableLines` list the line numbers that the page shows, for ``GiftImportForm`` to read back.
     var askedLines = ""
     var tickableLines = ""
     var action = ""
@@ -117,7 +120,7 @@ struct GiftImportView: Sendable {
 }
 
 extension DonorsVisit {
-    /// - Parameter causes: An import's own, and those of its funds.
+    /// - Parameter causes: The import's own cause, and the causes that its funds are assigned to.
     func names(of causes: [EventID]) -> String {
         causes.count > 3
             ? "\(causes.count) causes" : causes.compactMap { event($0)?.details.name }.joined(separator: ", ")

@@ -4,6 +4,7 @@ import APISiteServices
 
 /// How a file is read, for the partials `import-questions` and `import-columns`.
 struct ImportLayoutView: Sendable {
+    /// A field that the import can read, with the index of the file's column that is assigned to it.
     typealias Use = (name: String, label: String, index: Int?)
 
     struct Question: Sendable {

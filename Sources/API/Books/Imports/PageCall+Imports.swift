@@ -5,7 +5,8 @@ import APISpreadsheets
 import KVStore
 
 extension PageRoute {
-    /// Accepts a file of up to 100 MB, which is held in memory. The API takes larger ones, as a stream.
+    /// Accepts a file of up to 100 MiB, because `acceptingUpload` reads twice its limit. The file is held in memory.
+    /// The API takes larger files, as a stream.
     var acceptingImport: PageRoute { self.acceptingUpload(bytesLimit: 50 << 20) }
 }
 

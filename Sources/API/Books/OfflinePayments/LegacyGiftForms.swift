@@ -2,8 +2,8 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The forms with which earlier releases changed an offline gift. Sending one changes the payment without a preview,
-/// and opening one leads to its successor.
+/// The forms with which earlier releases changed an offline gift. A POST changes the payment without a preview,
+/// and a GET redirects to the form's successor in ``OfflinePaymentPages``.
 struct LegacyGiftForms: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

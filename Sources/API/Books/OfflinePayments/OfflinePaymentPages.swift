@@ -4,7 +4,7 @@ import APISiteServices
 import DomainCommitments
 import KVStore
 
-/// Correct, Bounced and Refund, for any offline payment. Each form shows its effect before it saves anything.
+/// The forms that correct an offline payment, or record its bounce or refund. Each shows its effect before it saves.
 struct OfflinePaymentPages: OrganizerPageGroup {
     private static let path = "/organizations/{organization}/offline-payments/{payment}"
     private static let maxOrdersOffered = 200
@@ -58,6 +58,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         return .page("offline-payment-" + kind.rawValue, view, title: kind.title, form: form)
     }
 
+    /// Returns how much of a payment for tickets the organization should pay back, or 0 for a gift.
     private func dueBack(_ found: RecordedPayment, _ visit: DonorsVisit) async throws -> Int64 {
         guard let order = found.order, let event = visit.event(found.event) else { return 0 }
         if order.isPaidOnline { return found.payment.net.amount }
@@ -65,7 +66,8 @@ struct OfflinePaymentPages: OrganizerPageGroup {
             .dueBack(of: ReservationID(found.id), at: event)
     }
 
-    /// Returns its own order, its event's unpaid orders, and the causes in its currency.
+    /// Returns what the payment can be assigned to: its own order, its event's unpaid orders, and the causes in its
+    /// currency.
     private func purposes(
         of found: RecordedPayment,
         chosen: String?,

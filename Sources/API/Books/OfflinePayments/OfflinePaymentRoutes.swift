@@ -29,6 +29,7 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
         }
     }
 
+    /// Whether a refund was paid from the bank account, or from the cheques and cash in hand.
     enum RefundSource: String, NamedCase {
         case bank, hand
 

@@ -39,7 +39,7 @@ enum PaymentForm: String, CaseIterable, Sendable {
     func prefill(_ form: inout Form, from found: RecordedPayment, today: CalendarDate, dueBack: Int64) {
         form.put(String(found.version), for: "version")
         switch self {
-        // The day is on the bank's statement, and today would hide a bounce of an earlier month.
+        // The form proposes no day: staff must copy it from the bank statement, as it may be in an earlier month.
         case .bounce: break
         case .refund:
             if dueBack > 0 { form.put(MoneyText.plain(Money(dueBack, found.payment.money.currency)), for: "amount") }
@@ -49,7 +49,7 @@ enum PaymentForm: String, CaseIterable, Sendable {
         }
     }
 
-    /// The fill function of a correction.
+    /// Fills the correction form with the payment's stored values.
     func suggest(_ found: RecordedPayment, in form: inout Form) {
         let payment = found.payment
         func plain(_ amount: Int64) -> String { MoneyText.plain(Money(amount, payment.money.currency)) }
@@ -139,7 +139,7 @@ enum PaymentForm: String, CaseIterable, Sendable {
         return form.amount(name, label(name), in: found.payment.money.currency) ?? 1
     }
 
-    /// Puts each of the service's validation errors at its field.
+    /// Returns the form with each of the service's validation errors attached to its field.
     func rejection(of sent: Form, _ problem: Problem) -> FormRejection {
         var form = sent.renewed()
         for fault in problem.faults {

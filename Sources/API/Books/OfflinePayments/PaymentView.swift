@@ -2,7 +2,7 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The partial `offline-payment-movements`, and the heading of a payment's forms.
+/// An offline payment, for the partial `offline-payment-movements` and the heading of the payment's forms.
 struct PaymentView: Sendable {
     struct Movement: Sendable {
         let what: String
@@ -16,13 +16,13 @@ struct PaymentView: Sendable {
     let orderLink: String?
     let donorChangeLink: String?
     let depositLink: String?
-    /// For a cheque or cash from before the first day of the books, which the list of deposits does not offer.
+    /// A link for depositing a cheque or cash from before the books' first day, which the usual list does not offer.
     let lateDepositLink: String?
     let movements: [Movement]
     let isRemoved: Bool
     let canBounce: Bool
     let isChequeOrCash: Bool
-    /// Nil if nothing can be refunded.
+    /// The amount that can still be refunded, or nil if there is none.
     let refundable: String?
 
     init(_ found: RecordedPayment) {
@@ -50,7 +50,7 @@ struct PaymentView: Sendable {
     }
 }
 
-/// The page between a payment's form and its commit.
+/// The preview of what a change to a payment would do to the books, which staff confirm before it is saved.
 struct PaymentEffectView: Sendable {
     struct Row: Sendable {
         let account: String
@@ -64,7 +64,7 @@ struct PaymentEffectView: Sendable {
     let confirmation: String
     let fields: [FormField]
 
-    /// - Parameter promised: What the promiser owes afterwards, if it pays a promise.
+    /// - Parameter promised: What the guest still owes afterwards, if the payment is for a promise.
     init(_ effect: PaymentEffect, promised: Money?, _ kind: PaymentForm, _ form: Form, _ visit: DonorsVisit) {
         let before = effect.before
         let after = effect.replacement ?? effect.after

@@ -3,6 +3,7 @@ import APISiteServices
 import KVStore
 import PDF
 
+/// Prints the receipts, invoices and statements that are attached to emails, as PDF files.
 extension CharitiesCapability: MailDocumentProvider {
     static func mailPrinters(_ platform: Platform) -> [String: MailPrinter] {
         let receipts = platform.receipts

@@ -2,7 +2,8 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The wrong documents whose holders have not been notified.
+/// Lists the incorrect receipts, statements and invoices whose holders have not been notified. A manager sends each
+/// correction, or marks it as posted.
 struct DocumentCorrectionPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -33,7 +34,7 @@ struct DocumentCorrectionPages: OrganizerPageGroup {
         let who: String
         let postalAddress: String
         let isValid: Bool
-        /// The label of the button that sends it, if that can help.
+        /// The label of the button that sends the correction. Nil if the correction can only go by post.
         let sending: String?
 
         init(_ listed: ListedCorrection, hasMail: Bool) {

@@ -36,7 +36,7 @@ extension DonorExport {
         return cells + receiptFields.map { receipt.settings?.values[$0] }
     }
 
-    /// A spreadsheet would round a bare number of 19 digits.
+    /// Prefixes a number that is not serial with `#`, because a spreadsheet would round a bare number of 19 digits.
     private static func cell(_ number: ReceiptNumber) -> String {
         if case .serial = number { "\(number)" } else { "#\(number)" }
     }

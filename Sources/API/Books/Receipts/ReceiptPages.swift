@@ -4,7 +4,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// An organization's register, and the page of one document.
+/// An organization's register of receipts and statements, the page of one document, and the list of ticket invoices.
 struct ReceiptPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -94,6 +94,7 @@ struct ReceiptPages: OrganizerPageGroup {
         return nil
     }
 
+    /// Redirects to the latest receipt of the gift in the path, and issues the receipt if necessary.
     @Sendable private func find(_ call: PageCall) async throws -> PageReply {
         let gift: TransferID = try call.id("gift")
         let found = try await platform.receipts.receipt(
@@ -166,13 +167,14 @@ struct ReceiptPages: OrganizerPageGroup {
 
     private struct View: Sendable {
         let row: Row
-        /// Its position in the organization's series, after which an export can continue.
+        /// The document's position in the organization's series. An export can continue after this position.
         let serial: String?
         let postalAddress: String?
         let replaces: [String]
         let replacedBy: String?
         /// The delivery address, if the document can be mailed.
         let email: String?
+        /// Whether the gift was imported, and may already have a tax receipt from another system.
         let isImported: Bool
         let wasSent: Bool
     }

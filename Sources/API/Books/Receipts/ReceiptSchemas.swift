@@ -11,7 +11,7 @@ package enum ReceiptSchemas {
     static let receipt =
         ResponseSchema<Receipt>("Receipt", status + content + [.member("gifts", .list(of: line)) { $0.lines }])
 
-    /// It names no donor, because it is stored with the request.
+    /// Only the document's number. This response is stored with the idempotency key, so it must not name the donor.
     static let reference = ResponseSchema<Receipt>("ReceiptReference", [.text("number") { $0.printedNumber }])
 
     private static let status: [ResponseSchema<Receipt>.Member] = [

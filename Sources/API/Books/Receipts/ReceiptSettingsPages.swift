@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// An organization's country profile, signatory, signature, legal text and bank details.
+/// The owners' form for an organization's country profile, signatory, signature, legal text and bank details.
 struct ReceiptSettingsPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -96,7 +96,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
                     ? form.optional(field.name, field.label, .date)?.description
                     : form.optional(field.name, field.label, field.rule)
             }
-            // Only an organization that sends invoices needs it, and these show its bank details.
+            // Only invoices need the note, and an organization that sends invoices has bank details.
             if settings.lacksInvoiceNote, settings.values[.bankDetails] != nil,
                 platform.services.database.level >= .invoiceDetails
             {
@@ -105,7 +105,8 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             return settings
         }
         let signature = try await call.convertedLogo("signature", "Signature")
-        // Guarded bank details come last, because the form may be sent again after a new login, without its file.
+        // Bank details that need a recent login are saved last, because the form may be sent again after that login,
+        // without its file.
         var unguarded = settings
         if platform.policy.hasStrictStaffLogins {
             let old = try await platform.receipts.settings(of: visit.id, for: call.user())

@@ -4,7 +4,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// A donor's yearly statements, and an organization's year end.
+/// A donor's yearly statements, and an organization's year end: checking, issuing and sending a tax year's documents.
 struct StatementPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -73,7 +73,7 @@ struct StatementPages: OrganizerPageGroup {
         let isYearRunning: Bool
         let isApproved: Bool
         let hasMail: Bool
-        /// False for an admin who is no manager, and during an upgrade.
+        /// False for an admin who is not a manager, and until the cluster has the feature level `yearEnd`.
         let offersYearEnd: Bool
         /// The donor whose statements are offered for printing.
         let contact: String?
@@ -131,7 +131,7 @@ struct StatementPages: OrganizerPageGroup {
         return .page("organization-statements", view, title: "Year end: " + visit.name, refreshSeconds: refresh)
     }
 
-    /// Without a task, it mails every statement.
+    /// Starts the year-end task that the form names. A form without a task emails every donor their statement.
     @Sendable private func start(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
         let (year, task, revision) = try call.read { form in

@@ -4,6 +4,7 @@ package import APISiteServices
 import Hummingbird
 import PDF
 
+/// The routes of a year end, which finds the donors who lack a statement or tax receipt and sends these documents.
 extension StatementRoutes {
     static let yearEndRunning = ProblemKind("year-end-running", 409, "A task of this year end is running.")
     static let yearEndChanged = ProblemKind("year-end-changed", 409, "The letters have changed since that revision.")

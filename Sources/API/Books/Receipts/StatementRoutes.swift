@@ -6,7 +6,7 @@ import Hummingbird
 import KVStore
 import PDF
 
-/// Yearly statements per organization.
+/// The routes of yearly statements, each of which lists one donor's gifts to one organization in a tax year.
 package struct StatementRoutes: PlatformRouteGroup {
     package static let title = "Yearly statements"
     package static let about = """

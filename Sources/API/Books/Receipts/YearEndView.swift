@@ -34,11 +34,13 @@ struct YearEndView: Sendable {
     let checked: String
     let counts: Table
     let hasWork: Bool
+    /// Whether a tax receipt cannot be issued for lack of an address, a signature or other details.
     let hasBlocked: Bool
     let hasLetters: Bool
     let files: [File]
     let rows: [Row]
     let more: String?
+    /// For each currency, the steps from the sum of the statements to the gifts in the books.
     let differences: [Table]
 
     init(_ state: YearEnd, _ listed: [(row: YearEndRow, donor: Donor?)], more: String?, checked: String, now: Instant) {

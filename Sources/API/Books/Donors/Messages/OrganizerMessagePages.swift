@@ -4,7 +4,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// Writes to donors or ticket holders, and lists the messages.
+/// The page on which organizers email their donors or ticket holders, and list or stop these messages.
 struct OrganizerMessagePages: SimplePageGroup {
     private static let path = "/organizations/{organization}/messages"
     /// The values of the field `to`: `donors`, or an audience's prefix and an event's id.
@@ -36,7 +36,7 @@ struct OrganizerMessagePages: SimplePageGroup {
             let canStop: Bool
         }
 
-        /// Why the organization cannot write.
+        /// Why the organization cannot send messages, or nil if it can.
         let obstacle: String?
         let isWriting: Bool
         let remaining: String
