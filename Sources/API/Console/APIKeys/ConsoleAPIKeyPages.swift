@@ -5,7 +5,7 @@ import APIStore
 import KVService
 import KVStore
 
-/// The API keys of a namespace or of the cluster.
+/// The console's pages that list, create and revoke the API keys of a namespace or of the cluster.
 struct ConsoleAPIKeyPages: PlatformPageGroup {
     private static let section = "/api-keys"
     private static let clusterPath = "/console/cluster" + section

@@ -9,7 +9,8 @@ import ServiceLifecycle
 /// Reconciliation is not a queued job, because a job that an operator drops would end it for good.
 package struct LedgerMonitor: Service {
     private static let interval = Duration.seconds(5)
-    /// The number of rounds after which a node that made no run reads the report again.
+    /// Each node reads the reconciliation report again after this many rounds, because another node may have made a
+    /// run.
     private static let reportRounds = 6
 
     private let platform: Platform
@@ -58,7 +59,8 @@ package struct LedgerMonitor: Service {
     private func followMode(_ state: inout State) async throws {
         let ledger = platform.payments.ledger
         if !state.hasCheckedEarlierData, platform.services.database.level >= .realMoney {
-            // Also without a gateway, so that a backup from before the first payment can recognize later charges.
+            // The ledger gets its id even without a gateway, so that a backup from before the first payment can
+            // recognize later charges.
             _ = try await ledger.id()
             try await ledger.adoptEarlierData()
             _ = try await ledger.earlierTestMoney()
@@ -84,7 +86,8 @@ package struct LedgerMonitor: Service {
             // Lets this node resolve incidents that were raised elsewhere, or before its restart.
             await platform.notifications.incidents.open()
         }
-        // A copy of the data would book all of the original's new payments as unmatched.
+        // A copy of the cluster, whose effects are off, must not reconcile: it would book the original's new payments
+        // as unmatched.
         guard try await platform.effects.setting().record.mode == .run,
             let count = try await reconciliation.runIfDue()?.differences.count
         else { return }

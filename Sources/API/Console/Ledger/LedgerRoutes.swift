@@ -46,7 +46,7 @@ struct LedgerRoutes: PlatformRouteGroup {
                 let page = try await sessions.perform(.ledgerExport, of: "ledger", call.context) {
                     try await books.transfers(call.page, at: call.at)
                 }
-                // An export may take longer than the retention.
+                // Pin the snapshot, because an export may take longer than the store retains old versions.
                 if let timestamp = call.at, page.next != nil { try? await database.pin(timestamp) }
                 return page
             },

@@ -3,7 +3,7 @@ package import APISiteServices
 import HTTPTypes
 import KVStore
 
-/// The ledger's mode, and the test money in a live ledger.
+/// The routes for the ledger's mode (test or live), and for accepting or writing off test money in a live ledger.
 package struct TestModeRoutes: PlatformRouteGroup {
     package static let title = "Test mode"
     package static let about = """

@@ -76,6 +76,7 @@ struct ModerationPages: PlatformPageGroup {
         let organization: String
         let isHidden: Bool
         let isHiddenWithOrganization: Bool
+        /// Whether the site lists only the events of approved organizers.
         let needsApproval: Bool
         let isApproved: Bool
         let isOpen: Bool

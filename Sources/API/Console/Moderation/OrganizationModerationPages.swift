@@ -24,6 +24,7 @@ struct OrganizationModerationPages: Sendable {
     }
 
     private struct All: Sendable {
+        /// The search text, if it matched no organization.
         let unknown: String?
         let hidden: [Row]
         let more: String?

@@ -37,6 +37,7 @@ struct UserModerationPages: PlatformPageGroup {
 
     private struct All: Sendable {
         let admins: [Admin]
+        /// The search text, if it matched no user.
         let unknown: String?
         let blocked: [Row]
         let more: String?
@@ -69,7 +70,8 @@ struct UserModerationPages: PlatformPageGroup {
             .map { Admin(id: "\($0.id)", username: "\($0.username)", name: $0.profile.name) }
     }
 
-    /// A user name comes last, so that nobody can pose as another user by taking their id or address as a name.
+    /// Finds a user by id, confirmed email address or user name. The name is tried last, so that nobody can pose as
+    /// another user by taking their id or address as a name.
     private func find(_ text: String) async throws -> UserID? {
         if let id = UserID(text), try await user(id) != nil { return id }
         if Profile.isAddress(text),
@@ -96,6 +98,7 @@ struct UserModerationPages: PlatformPageGroup {
         let hasAccount: Bool
         let hasAdminRole: Bool
         let hasSecondFactor: Bool
+        /// The page of the API keys that would outlive the user's rights, if there are any.
         let keysPage: String?
     }
 

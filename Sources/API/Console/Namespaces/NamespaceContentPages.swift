@@ -6,7 +6,7 @@ import HTTPTypes
 import KVService
 import KVStore
 
-/// A namespace's keys, leases and locks.
+/// The console's pages that show a namespace's keys, leases and locks, revoke a lease, and release a lock.
 struct NamespaceContentPages: SimplePageGroup {
     private static let pageSize = 50
     private static let previewLength = 80
@@ -129,7 +129,7 @@ struct NamespaceContentPages: SimplePageGroup {
         let (view, path) = try await open(call, "/leases")
         guard let id = LeaseID(call.part("lease")) else { throw Problem.notFound() }
         do { try await view.revokeLease(id) } catch let error as ServiceError where error.code == .leaseNotFound {
-            // It has ended since the page was opened.
+            // The lease has ended since the page was opened.
         }
         return .redirect(path)
     }
@@ -138,7 +138,7 @@ struct NamespaceContentPages: SimplePageGroup {
 
     private struct LockRow: Sendable {
         let name: String
-        /// The name for a hidden field, which would lose outer spaces.
+        /// The lock's name with its spaces escaped, because a hidden field would lose leading and trailing spaces.
         let field: String
         let lease: String
         let value: String

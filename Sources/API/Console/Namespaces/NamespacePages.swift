@@ -35,6 +35,7 @@ struct NamespacePages: SimplePageGroup {
         let leases: String
         let lockRequests: String
         let measuredAt: String?
+        /// After a restore, the time until which the namespace grants no lease or lock.
         let waitsUntil: String?
 
         init(_ namespace: Namespace) {

@@ -1,7 +1,7 @@
 import APISiteServices
 import KVStore
 
-/// The names of users, for admins only: unlike others, they see a name without its owner's consent.
+/// The names of users, for admins' pages only. Unlike other people, admins see a name without its owner's consent.
 struct AdminNames: Sendable {
     private var names: [UserID: String] = [:]
 

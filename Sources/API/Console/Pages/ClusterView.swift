@@ -4,6 +4,7 @@ import APISiteServices
 
 /// The cluster status for the template `console-nodes`: one row per node, one column per partition.
 struct ClusterView: Sendable {
+    /// One replica on a node, which the page draws as a lamp on a cord.
     struct Lamp: Sendable {
         let x: Int
         let y: Int

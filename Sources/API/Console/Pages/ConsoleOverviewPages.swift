@@ -2,7 +2,7 @@ import APIPageFramework
 import APISiteServices
 import APIStore
 
-/// The console's first page, and the findings of `galactl doctor` for this node. Both open during an outage.
+/// The console's first page, and the page of this node's `galactl doctor` findings. Both work during an outage.
 struct ConsoleOverviewPages: PageGroup {
     /// How long the first page waits for checks that call a provider.
     private static let checksTimeout = Duration.seconds(3)

@@ -34,7 +34,8 @@ struct FindingRow: Sendable {
             }
     }
 
-    /// Findings are written for a terminal, with times in UTC and paths that contain ids.
+    /// Adapts one word of a finding to the page. Findings are written for a terminal, with UTC times and paths with
+    /// ids.
     private static func readable(_ word: Substring) -> String {
         if word.hasPrefix("/organizations/"), let page = word.split(separator: "/").last {
             return "the organization's \(page)"

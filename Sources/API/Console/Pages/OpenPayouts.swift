@@ -2,7 +2,7 @@ import APISiteServices
 
 /// Finds the payouts that wait for an admin.
 ///
-/// Payouts have no index by status. A closed one never reopens, so each scan remembers where the next can stop.
+/// Payouts have no index by status. A closed payout never reopens, so each scan remembers where the next scan can stop.
 actor OpenPayouts {
     /// A payout's id is minted before its commit, so a new one can appear behind the most recent ones.
     private static let commitMargin = Duration.hours(1)

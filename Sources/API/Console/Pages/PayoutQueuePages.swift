@@ -78,6 +78,7 @@ struct PayoutQueuePages: PlatformPageGroup {
     private struct Details: Sendable {
         let row: Row
         let facts: [ConsoleFact]
+        /// Whether this admin requested the payout, and so may not approve it.
         let isOwn: Bool
         let canApprove: Bool
         let canPay: Bool

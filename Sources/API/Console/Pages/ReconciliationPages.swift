@@ -165,10 +165,11 @@ struct ReconciliationPages: SimplePageGroup {
 
     private struct TestMoneyView: Sendable {
         let isTest: Bool
+        /// Whether the ledger's mode is stored, which the first payment does for good.
         let isFixed: Bool
-        /// Nil if the ledger is not live, or has no built-in top-ups.
+        /// The total of the built-in gateway's top-ups. Nil if the ledger is not live, or has no such top-ups.
         let sum: String?
-        /// Nil until the whole sum is decided.
+        /// Whether the sum was accepted or written off. Nil until the whole sum is decided.
         let outcome: String?
         let topUps: [TopUpRow]
         let more: String?

@@ -31,7 +31,7 @@ struct SettingsPages: PlatformPageGroup {
 
     // MARK: All settings
 
-    /// The settings that have an effect without the site.
+    /// The only settings that are listed when the cluster runs without the fundraising site.
     private static let clusterSettings: Set = [
         "effects", "http.userRequestsPerSecond", "log.level", "security.commonPasswords", "security.tokenSeconds",
     ]
@@ -40,7 +40,9 @@ struct SettingsPages: PlatformPageGroup {
         let name: String
         let value: String
         let summary: String
+        /// Whether the value was set for the whole cluster.
         let isStored: Bool
+        /// Whether the value comes from this node's own configuration.
         let isLocal: Bool
 
         init(_ status: SettingStatus) {
@@ -142,6 +144,7 @@ struct SettingsPages: PlatformPageGroup {
         return .page("console-setting", view, title: setting.name, form: form)
     }
 
+    /// Returns the value that applies once the cluster's value is removed: this node's own value, or else the default.
     private func fallback(of setting: any AnySetting) -> SettingValue {
         store.settings.localValue(of: setting.name) ?? setting.encodedDefault
     }
@@ -164,7 +167,7 @@ struct SettingsPages: PlatformPageGroup {
                     form.optional("comment", "Reason", .text(1...200))
                 )
             }
-            // A double click finds the change made.
+            // After a double click, the second request finds the change already made.
             guard (current.source == .cluster ? current.value : nil) != value else { return }
             let author = ConfigurationAuthor(call.optionalUser, comment: comment)
             _ = try await store.set(setting.name, to: value, ifTag: current.tag, by: author)
