@@ -3,7 +3,7 @@ import APISiteServices
 import DomainDispatch
 import HTTPTypes
 
-/// Hiding services, and finding the bills that an admin may waive.
+/// The admins' routes that hide services, and list a user's unpaid orders so that an admin can waive them.
 struct DispatchAdminRoutes: SimpleRouteGroup {
     static let title = "Dispatch moderation"
     static let about =

@@ -69,7 +69,7 @@ package enum BillSchemas {
 
     private static let methods = OrderPayment.Method.allCases.map(\.name)
 
-    /// For an order that has a payment.
+    /// An order's payment. Use this schema only for an order that has a payment.
     package static let payment = ResponseSchema<OrderBilling>("OrderPayment", paymentMembers)
 
     private static let paymentMembers: [ResponseSchema<OrderBilling>.Member] = [

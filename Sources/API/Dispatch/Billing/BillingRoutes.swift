@@ -7,7 +7,7 @@ package enum BillingRoutes {
     static let groups: [any RouteGroup.Type] = [
         OrderPaymentRoutes.self, InvoiceRoutes.self, AssociateMoneyRoutes.self, DispatchPromoRoutes.self,
     ]
-    /// The groups declare theirs.
+    /// Empty, because each route group declares its own problems.
     static let problems: [ProblemKind] = []
 
     package static let cashDisputed = ProblemKind("cash-disputed", 409, "A manager must decide on the cash payment.")

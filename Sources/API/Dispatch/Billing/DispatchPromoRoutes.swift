@@ -4,7 +4,7 @@ import DomainDispatch
 import HTTPTypes
 import KVStore
 
-/// `/v1/dispatch/promo-codes`.
+/// The admins' routes that list, create and end promo codes for orders.
 struct DispatchPromoRoutes: SimpleRouteGroup {
     static let title = "Promo codes for orders"
     static let about = """

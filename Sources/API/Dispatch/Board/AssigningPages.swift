@@ -25,7 +25,9 @@ struct AssigningPages: DispatchPageGroup {
             let id: String
             let name: String
             let detail: String
+            /// The start of another assignment of this helper that would overlap the request.
             let overlap: Moment?
+            /// Whether a complaint keeps the automatic search from matching this helper with the requester.
             let isAvoided: Bool
             let isEligible: Bool
             let meters: Double
@@ -46,7 +48,8 @@ struct AssigningPages: DispatchPageGroup {
         var more: String?
     }
 
-    /// Automatic offers are left out, because a reload would discard the manager's choice.
+    /// Returns the text whose change reloads the page. It omits automatic offers, because a reload would discard the
+    /// manager's choice.
     private static func state(of request: DispatchRequest) -> String {
         request.status.name + (request.assignment.map { ".\($0.associate).\($0.isAccepted)" } ?? "")
     }

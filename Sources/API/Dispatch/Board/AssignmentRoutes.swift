@@ -3,7 +3,7 @@ import APISiteServices
 import DomainDispatch
 import HTTPTypes
 
-/// A manager's offer to a chosen associate, and the answer.
+/// The routes with which a manager offers a request to a chosen associate, and the associate accepts or declines it.
 struct AssignmentRoutes: SimpleRouteGroup {
     static let title = "Assignments"
     static let about = """

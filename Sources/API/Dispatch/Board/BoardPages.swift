@@ -75,7 +75,7 @@ struct BoardPages: DispatchPageGroup {
         }
     }
 
-    /// The services' switches are forms, so their change reloads the page.
+    /// Returns the text whose change reloads the page. The pause switches are forms, which the feed does not replace.
     private static func state(of services: [View.Service]) -> String {
         "s" + services.map { $0.isPaused ? "0" : "1" }.joined()
     }

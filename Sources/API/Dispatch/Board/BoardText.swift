@@ -8,7 +8,8 @@ struct BoardText: Sendable {
     let now: Instant
     private let names: [UserID: String]
 
-    /// Reads the names of the requests' clients and chosen helpers. Those have all accepted their engagement.
+    /// Reads the names of the requests' clients and chosen helpers. These helpers have all accepted their engagement
+    /// with the organization, so its managers may see their names.
     init(for requests: [DispatchRequest], _ platform: Platform) async throws {
         let ids = requests.flatMap { [$0.requester, $0.assignment?.associate, $0.droppedBy].compactMap(\.self) }
         let users = try await platform.services.database.snapshot().disclose(ids.map(NamedUser.acting))

@@ -15,9 +15,10 @@ struct BoardView: Sendable {
     /// Bounds the reads of each poll.
     private static let maxHelpers = 500
 
+    /// Whether nothing needs a manager's attention.
     let isCalm: Bool
     let isComplete: Bool
-    /// Without the empty ones.
+    /// The sections that have rows.
     let sections: [Section]
     let helpers: [DispatchRow]
     let allHelpers: String

@@ -4,10 +4,11 @@ import DomainDispatch
 import KVStore
 import NIOCore
 
+/// The event stream of an associate's own shift, offer and order.
 extension AssociateRoutes {
-    /// The client then reconnects, which checks its token again.
+    /// A feed ends after this long. The client then reconnects, and its token is checked again.
     private static let maxFeedDuration = Duration.minutes(15)
-    /// Ratings and balances do not end the wait, so they may be this late.
+    /// A new rating or balance does not end the wait for a change, so the feed may report it this much later.
     private static let pollTimeout = Duration.seconds(20)
     /// A position expires without any event, so memory is checked at this interval.
     private static let reachabilityInterval = Duration.seconds(1)
@@ -68,7 +69,8 @@ extension AssociateRoutes {
         }
     }
 
-    /// Outlasts a change of leader, because an offer would expire before a client had noticed and reconnected.
+    /// Publishes each new status. It retries during a change of leader, because an offer would expire before a client
+    /// had noticed the failure and reconnected.
     private func watch(from first: AssociateStatus, _ publish: (AssociateStatus) -> Void) async throws {
         var status = first
         while !Task.isCancelled {

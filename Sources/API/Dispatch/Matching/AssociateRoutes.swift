@@ -4,7 +4,7 @@ import DomainDispatch
 import HTTPTypes
 import KVStore
 
-/// Engagements, shifts and offers.
+/// The routes for associates (helpers): their engagement by an organization, their shifts, and their offers.
 struct AssociateRoutes: PlatformRouteGroup {
     static let title = "Associates"
     static let about = """

@@ -4,7 +4,7 @@ package import APISiteServices
 package import DomainDispatch
 import HTTPTypes
 
-/// `/v1/dispatch/requests`.
+/// The routes that create, list and cancel requests for an associate, and erase a telephone caller's details.
 struct DispatchRequestRoutes: PlatformRouteGroup {
     static let title = "Dispatch requests"
     static let about = """

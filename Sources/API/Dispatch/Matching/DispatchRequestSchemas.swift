@@ -75,6 +75,8 @@ package enum DispatchRequestSchemas {
     package struct Draft: Sendable {
         package let service: DispatchServiceID
         package let details: RequestDetails
+        /// The service's `updatedAt` when the requester saw its prices. The request is refused if the service has
+        /// changed.
         let seen: Instant?
 
         package init(service: DispatchServiceID, details: RequestDetails, seen: Instant?) {

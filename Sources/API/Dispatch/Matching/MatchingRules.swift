@@ -1,7 +1,7 @@
 package import APIRequestHandling
 import DomainDispatch
 
-/// The rules of the members that routes and pages read.
+/// The validation rules for services, engagements and requests, which routes and pages share.
 package enum MatchingRules {
     package static let name = TextRule.text(MatchingLimits.nameCharacters)
     package static let skill = TextRule.text(MatchingLimits.skillCharacters)

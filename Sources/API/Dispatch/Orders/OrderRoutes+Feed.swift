@@ -4,8 +4,9 @@ import DomainDispatch
 import DomainPositions
 import KVStore
 
+/// The event stream of an order and of the other party's position.
 extension OrderRoutes {
-    /// The client then reconnects, which checks its token again.
+    /// A feed ends after this long. The client then reconnects, and its token is checked again.
     private static let maxFeedDuration = Duration.minutes(15)
     private static let pollTimeout = Duration.seconds(20)
 

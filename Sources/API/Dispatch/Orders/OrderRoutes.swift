@@ -6,7 +6,7 @@ import DomainPositions
 import HTTPTypes
 import KVStore
 
-/// `/v1/orders`, without payments and feedback.
+/// The routes that read orders and take their steps. See also ``OrderPaymentRoutes`` and ``FeedbackRoutes``.
 struct OrderRoutes: PlatformRouteGroup {
     static let title = "Orders"
     static let about = """

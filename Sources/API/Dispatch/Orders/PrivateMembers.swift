@@ -4,7 +4,7 @@ import KVStore
 import NIOCore
 
 extension FeatureLevel {
-    /// Every node fills the placeholders of a stored response. An earlier one would replay them as they are.
+    /// From this level, every node fills a stored response's placeholders. Older nodes would replay them unfilled.
     fileprivate static let privateMembers: FeatureLevel = 7
 }
 
@@ -15,7 +15,7 @@ extension FeatureLevel {
 /// values that earlier releases have stored.
 struct PrivateMembers<View: Sendable>: Sendable {
     let schema: ResponseSchema<View>
-    /// By JSON pointer.
+    /// The value that is stored in place of each private member, by JSON pointer.
     let placeholders: [String: JSONInput]
 
     /// Returns the response to store.

@@ -7,7 +7,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Finds the services at a place, and asks for one.
+/// The pages on which a client finds the services at a place, and requests a helper for one of them.
 struct AskPages: PlatformPageGroup {
     private static let path = "/helpers"
     private static let durations = [15, 30, 45, 60, 90, 120, 180, 240, 360, 480]
@@ -134,7 +134,7 @@ struct AskPages: PlatformPageGroup {
         let areExtrasOpen: Bool
         let estimate: FactList
         let cancellation: String?
-        /// The time of the prices that the page shows.
+        /// The service's `updatedAt`. The form sends it back, so that a request is refused if the prices have changed.
         let seen: String
     }
 

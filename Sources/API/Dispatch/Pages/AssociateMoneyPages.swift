@@ -88,7 +88,8 @@ struct AssociateMoneyPages: DispatchPageGroup {
         )
     }
 
-    /// Changes with every movement of money. Paying a payout leaves the balance as it is, and ends a hold.
+    /// Returns the text whose change reloads the page. It counts the holds too, because paying a payout ends a hold
+    /// without changing the balance.
     private static func state(of user: UserID, in snapshot: Snapshot) async throws -> String {
         let balances = try await snapshot.associateBalances(of: user).map { "\($0.amount)" }
         return "\(try await snapshot.associateHolds(of: user).count)." + balances.joined(separator: ".")

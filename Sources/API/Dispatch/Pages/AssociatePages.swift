@@ -8,7 +8,7 @@ import KVStore
 /// An associate's page: their shift, their position and the open offer.
 struct AssociatePages: DispatchPageGroup {
     static let path = "/associate"
-    /// Announces offers on an associate's other pages.
+    /// The path of the feed that announces offers on an associate's other pages.
     static let offersFeed = path + "/offers"
 
     let platform: Platform
@@ -51,6 +51,7 @@ struct AssociatePages: DispatchPageGroup {
 
         let headline: String
         let isOnline: Bool
+        /// A sentence that says whether the associate will receive offers, and if not, why.
         let reach: String
         let offer: Offer?
         let order: DispatchRow?
@@ -63,6 +64,7 @@ struct AssociatePages: DispatchPageGroup {
         let withoutScript: ScriptlessReload?
     }
 
+    /// The view for a user whom no organization has engaged.
     private struct Outsider: Sendable {
         let username: String?
     }

@@ -3,6 +3,7 @@ import APISiteServices
 import DomainDispatch
 import KVStore
 
+/// The menu entries of dispatch, for clients, associates, managers and admins.
 extension DispatchCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [
         .orders,

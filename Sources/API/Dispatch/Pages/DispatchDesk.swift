@@ -4,7 +4,7 @@ import APISiteServices
 import DomainDispatch
 import KVStore
 
-/// The organization of a manager's page.
+/// The organization in the path of a dispatch page for managers. Creating a desk checks the caller's role.
 struct DispatchDesk: Sendable {
     enum List: String, CaseIterable {
         case board, services, helpers, requests, orders, invoices
@@ -17,6 +17,7 @@ struct DispatchDesk: Sendable {
 
     let organization: OrganizationID
     let name: String
+    /// The year in which the organization was created, where the list of invoices begins its filters.
     let firstYear: Int
     let path: String
 

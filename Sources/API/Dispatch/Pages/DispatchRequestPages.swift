@@ -5,7 +5,7 @@ import DomainDispatch
 import HTTPTypes
 import KVStore
 
-/// A request until it has an order, and its cancellation.
+/// The requester's page of a request that has no order yet, and the form with which requesters and managers cancel.
 struct DispatchRequestPages: DispatchPageGroup {
     let platform: Platform
 
@@ -145,11 +145,12 @@ struct DispatchRequestPages: DispatchPageGroup {
         /// Whether a manager would decide the cost, because work may have been done without a start.
         var mayBeBilled = false
         var feeWithoutWork: String?
-        /// The cost that the reader accepts by sending the form, or nil if the cancellation is free.
+        /// The kind of cost that the reader accepts by sending the form: `accepted` for the cancellation fee, or `work`
+        /// for time that a manager may bill. Nil if the cancellation is free.
         var terms: String?
     }
 
-    /// Returns what a cancellation would cost now. That of a manager is free.
+    /// Returns what a cancellation would cost now. A manager's cancellation is free.
     private func cancellation(of view: DispatchRequestView) async throws -> Cancellation {
         var cancellation = Cancellation(name: view.request.terms.serviceName, back: view.request.id.page)
         guard !view.isForManager, let id = view.request.order else { return cancellation }

@@ -78,7 +78,7 @@ struct FactList: Sendable {
         if let time { lines.append(Line(label: label, time: Moment(time, now: now))) }
     }
 
-    /// Adds an amount. One of 0 is left out, unless it is a sum.
+    /// Adds an amount. An amount of 0 is left out, unless it is a sum.
     mutating func add(_ label: String, _ money: Money, isSum: Bool = false) {
         guard money.amount != 0 || isSum else { return }
         lines.append(Line(label: label, text: MoneyText.exact(money), isAmount: true, isSum: isSum))

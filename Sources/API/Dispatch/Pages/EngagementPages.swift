@@ -153,7 +153,7 @@ struct EngagementPages: PlatformPageGroup {
     private func person(in form: Form) async throws -> UserID {
         let label = "Email address or username"
         guard let typed = form.text("person") else { throw form.rejecting("person", label, "Please fill this in.") }
-        // Mail programs copy an address as `Ivo <ivo@example.org>`.
+        // Email programs copy an address as `Ivo <ivo@example.org>`.
         let text = String(typed.split { $0 == "<" || $0 == ">" }.last ?? "").trimmed.replacing("mailto:", with: "")
         let snapshot = try await database.snapshot()
         if let name = Username(marked: text) {

@@ -4,6 +4,7 @@ import APISiteServices
 import DomainDispatch
 import KVStore
 
+/// Readers for the fields that the dispatch pages share.
 extension Form {
     /// Reads an amount that may be 0, such as a fee or a tip.
     mutating func fee(_ name: String, _ label: String, in currency: Currency) -> Int64? {

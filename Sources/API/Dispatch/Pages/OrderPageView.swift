@@ -19,7 +19,7 @@ struct OrderPageView: Sendable {
         let arrivedInTime: Bool
     }
 
-    /// The step that a manager can take on a caller's order.
+    /// The step that a manager can take for a caller: a client without an account, whose request a manager entered.
     struct CallerStep: Sendable {
         let step: String
         let label: String
@@ -50,7 +50,7 @@ struct OrderPageView: Sendable {
         /// Whether the reader owes the dues, rather than the helper for whom they decide.
         let isOwedByReader: Bool
         let confirm: String
-        /// Nil unless somebody claims that cash was paid.
+        /// The label of the button that denies the payment. Nil unless somebody claims that cash was paid.
         let deny: String?
     }
 
@@ -97,6 +97,7 @@ struct OrderPageView: Sendable {
     var stopsOnReceipt = false
     /// The URL at which a requester or a manager cancels the request.
     var cancellation: String?
+    /// The page of the order's request, if the request has gone on to search for another helper.
     var search: String?
     var payment: PaymentForm?
     var cash: CashForm?
@@ -105,9 +106,10 @@ struct OrderPageView: Sendable {
     var correction: FoldedForm?
     /// Who has corrected the bill, and why.
     var correctionNote: String?
+    /// Whether the order has ended without a known duration, which a manager must enter.
     var awaitsMinutes = false
     var canReassign = false
-    /// Whether the reader is a manager, and none has seen the unanswered door.
+    /// Whether the reader is a manager, and no manager has yet acknowledged that nobody answered the door.
     var hasUnseenDoor = false
     var earnings: FactList?
     var documents: Documents?
@@ -181,6 +183,8 @@ struct OrderPageView: Sendable {
         )
     }
 
+    /// Adds the forms to refund, to waive and to confirm cash, as far as the reader may use them. `hasTrustedSeller`
+    /// says that the order's organization owns the site.
     mutating func addSettlementForms(_ view: OrderView, hasTrustedSeller: Bool, _ form: Form) {
         let order = view.order
         let money = { MoneyText.exact(Money($0, order.bill.currency)) }

@@ -7,7 +7,8 @@ import KVStore
 /// The live updates of an order's page. They do not end with the order: a bill can be paid late, and a closed order can
 /// be refunded or charged back.
 extension OrderPages {
-    /// Leaves out the changes that do not alter the reader's page, because a reload discards what is being typed.
+    /// Returns the text whose change reloads the page. It omits changes that do not alter the reader's page, because a
+    /// reload discards what is being typed.
     static func state(of view: OrderView) -> String {
         let order = view.order
         let billing = view.order.billing

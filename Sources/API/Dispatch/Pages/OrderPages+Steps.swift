@@ -5,6 +5,7 @@ import APISiteServices
 import DomainDispatch
 import KVStore
 
+/// Handles the forms of an order's page, and words their refusals.
 extension OrderPages {
     /// All forms of an order's page post to it, and name what they do in `step`.
     @Sendable func send(_ call: PageCall) async throws -> PageReply {

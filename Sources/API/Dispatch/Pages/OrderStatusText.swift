@@ -198,12 +198,13 @@ extension Order {
     /// Whether the order has a bill that is not merely an estimate.
     var hasBill: Bool { endedAt != nil && status != .cancelled && !awaitsMinutes }
 
-    /// Below feature level 8, only the outcome records it, and not after a late arrival.
+    /// Whether nobody answered the door. Below feature level 8, only the outcome `noShow` records this, and not after a
+    /// late arrival.
     fileprivate var hasUnansweredDoor: Bool { unansweredDoor != nil || outcome == .noShow }
 }
 
 extension DispatchRow {
-    /// Returns the rows of orders that may be closed. An order does not record whether its refunds have arrived.
+    /// Returns the rows of orders, and marks those with a refund that is still owed, which an order does not record.
     static func rows(of views: [OrderView], now: Instant, _ platform: Platform) async throws -> [DispatchRow] {
         var rows: [DispatchRow] = []
         for view in views {

@@ -6,9 +6,10 @@ import DomainPositions
 /// Where the parties of an ongoing order are, for the templates `order-whereabouts` and `order-map`.
 struct OrderWhereabouts: Sendable {
     let summary: String
-    /// Why the helper's position proves nothing.
+    /// A warning if the helper's position was typed or is inaccurate.
     let caveat: String?
     let age: String?
+    /// For the helper, a sentence about where the requester is.
     let other: String?
     let map: OrderMap
 

@@ -121,7 +121,7 @@ struct ServicePages: DispatchPageGroup {
             let fill = { (form: inout Form) in ServiceForm.suggest(known, in: &form, for: call.form) }
             let details = try call.read(over: known, merging: fill) { form in
                 var details = ServiceForm.read(&form, known: known.zones)
-                // The board has this switch.
+                // The editor has no field for pausing, which is done on the board.
                 details.isPaused = known.isPaused
                 return details
             }

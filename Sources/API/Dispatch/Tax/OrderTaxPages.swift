@@ -56,7 +56,7 @@ struct OrderTaxPages: DispatchPageGroup {
         _ call: PageCall
     ) async throws -> PageReply {
         let today = NamedTimeZone.utc.date(at: now)
-        // A seller's year may have begun already.
+        // The next year may already have begun in the seller's time zone.
         let years = 1970...today.adding(days: 1).year
         let year = call.query["year"].flatMap { Int($0) }.flatMap { years.contains($0) ? $0 : nil } ?? today.year
         let others = [year - 1, year + 1].filter { years.contains($0) }
