@@ -2,7 +2,7 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// Serves files to browser sessions.
+/// Serves attachments to signed-in browser sessions whose user may read them.
 struct AttachmentPages: PlatformPageGroup {
     private let platform: Platform
     private let budget: MemoryBudget

@@ -3,6 +3,7 @@ import APISiteServices
 import DomainSupport
 import MailParsing
 
+/// Builds the support desk's ``InboundMessage`` from a parsed email or from the JSON body of a chat message.
 extension InboundMessage {
     init(_ mail: ParsedMail, original: [UInt8]) {
         let files = mail.files.map { FileUpload(name: $0.name, mediaType: $0.mediaType, content: $0.content[...]) }
@@ -38,7 +39,8 @@ extension InboundMessage {
         wantsAcknowledgement = !mail.refusesReplies
     }
 
-    /// An id for a mail that has none. It omits the fields that a server adds in each delivery attempt.
+    /// Returns an id for an email without a `Message-ID`. It omits the fields that a server adds to each delivery
+    /// attempt.
     private static func contentID(of mail: ParsedMail, _ files: [FileUpload]) -> String {
         let replyAddress = mail.replyTo?.address ?? ""
         let content =
@@ -65,7 +67,7 @@ extension InboundMessage {
 }
 
 extension ParsedMail {
-    /// Masks a mail's access links, and parses the result. Every stored mail passes through here.
+    /// Masks an email's access links, and parses the result. Every stored email passes through here.
     static func receiving(_ bytes: [UInt8]) async throws -> (mail: ParsedMail, original: [UInt8]) {
         guard let received = try await MailParser.shared.parse(bytes) else {
             throw Problem.overloaded("Too many mails are waiting to be read.")
@@ -73,7 +75,8 @@ extension ParsedMail {
         return received
     }
 
-    /// Whether this report returns a case's message. Agents must see no others, which may quote a password reset.
+    /// Whether this delivery report returns a message of a support case. Agents must not see other reports, which may
+    /// quote a password reset.
     var returnsSupportMessage: Bool {
         let parts = [text] + files.prefix(5).map { String(decoding: $0.content.prefix(32 << 10), as: UTF8.self) }
         let lines = parts.flatMap { $0.split(whereSeparator: \.isNewline) }
@@ -82,7 +85,8 @@ extension ParsedMail {
     }
 }
 
-/// Text as somebody typed it in a chat. They would never see an error, so the domain repairs and shortens it.
+/// Text as somebody typed it in a chat. The sender would never see an error, so the domain repairs and shortens the
+/// text.
 private struct ChatTextRule: Rule {
     let mayBeBlank: Bool
 

@@ -7,7 +7,8 @@ import Hummingbird
 import MailParsing
 import NIOCore
 
-/// `POST /v1/inbound`: mail to the cluster, forwarded by the receiving mail server, and messages from chat.
+/// `POST /v1/inbound`, which receives chat messages and the emails that the mail server forwards. An email may be a
+/// bounce, a reply to a meeting's invitation, or a message to support.
 struct InboundRoutes: PlatformRouteGroup {
     static let title = "Inbound mail"
     static let about = """
@@ -28,7 +29,7 @@ struct InboundRoutes: PlatformRouteGroup {
     private static let chatType = "application/json"
     /// Enough for bounces, calendar replies and chat messages.
     private static let smallBytesLimit = 2 << 20
-    /// Large providers allow 25 MB of attachments, which are a third larger in a mail.
+    /// Large providers allow 25 MB of attachments, which are a third larger once encoded in an email.
     private static let mailBytesLimit = 40 << 20
 
     private let bounces: Bounces
@@ -36,7 +37,8 @@ struct InboundRoutes: PlatformRouteGroup {
     private let support: SupportInbound
     private let secrets: [String]
 
-    /// Whether a mail was a bounce that stops mail to an address. Clients of earlier releases know only these values.
+    /// Whether an email was a bounce that stops email to an address. Clients of earlier releases know only these
+    /// values.
     private enum Result: String, CaseIterable {
         case bounced
         case ignored
@@ -105,10 +107,10 @@ struct InboundRoutes: PlatformRouteGroup {
     }
 
     private func take(mail bytes: [UInt8]) async throws -> Outcome {
-        // A report has the header of the bounced mail near its beginning.
+        // A delivery report has the header of the bounced email near its beginning.
         let isBounce = try await bounces.take(Array(bytes.prefix(Self.smallBytesLimit)))
         var outcome = Outcome(result: isBounce ? .bounced : .ignored)
-        // A person may have attached the bounce to a question.
+        // Parse the email even if it had a bounce, because a person may have attached that bounce to a question.
         let (mail, original) = try await ParsedMail.receiving(bytes)
         if mail.isReport {
             guard !isBounce, mail.returnsSupportMessage else { return outcome }

@@ -2,7 +2,8 @@ import DomainMeetings
 import MailParsing
 
 extension MeetingReplies {
-    /// Returns whether a meeting has taken a mail: as a calendar's answer, or as a message to its organizers.
+    /// Passes an email to its meeting, as a calendar reply or a message to the organizers. Returns whether a meeting
+    /// took it.
     func take(_ parsed: ParsedMail) async throws -> Bool {
         // A notification of a message must not become another message.
         if parsed.isNotification { return false }

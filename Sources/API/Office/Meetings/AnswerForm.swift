@@ -13,6 +13,7 @@ struct AnswerForm: Sendable {
     let sequence: String
     /// The date, if the attendee can choose between it and all dates.
     let day: String?
+    /// Whether "all dates" is preselected.
     let isForAll: Bool
     /// Set if other dates have answers of their own.
     let exceptions: String?
@@ -27,7 +28,7 @@ struct AnswerForm: Sendable {
         isOutdated = found.isOutdated(for: date.slot, in: meeting)
         sequence = "\(meeting.sequence)"
         day = series.repeats ? date.day : nil
-        // An invitation links to the overview, and a mail about one date to that date.
+        // An invitation links to the overview, and an email about one date links to that date.
         let isInvitation = call.part("occurrence").isEmpty && found.currentAnswer(for: nil, in: meeting) == .invited
         isForAll = call.form.text("dates").map { $0 == "all" } ?? isInvitation
         let count = series.parts.flatMap { part in part.view.attendee.map(part.exceptions) ?? [] }

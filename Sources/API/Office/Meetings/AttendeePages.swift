@@ -20,6 +20,7 @@ struct AttendeePages: MeetingPageGroup {
         let label: MeetingLabel
         let exceptions: String?
         let remark: String?
+        /// The page on which an organizer enters this attendee's answer.
         let entry: String?
         let removal: String?
     }

@@ -4,7 +4,7 @@ import DomainMeetings
 import HTTPTypes
 import Hummingbird
 
-/// Invitations, answers and feedback.
+/// The routes for a meeting's invitations, answers, messages and feedback.
 struct AttendeeRoutes: SimpleRouteGroup {
     static let title = "Meeting attendees"
     static let about = """

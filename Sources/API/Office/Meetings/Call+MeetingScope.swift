@@ -4,6 +4,8 @@ import DomainMeetings
 
 extension MeetingScope: NamedCase {}
 
+/// The query parameter `scope`. Changing a series from one date on splits it into several meetings, called parts, and
+/// `scope` says whether a request applies to one part or to the series.
 extension MeetingRoutes {
     static let laterParts = QueryParameter(
         "scope",

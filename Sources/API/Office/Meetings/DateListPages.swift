@@ -21,7 +21,7 @@ struct DateListPages: MeetingPageGroup {
     private struct View: Sendable {
         let head: MeetingHead
         let zone: String
-        /// Whether a link to a date that the series no longer has led here.
+        /// Whether the visitor followed a link to a date that the series no longer has.
         let isMissing: Bool
         let rows: [Row]
         /// Whether dates that are over were left out.

@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import DomainMeetings
 
-/// Giving feedback on a meeting, and reading it.
+/// The pages on which attendees rate a meeting, and organizers read the ratings.
 struct FeedbackPages: MeetingPageGroup {
     let platform: Platform
 

@@ -1,7 +1,7 @@
 import APIRequestHandling
 import DomainMeetings
 
-/// Parses the people to invite, as they are typed, or pasted from a mail program or a spreadsheet:
+/// Parses the people to invite, as they are typed, or pasted from an email program or a spreadsheet:
 ///
 ///     ada@example.org, Doe, Jo <jo@example.org>; Gus Grey gus@example.org, @dora
 ///     @carl@home
@@ -46,7 +46,7 @@ struct InviteeList {
         return entries
     }
 
-    /// Joins the two entries of `Doe, Jo <jo@example.org>`, which mail programs copy without quotation marks.
+    /// Joins the two entries of `Doe, Jo <jo@example.org>`, which email programs copy without quotation marks.
     private static func joiningNames(_ line: [Entry]) -> [Entry] {
         var joined: [Entry] = []
         for var entry in line {

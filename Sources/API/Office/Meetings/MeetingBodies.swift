@@ -6,7 +6,8 @@ import DomainMeetings
 /// A meeting's details while a request changes them.
 struct MeetingInput: Sendable {
     fileprivate var details: MeetingDetails
-    /// It is reported as `unsupported-recurrence`, and not as a validation error.
+    /// Why the recurrence rule was refused. The API reports this as `unsupported-recurrence`, not as a validation
+    /// error.
     fileprivate var recurrenceError: RecurrenceError?
 
     fileprivate static let zone = BytesRule.bytes(1...100, example: "Europe/Berlin")

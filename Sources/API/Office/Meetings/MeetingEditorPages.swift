@@ -175,7 +175,8 @@ struct MeetingEditorPages: MeetingPageGroup {
         }
     }
 
-    /// After a double click, the date has already moved to another day, where a part is as the form wants it.
+    /// Handles a form whose date no longer exists. After a double click, the first request has already moved the date,
+    /// so this succeeds if a part of the series matches the form.
     private func confirmMove(of series: SeriesVisit, _ call: PageCall) throws -> PageReply {
         let start = try call.read { $0.meetingStart() }
         guard let later = series.parts.map(\.meeting).first(where: { $0.start == start }),

@@ -18,7 +18,8 @@ struct MeetingNotesPages: MeetingPageGroup {
     private struct View: Sendable {
         let head: MeetingHead
         let isSeries: Bool
-        /// Minutes belong to a date, so a series has the field only if it has a text.
+        /// Whether the form has the field for minutes. Minutes belong to a date, so a series has it only if it has a
+        /// text.
         let hasMinutes: Bool
         /// The other parts of the series that have minutes or files.
         let others: [MenuLink]

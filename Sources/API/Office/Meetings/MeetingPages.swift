@@ -6,7 +6,7 @@ import KVStore
 
 /// The page of a date, on which attendees answer. A meeting's overview is the page of its next date.
 ///
-/// Opening it changes nothing, because mail scanners open links.
+/// Opening the page changes nothing, because email scanners open links.
 struct MeetingPages: MeetingPageGroup {
     let platform: Platform
 

@@ -209,6 +209,7 @@ struct MeetingRoutes: SimpleRouteGroup {
         }
     }
 
+    /// The routes that change or cancel one occurrence together with all later ones.
     private var ofFollowing: [Route] {
         let path = "/v1/meetings/{meeting}/occurrences/{occurrence}/following"
         let reply = Reply<MeetingView>.tagged(MeetingSchemas.meeting) { $0.version }

@@ -20,7 +20,7 @@ extension MeetingPageGroup {
         ]
     }
 
-    /// Also gives the page the meeting's menu, within that of its organization.
+    /// Reads the series in the path, and gives the page the meeting's menu within its organization's menu.
     func visit(_ call: PageCall) async throws -> SeriesVisit {
         let series = SeriesVisit(try await meetings.series(as: call.meetingCaller()), call, meetings)
         let organization = series.current.meeting.organization
@@ -55,7 +55,8 @@ extension MeetingTally {
     }
 }
 
-/// A single meeting, or one part of a series, as the visitor of one of its pages sees it.
+/// A single meeting, or one part of a series, as the visitor of one of its pages sees it. A series is split into parts
+/// when it is changed from one date on.
 struct MeetingVisit: Sendable {
     let view: MeetingView
     let timetable: MeetingTimetable
@@ -66,7 +67,7 @@ struct MeetingVisit: Sendable {
     /// The path of the overview for this visitor.
     var base: String { token.map { "/rsvps/" + URLText.encoded($0) } ?? "/meetings/\(meeting.id)" }
     var isOrganizer: Bool { view.role == .organizer }
-    /// A change can reopen a meeting that has ended.
+    /// Whether organizers can edit the meeting. That includes an ended meeting, which a change can reopen.
     var isEditable: Bool { meeting.status == .scheduled || meeting.status == .ended }
     /// The date that is under way or comes next, and otherwise the last one.
     var next: MeetingDate { MeetingDate(part: self, occurrence: timetable.current(at: view.now)) }

@@ -112,7 +112,8 @@ struct MeetingDate: Sendable {
     let part: MeetingVisit
     let occurrence: MeetingOccurrence
 
-    /// The local time that the rule gives it, which names it in paths and forms.
+    /// The local time that the recurrence rule gives this date, even if it was moved. Paths and forms identify it by
+    /// this.
     var slot: LocalDateTime { occurrence.occurrence }
     var address: String { "\(part.base)/dates/\(slot)" }
     var when: String { part.when(occurrence) }

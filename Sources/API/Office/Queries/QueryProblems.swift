@@ -6,6 +6,7 @@ extension ProblemKind {
     package static let invalidQuery = ProblemKind("invalid-query", 422, "The query is invalid.")
 }
 
+/// Reports a mistake in a query's text as a 422 problem with its line and column.
 extension QueryError: ProblemConvertible {
     package var problem: Problem {
         var error = Problem.ValidationError(place: .pointer("/query"), code: code.rawValue, detail: detail)

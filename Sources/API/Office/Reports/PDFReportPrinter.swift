@@ -2,7 +2,7 @@ package import APISiteServices
 import DomainReports
 import PDF
 
-/// Renders reports on the thread for long documents.
+/// Prints a report as a PDF table, on the renderer's thread for long documents. Returns nil if the node has no fonts.
 package struct PDFReportPrinter: ReportPrinter {
     package let letterheads: DocumentLetterheads
 

@@ -7,7 +7,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Writes, previews and saves queries.
+/// The pages on which managers write, preview, save and delete report queries.
 struct QueryEditorPages: PageGroup {
     private static let previewRows = 20
     private static let example = """

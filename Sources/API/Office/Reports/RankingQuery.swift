@@ -1,4 +1,5 @@
-/// The queries that the lists of donors and gifts link to. An index for each order would slow down every gift.
+/// The ready-made rankings that the lists of donors and gifts link to. They are queries, because an index for each sort
+/// order would slow down every gift.
 enum RankingQuery: String {
     case topDonors = "top-donors"
     case lapsedDonors = "lapsed-donors"

@@ -50,7 +50,8 @@ enum ReportScheduleForm {
         RecurrencePicker.suggest(series.rule, start: series.start, zone: series.zone, in: &form)
     }
 
-    /// The picker cannot express every rule exactly, so the stored one stays unless this is true.
+    /// Returns whether the form changes the dates. If not, the stored rule stays, as the picker cannot express every
+    /// rule.
     static func changesDates(_ form: Form) -> Bool {
         let names = ["start", "timeZone", "repeat", "monthly", "every", "times", "until", "rule"]
         return form.changedNames.contains { names.contains($0) || $0.hasPrefix("on-") }

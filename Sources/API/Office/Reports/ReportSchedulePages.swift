@@ -83,8 +83,9 @@ struct ReportSchedulePages: PageGroup {
     private struct One: Sendable {
         let row: Row
         let isResumable: Bool
+        /// Whether the schedule paused because its author left, so that an owner must confirm its recipients.
         let isConfirmable: Bool
-        /// Why it has paused itself.
+        /// Why the schedule has paused itself.
         let warning: String?
         /// The warnings that its reports will have.
         let warnings: [String]

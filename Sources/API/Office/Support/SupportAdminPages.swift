@@ -141,7 +141,7 @@ struct SupportAdminPages: PlatformPageGroup {
                 categories: categories.filter { !$0.isEmpty }
             )
         }
-        // An equal team is this form's own, sent twice.
+        // An identical team is not a conflict: it means that this form was sent twice.
         if existing == nil,
             try await allTeams(call).contains(where: { $0.name.searchable == team.name.searchable && $0 != team })
         {

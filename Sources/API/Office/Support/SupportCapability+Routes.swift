@@ -51,6 +51,7 @@ extension Platform {
     }
 }
 
+/// A held email cannot be sent as an answer, because one of its files had an access link that was masked.
 struct MaskedFileError: Error {}
 
 extension ProblemKind {

@@ -4,6 +4,7 @@ import APISiteServices
 import DomainSupport
 import KVStore
 
+/// Handles the forms of a support case's page: messages, steps, edits, merging, erasure and the rating.
 extension SupportCasePages {
     /// All forms of a case's page post to it, and name what they do in `step`.
     @Sendable func send(_ call: PageCall) async throws -> PageReply {

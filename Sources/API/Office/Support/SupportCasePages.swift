@@ -36,6 +36,7 @@ struct SupportCasePages: SimplePageGroup {
 
         let form: Form
         let row: SupportCaseRow
+        /// The page of the case that this case was merged into.
         let target: String?
         let buttons: [Button]
         let isRatable: Bool

@@ -3,8 +3,9 @@ import APISiteServices
 import DomainSupport
 import KVStore
 
+/// The event stream of a case's new messages.
 extension SupportCaseRoutes {
-    /// The client then reconnects, which checks its token again.
+    /// A feed ends after this long. The client then reconnects, and its token is checked again.
     private static let maxFeedDuration = Duration.minutes(15)
     private static let pollTimeout = Duration.seconds(20)
 

@@ -4,7 +4,7 @@ import DomainSupport
 import HTTPTypes
 import KVStore
 
-/// `/v1/support/cases`.
+/// The routes of support cases and their messages, for requesters and agents.
 struct SupportCaseRoutes: PlatformRouteGroup {
     static let title = "Support cases"
     static let about = """

@@ -4,7 +4,8 @@ import DomainSupport
 import KVStore
 import MailParsing
 
-/// The agents' pages for telephone calls and held mail.
+/// The agents' pages for logging a telephone call, and for releasing or deleting inbound emails that were held for
+/// review.
 struct SupportIntakePages: SimplePageGroup {
     private static let heldPath = "/support/held"
     private static let pageSize = 25
@@ -61,12 +62,12 @@ struct SupportIntakePages: SimplePageGroup {
             /// The page of the case that an agent's reply is for.
             let casePage: String?
             let isAnswer: Bool
-            /// Whether its form was refused.
+            /// Whether this email's form was refused, so that the page shows it unfolded.
             let isOpen: Bool
         }
 
         let mails: [Row]
-        /// The refused text of a mail that is no longer listed.
+        /// The text that an agent typed for an email that is no longer listed.
         let unsent: String?
         /// The ids of the automatic replies and the spam on this page, separated by spaces.
         let junk: String?

@@ -4,7 +4,8 @@ import APISiteServices
 import DomainSupport
 import HTTPTypes
 
-/// The ways to a case for people who do not raise it from their account.
+/// The routes that open a case without the requester's account: a visitor's question, a telephone call, or a held
+/// email.
 struct SupportIntakeRoutes: PlatformRouteGroup {
     static let title = "Support intake"
     static let about = "Questions of visitors, telephone calls, and inbound mail that waits for an agent's decision."

@@ -3,6 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import DomainSupport
 
+/// The bulk actions of the agents' queue: claiming, closing, or moving the ticked cases to another team.
 extension SupportListPages {
     private enum Action {
         case step(SupportCases.Step)

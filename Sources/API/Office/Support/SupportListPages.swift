@@ -21,6 +21,7 @@ struct SupportListPages: SimplePageGroup {
 
     // MARK: Lists
 
+    /// The tabs of the queue. `mine` has the cases assigned to the agent, and `own` those that the viewer has raised.
     private enum Tab: String, CaseIterable {
         case open, mine, unassigned, closed, own
 

@@ -3,6 +3,7 @@ import APISiteServices
 import DomainSupport
 import KVStore
 
+/// One message in the conversation on a support case's page.
 struct SupportMessageRow: Sendable {
     let author: String
     let channel: String?
@@ -10,9 +11,11 @@ struct SupportMessageRow: Sendable {
     let isInternal: Bool
     let at: Moment
     let files: [FileLink]
+    /// The text that was cut from an inbound email, such as quoted history.
     let omitted: String?
     let original: String?
     let addresses: String?
+    /// What became of the email to the requester about this message.
     let fate: String?
     let isUndelivered: Bool
 

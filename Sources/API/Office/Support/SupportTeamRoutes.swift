@@ -3,7 +3,7 @@ import APISiteServices
 import DomainSupport
 import Hummingbird
 
-/// `/v1/support/teams`.
+/// The routes with which agents list the support teams, and admins create, replace and delete them.
 struct SupportTeamRoutes: SimpleRouteGroup {
     static let title = "Support teams"
     static let about = """

@@ -15,7 +15,7 @@ struct SupportNames: Sendable {
 
     subscript(id: UserID) -> User? { users[id] }
 
-    /// Operator accounts have no profile, and neither do erased users.
+    /// Returns an agent's name, or "Support" for an operator account or an erased user, which have no profile.
     func agent(_ id: UserID?) -> String { id.flatMap { users[$0]?.profile.name } ?? tr("Support") }
 
     func requester(_ party: SupportParty, calledBy name: String?) -> String {
@@ -36,6 +36,7 @@ struct SupportCaseRow: Sendable {
     /// The assignee's name, or `you`.
     let handler: String?
     let due: String?
+    /// Whether the deadline has passed, or is less than 30 minutes away.
     let isLate: Bool
     var isCurrent = false
 
