@@ -1,7 +1,8 @@
 import APISiteServices
 import DomainQueries
 
-/// One row for each line, with a debit account, a credit account and a positive amount. A balance has one account.
+/// Writes the books as CSV. Each line is one row with a debit account, a credit account and a positive amount. The rows
+/// of opening and closing balances have only one account.
 struct BookCSV: BookEncoder {
     private static let columns = [
         "Booked on", "Date", "Kind", "Debit", "Debit code", "Credit", "Credit code", "Amount", "Currency", "Cause",

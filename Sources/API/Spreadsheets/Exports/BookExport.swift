@@ -14,7 +14,7 @@ package struct BookExport: Sendable {
     }
 
     private static let batchSize = 20_000
-    /// About what a line of a batch takes, with room for sorting.
+    /// The approximate memory for one line of a batch, with room for sorting.
     private static let lineBytes = 1 << 10
 
     private let summary: BookSummary
@@ -58,6 +58,7 @@ package struct BookExport: Sendable {
     }
 }
 
+/// A file format for the books: the bytes before the lines, those of each line, and those after the lines.
 protocol BookEncoder: Sendable {
     var opening: [UInt8] { get }
     func encode(_ line: BookLine, donor: String?) -> [UInt8]

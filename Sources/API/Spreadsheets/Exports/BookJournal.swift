@@ -1,6 +1,6 @@
 import APISiteServices
 
-/// A journal for hledger.
+/// Writes the books as a journal for the accounting program hledger.
 ///
 /// Opening balances are assignments, so the files of consecutive periods can be concatenated. Closing balances are
 /// assertions, so hledger refuses a file whose lines do not add up to them.

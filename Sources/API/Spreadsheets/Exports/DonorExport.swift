@@ -6,11 +6,11 @@ package import Hummingbird
 import KVStore
 import NIOCore
 
-/// A list of gifts or donors as a CSV file, which is read one page at a time.
+/// A CSV download whose rows are read one page at a time: gifts, donors, receipts, promises or a Gift Aid claim.
 package struct DonorExport: Sendable {
     /// The number of attempts to read a page, a second apart, so that a download survives a change of leader.
     private static let attempts = 20
-    /// About what a page of rows and its records take.
+    /// The approximate memory for one page of rows and its records.
     private static let reservedBytes = 1 << 20
 
     private let name: String
@@ -89,7 +89,7 @@ package struct DonorExport: Sendable {
         return exponent == 0 ? digits : "\(digits.dropLast(exponent)).\(digits.suffix(exponent))"
     }
 
-    /// A spreadsheet would round a bare number of 19 digits.
+    /// Prefixes an id with `#`, because a spreadsheet would round a bare number of 19 digits.
     private static func id(_ number: UInt64) -> String { "#\(number)" }
 
     package func response(within budget: MemoryBudget) throws -> Response {

@@ -6,7 +6,7 @@ import NIOPosix
 package struct ImportSource {
     package static let maxWorkbookBytes = 25 << 20
 
-    /// For all workbooks and their text, except the one that is being converted.
+    /// The memory for all uploaded workbooks and their converted text, except the workbook that is being converted.
     private static let budget = MemoryBudget(limitBytes: 128 << 20)
     /// A large or contrived workbook delays only other workbooks.
     private static let thread = {
@@ -23,7 +23,7 @@ package struct ImportSource {
 
     package init(sheet: String?) { self.sheet = sheet }
 
-    /// Returns nil at the end, as `read` does.
+    /// Returns the next piece of CSV text, or nil at the end. `read` supplies the uploaded bytes in the same way.
     package mutating func next(from read: () async throws -> [UInt8]?) async throws -> [UInt8]? {
         if buffered == nil { buffered = try await begin(read)[...] }
         guard let rest = buffered, !rest.isEmpty else { return hasEnded ? nil : try await read() }

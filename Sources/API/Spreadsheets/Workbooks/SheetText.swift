@@ -35,7 +35,7 @@ struct SheetText {
     /// For each row, where it ends and how many commas it has.
     private var rows: [(end: Int, commas: Int)] = []
     private var commas = 0
-    /// Of the current cell, from 1.
+    /// The column of the current cell, counted from 1.
     private var column = 0
     private var attributes: [String: String] = [:]
     private var text = CellText()

@@ -22,7 +22,7 @@ struct Workbook {
 
     private var archive: WorkbookArchive
     private var tables = Tables()
-    /// The visible ones.
+    /// The sheets that are not hidden.
     private var sheets: [(name: String, path: String)] = []
 
     init(_ bytes: [UInt8], limitBytes: Int = maxUnpackedBytes) throws {
@@ -49,7 +49,7 @@ struct Workbook {
 
     /// Returns the named sheet, or else the only one that has gifts.
     ///
-    /// - Throws: `invalid` with the names of the sheets, if it takes a choice.
+    /// - Throws: `invalid` with the names of the sheets, if the caller must choose one.
     mutating func csv(ofSheet name: String?) throws -> [UInt8] {
         let named = sheets.filter { name == nil || $0.name.searchWords == name?.searchWords }
         var found: [(name: String, text: [UInt8])] = []

@@ -71,7 +71,7 @@ final class XMLEvents {
         for index in stride(from: 0, to: fields.count, by: 5) {
             guard let key = fields[index], let first = fields[index + 3], let end = fields[index + 4] else { continue }
             let value = String(decoding: UnsafeBufferPointer(start: first, count: end - first), as: UTF8.self)
-            // libxml2 leaves this one escaped.
+            // libxml2 leaves an ampersand escaped.
             attributes[String(cString: key)] =
                 value.utf8.contains(UInt8(ascii: "&")) ? value.replacing("&#38;", with: "&") : value
         }
