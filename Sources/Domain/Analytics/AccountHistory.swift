@@ -53,12 +53,12 @@ struct AccountHistory {
     /// The latest commit among the entries that were read.
     private var latest = Timestamp.zero
 
-    /// A busy account is stored seldom, and once more when it has become quiet.
+    /// Whether to store the counters. A busy account is stored rarely, and once more when it has become quiet.
     var isWorthStoring: Bool {
         newEntries >= Self.storeThreshold || newEntries + passedEntries > 1 && latest.advanced(by: Self.skew) < readAt
     }
 
-    /// - Parameter home: Nil for the account of sales.
+    /// - Parameter home: The home of the gifts, or nil for the account of ticket sales.
     static func prefix(of event: EventID, giftsIn home: Home?) -> DomainKey {
         let bucket = home.map { Bucket(of: event).moved(to: $0) } ?? Bucket(of: event)
         return DomainKey(.accountCounters, in: bucket).appending(event).appending(
@@ -132,6 +132,7 @@ struct AccountHistory {
         for (index, page) in zip(selected, pages) { try accounts[index].add(entries: page) }
     }
 
+    /// Whether the totals read so far equal the account's balance and number of donations.
     private var agrees: Bool { sum.gifts == gifts && sum.change == balance }
 
     private mutating func add(holds: [EntryPage.Entry]) throws {

@@ -6,7 +6,7 @@ import DomainLedger
 import DomainTickets
 import KVStore
 
-/// Counts an event's people by age: those who gave by name, and holders who bought or accepted their tickets.
+/// Counts an event's people by age: donors who were not anonymous, and holders who bought or accepted their tickets.
 ///
 /// Nothing is stored, so a corrected or erased date of birth leaves no trace. The count reads all gifts and tickets,
 /// and a node therefore reuses the result for a large event for some minutes.

@@ -15,6 +15,7 @@ package struct EventFigures: Hashable, Sendable {
     package let name: String
     package let status: Event.Status
     package let raised: Money
+    /// The number of online gifts.
     package let gifts: Int64
     package let offline: Money
     /// ``raised`` and ``gifts`` together with offline gifts.
@@ -22,6 +23,7 @@ package struct EventFigures: Hashable, Sendable {
     package let combinedGifts: Int64
     /// The ticket money by all methods, after refunds, chargebacks and returns.
     package let sales: Money
+    /// The number of tickets sold. ``used`` is the number that were checked in.
     package let sold: Int64
     package let used: Int64
     /// The places that can be reserved, or nil if they are unlimited.

@@ -102,6 +102,7 @@ package struct RecurrenceRule: Hashable, Sendable, CustomStringConvertible {
         return self != basic || monthDays.contains { $0 < -1 }
     }
 
+    /// Whether the rule has `BYDAY`, `BYMONTHDAY` or `BYYEARDAY`. Otherwise its days follow from the start.
     var namesDays: Bool { !(weekdays.isEmpty && nthWeekdays.isEmpty && monthDays.isEmpty && yearDays.isEmpty) }
 
     /// Returns the rule without its end, and with the days that it takes from the start spelled out.

@@ -5,12 +5,13 @@ import DomainNotifications
 import DomainTickets
 import KVStore
 
-/// Mails a promiser the link to pay, or a reminder. Stored in the event's home while they have open commitments.
+/// Emails a promiser the link to pay, or a reminder. The job is in the event's home, and exists while an email is
+/// planned.
 struct CommitmentMail: Job {
     static let kind = JobKind(12, "commitment-mail")
-    /// The link and two reminders.
+    /// The maximum number of emails: the link and two reminders.
     static let limit: Int64 = 3
-    /// The time after the last entry, in which clerks can correct it and the raise goes on to lower levels.
+    /// The delay after a person's last entry, in which clerks can correct it and the raise continues at lower levels.
     static let quietTime = Duration.hours(1)
     static let interval = Duration.days(7)
 
@@ -20,7 +21,7 @@ struct CommitmentMail: Job {
     var subject: UInt64 { party.rawValue }
     var unknownFields = UnknownFields()
 
-    /// Returns nil if no mail is coming.
+    /// Returns nil if no email is planned, or no commitment is open.
     init?(_ own: PartyCommitments) {
         guard let due = own.nextMailAt, !own.open.isEmpty else { return nil }
         event = own.event
@@ -90,7 +91,7 @@ struct CommitmentMail: Job {
         )
     }
 
-    /// Returns nil if nothing is left to pay by the time that the mail leaves.
+    /// Returns nil, so that no email is sent, if nothing is left to pay or the person may no longer be asked.
     static func content(for mail: MailContext) async throws -> MailContent? {
         let id = PromiserID(mail.subject.id)
         let snapshot = mail.snapshot
@@ -125,7 +126,8 @@ extension PartyCommitments {
     /// Whether no link for the present balance was sent, or reminders have stopped early.
     var awaitsLink: Bool { !open.isEmpty && (mailsSent == 0 || hasNewBalance || mayGetMail && nextMailAt == nil) }
 
-    /// Each entry postpones the first mail, so that it has all commitments. A later one waits for the next reminder.
+    /// Postpones the first email after each entry, so that it covers all commitments. An entry after the first email
+    /// waits for the next reminder, if one is planned.
     mutating func scheduleMail(afterEntryAt now: Instant) {
         guard mayGetMail, mailsSent == 0 || nextMailAt.map({ $0 < now }) ?? true else { return }
         nextMailAt = now.advanced(by: CommitmentMail.quietTime)
@@ -133,8 +135,8 @@ extension PartyCommitments {
 }
 
 extension Commitments {
-    /// Sends the link now to all who have had none for their present balance, and resumes reminders that had stopped. For organizers.
-    /// Idempotent.
+    /// Emails the link to pay to everybody who has not had one for their present balance, and resumes reminders that
+    /// had stopped. For organizers. Idempotent.
     package func sendLinks(of id: EventID, by user: UserID) async throws {
         let snapshot = try await services.database.snapshot()
         _ = try await event(id, for: user, as: .organizer, in: snapshot)

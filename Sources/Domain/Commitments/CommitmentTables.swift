@@ -9,21 +9,21 @@ extension Table {
     static let raiseLevels = Table.extended(114)
 }
 
-/// All keys are in their event's bucket.
+/// The keys of commitments. All are in their event's bucket. A *party* here is one promiser.
 package enum CommitmentKeys {
     /// The prefix under which every change of an event's commitments appears.
     package static func parties(of event: EventID) -> DomainKey { Table.commitments.rows(ownedBy: event) }
 
     static func party(_ id: PromiserID, of event: EventID) -> DomainKey { parties(of: event).appending(id) }
 
-    /// - Parameter id: That of a commitment or a gift.
+    /// - Parameter id: The id of a commitment or a gift.
     static func reference(_ id: UInt64, of event: EventID) -> DomainKey {
         Table.commitmentReferences.rows(ownedBy: event).appending(id)
     }
 
     static func latest(of event: EventID) -> DomainKey { Table.latestCommitments.rows(ownedBy: event) }
 
-    /// The sum that is due.
+    /// The counter of the sum that is still due at an event.
     package static func promised(at event: EventID) -> DomainKey { Table.promisedTotals.rows(ownedBy: event) }
 }
 
@@ -102,7 +102,7 @@ extension RecordView {
         try await record(PartyCommitments.self, at: CommitmentKeys.party(party, of: event))?.record
     }
 
-    /// - Parameter id: That of a commitment or a gift.
+    /// - Parameter id: The id of a commitment or a gift.
     func commitments(with id: UInt64, at event: EventID) async throws(TransactionError) -> PartyCommitments? {
         let key = CommitmentKeys.reference(id, of: event)
         guard let party = try await record(CommitmentReference.self, at: key)?.record.party else { return nil }
@@ -111,8 +111,8 @@ extension RecordView {
 }
 
 extension Transaction {
-    /// The only writer of commitments. The event's promised sum changes in the commit that brings the money, so no
-    /// snapshot counts an amount twice or not at all.
+    /// Saves a person's commitments. No other code may write them. The event's promised sum changes in the commit that
+    /// brings the money, so no snapshot counts an amount twice or not at all.
     func store(_ own: PartyCommitments, replacing old: PartyCommitments?) async throws(TransactionError) {
         if own == old { return }
         var own = own

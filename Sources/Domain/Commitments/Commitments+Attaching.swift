@@ -67,7 +67,8 @@ extension Commitments {
         }
     }
 
-    /// Returns those of the event's latest gifts that have the person's address or name, and then those of an amount due.
+    /// Suggests gifts to attach: the event's latest gifts with the person's email address or name, and then gifts whose
+    /// amount equals an amount due.
     ///
     /// - Parameter search: Words of a donor's details. If there are any, all gifts that match them are returned instead.
     package func likelyGifts(

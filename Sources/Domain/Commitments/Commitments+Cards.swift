@@ -6,7 +6,7 @@ package import DomainPayments
 package import DomainTickets
 package import KVStore
 
-/// A person's commitments as they see them.
+/// A person's commitments as that person sees them.
 package struct OwnCommitments: Sendable {
     package let statement: CommitmentStatement
     /// Whether the paddle is held by another guest, who is asked to pay.
@@ -20,14 +20,14 @@ package struct OwnCommitments: Sendable {
 
 /// A guest pays what is due, or a part of it, with one ordinary card donation, which is never anonymous.
 ///
-///     commit 1   the donation is held, and the person's record notes which commitments it is for
-///     commit 3   the donation is posted and applied to those commitments, or it is voided and they stay as they are
+/// The first commit holds the donation, and notes in the person's record which commitments it is for. The commit that
+/// records the gateway's decision applies the donation to those commitments, or voids it and leaves them open.
 ///
 /// Staff are not locked out in between, because a payment page can stay open for a long time.
 extension Commitments {
-    /// Brings a payment that is under way up to date first.
+    /// Returns the user's own commitments. If a card payment is in progress, its status is refreshed first.
     ///
-    /// - Parameter id: That of a promiser, or of their reservation or ticket. Likewise in the other methods.
+    /// - Parameter id: The id of a promiser, or of their reservation or ticket. The other methods take the same ids.
     /// - Throws: ``DomainError`` `not-found` unless the user is that person.
     package func own(_ id: some Identifier, for user: UserID) async throws -> OwnCommitments {
         var snapshot = try await services.database.snapshot()
@@ -51,7 +51,7 @@ extension Commitments {
         )
     }
 
-    /// Sets whether the screen may show a person's name. Only they can. Idempotent.
+    /// Sets whether the event's public screen may show a person's name. Only that person may do so. Idempotent.
     package func setShowsName(_ showsName: Bool, of id: some Identifier, by user: UserID) async throws {
         let newID: PromiserID = try await services.ids.mint()
         _ = try await services.database.transact { txn in
@@ -69,6 +69,8 @@ extension Commitments {
         }
     }
 
+    /// Pays the caller's commitments by card.
+    ///
     /// - Parameters:
     ///   - due: The sum that the guest has seen.
     ///   - part: What they pay of it now, or nil for all. Nothing else is charged.
@@ -126,6 +128,7 @@ extension Commitments {
 }
 
 extension PartyCommitments {
+    /// Records a pending card donation for the commitments with these ids.
     mutating func expect(_ donation: Donation, for ids: [CommitmentID]) {
         pending = PendingGift(donation.id, for: ids)
         if donation.donor != buyer { pending?.donor = donation.donor }
@@ -133,7 +136,7 @@ extension PartyCommitments {
 }
 
 extension Snapshot {
-    /// Returns those of a user's commitments at an event of which something is due. It checks no permission.
+    /// Returns each promiser that the user is at an event and that has an amount due. It checks no permission.
     package func dueCommitments(of user: UserID, at event: EventID) async throws -> [(Promiser, due: Money)] {
         let sales = try await reservations(heldBy: user, PageRequest(limit: PageRequest.usualLimit)).items
         let stored = try await allRecords(Promiser.self, under: Promiser.keys(of: user)).map(\.record)
@@ -147,7 +150,7 @@ extension Snapshot {
         }
     }
 
-    /// A guest's gift has the name under which they promised.
+    /// Returns the mark for a guest's gift, which carries the name under which the guest promised.
     fileprivate func mark(of promiser: Promiser, visit: GuestMark) async throws -> GuestMark {
         let sale = try await sale(promiser.party, of: promiser.event)
         return GuestMark(
@@ -172,9 +175,10 @@ extension Snapshot {
 }
 
 extension RecordView {
-    /// Neither a host who keeps a guest's ticket nor an organizer is that guest.
+    /// Returns the promiser that an id refers to, or throws `not-found` unless the user is that person. A host who
+    /// keeps a guest's ticket does not count as the guest, and neither does an organizer.
     ///
-    /// - Returns: Also the ticket, if the id is one's.
+    /// - Returns: The promiser, and the ticket if `id` is a ticket's id.
     fileprivate func promiser(_ id: UInt64, being user: UserID, newID: PromiserID) async throws -> (Promiser, Ticket?) {
         var found: (Promiser, Ticket?)?
         if let copy = try await promiser(PromiserID(id), of: user) {

@@ -28,7 +28,7 @@ struct SuspendedInstalment: Record, Hashable {
 }
 
 extension PartyCommitments {
-    /// Follows a change of a gift that pays, or has paid, some of these commitments.
+    /// Updates these commitments after a change of an offline gift that pays, or has paid, some of them.
     ///
     /// - Parameter new: Nil if the gift is deleted.
     package mutating func follow(_ old: OfflineGift, to new: OfflineGift?, at level: FeatureLevel) {
@@ -85,7 +85,7 @@ extension OfflineGift {
 }
 
 extension Transaction {
-    /// Applies a gift that this transaction has recorded to a person's open commitments. Any rest stays due.
+    /// Applies a gift that this transaction has recorded to a person's open commitments. The remainder stays due.
     func applyToCommitments(_ gift: OfflineGift, of id: PromiserID) async throws {
         guard let old = try await commitments(of: id, at: gift.event) else { throw DomainError.notFound }
         let instalment = Instalment(.init(gift.id, isOffline: true), amount: gift.money.amount, of: gift.organization)

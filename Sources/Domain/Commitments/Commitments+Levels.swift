@@ -28,7 +28,7 @@ extension Commitments {
         return try await snapshot.record(RaiseLevels.self, at: RaiseLevels.key(of: id))?.record.amounts ?? []
     }
 
-    /// For organizers. Idempotent.
+    /// Replaces the levels that clerks choose from. For organizers. Idempotent.
     ///
     /// - Throws: ``DomainError`` `invalid` or `upgrade-not-finished`.
     package func setLevels(_ amounts: [Int64], of id: EventID, by user: UserID) async throws {

@@ -7,17 +7,17 @@ import KVStore
 extension Commitments {
     /// A cheque, cash or a transfer for commitments of one person.
     package struct OfflinePayment: Sendable {
-        /// Empty for the open commitments of ``promiser``.
+        /// The commitments to pay. If this is empty, the open commitments of ``promiser`` are paid.
         package var commitments: [CommitmentID]
         package var promiser: PromiserID?
         package var method: OfflineGift.Method
         package var date: CalendarDate
-        /// In minor units. Nil for what is due.
+        /// The amount in minor units, or nil for the amount due.
         package var amount: Int64?
         /// Whether the rest of the commitments is written off. Otherwise it stays due.
         package var settles = true
         package var reference: String?
-        /// The payer. Nil for the person's name.
+        /// The payer's name, or nil for the name of the person who promised.
         package var name: String?
         /// A known donor as the payer, in place of the name and the address.
         package var donor: DonorID?
@@ -44,8 +44,9 @@ extension Commitments {
 
     /// Records an offline gift, and applies it to commitments in the same commit. For organizers.
     ///
-    /// The money has arrived, so it is a gift even if a card has paid meanwhile or a clerk has undone the entry. Another
-    /// offline payment of what is paid is refused, because it is most likely a colleague's entry of the same cheque.
+    /// The money has arrived, so the gift is recorded even if a card has paid meanwhile or a clerk has undone the
+    /// entry. A second offline payment of a paid commitment is refused, because it is most likely a colleague's entry
+    /// of the same cheque.
     ///
     /// - Returns: The outcome. Refusals: `already-paid`, and those of an offline gift.
     package func record(
@@ -72,8 +73,9 @@ extension Commitments {
             }
             let isOwn = name.searchable == person.ownName?.searchable && !payment.isCompany
             let isTheirs = payment.isFromOwnRecord(of: person)
-            // The person's address must stay in a record that their erasure finds, but an account's has only one name.
-            // Another payer's receipt therefore goes to the account. Older nodes can mail it only to the payer's contact.
+            // The person's email address must stay in a record that their erasure finds, but an account's donor record
+            // has only one name. Another payer's receipt is therefore sent to the account. Older nodes can send it only
+            // to the payer's contact.
             let mailsAccount =
                 payment.sendsReceipt && payment.donor == nil && !isTheirs && person.email != nil
                 && txn.level >= .promiseBalances
@@ -110,7 +112,8 @@ extension Commitments {
         }
     }
 
-    /// Money for a rest that was written off is no repetition, unless it would settle the commitment again.
+    /// Returns whether the payment probably repeats an earlier offline payment. Money for a remainder that was written
+    /// off is not a repetition, unless it would settle the commitment again.
     private func isRepeated(
         _ payment: OfflinePayment,
         for chosen: [Commitment],

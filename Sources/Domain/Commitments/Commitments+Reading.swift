@@ -4,13 +4,13 @@ import DomainEvents
 package import DomainTickets
 package import KVStore
 
-/// A commitment with the others of its promiser.
+/// One commitment, with the record of all commitments of its promiser.
 package struct ListedCommitment: Sendable {
     package fileprivate(set) var commitment: Commitment
     package let own: PartyCommitments
-    /// Only in lists. Recorded responses have none, so that an erasure need not find them.
+    /// The promiser's name, set only in lists. Recorded responses have no name, so an erasure need not find them.
     package fileprivate(set) var name: String?
-    /// Only in lists, and not for clerks.
+    /// Set only in lists for organizers.
     package fileprivate(set) var balance: CommitmentBalance?
 
     package var money: Money { Money(commitment.amount, own.currency) }
@@ -25,11 +25,11 @@ package struct ListedCommitment: Sendable {
 package struct CommitmentStatement: Sendable {
     package let own: PartyCommitments
     package let person: NamedPromiser
-    /// Oldest first, without the undone ones.
+    /// The commitments with their balances, oldest first and without the undone ones.
     package let lines: [(commitment: Commitment, balance: CommitmentBalance)]
     package let gifts: [AppliedGift]
 
-    /// Whether "send the links" would mail this person.
+    /// Whether ``Commitments/sendLinks(of:by:)`` would email this person.
     package var awaitsLink: Bool { person.promiser.user != nil && own.awaitsLink }
 
     package func sum(_ part: (CommitmentBalance) -> Int64) -> Money {
@@ -38,7 +38,7 @@ package struct CommitmentStatement: Sendable {
 }
 
 extension Commitments {
-    /// Clerks see and undo the entries of this time.
+    /// How long after an entry clerks can see and undo it.
     static let clerksView = Duration.days(1)
 
     /// Returns a page of an event's commitments, latest first and without the undone ones.
@@ -88,7 +88,7 @@ extension Commitments {
         return try await snapshot.commitmentStatements(of: id)
     }
 
-    /// For organizers.
+    /// Returns one person's statement. For organizers.
     package func statement(of id: PromiserID, at event: EventID, for user: UserID) async throws -> CommitmentStatement {
         let snapshot = try await services.database.snapshot()
         let found = try await self.event(event, for: user, as: .organizer, in: snapshot)
@@ -139,6 +139,7 @@ extension Snapshot {
         try await promisers(all.map { (id: $0.id, party: $0.party, buyer: $0.buyer) }, at: event)
     }
 
+    /// Reads a page of the latest commitments. If `isPublic` is set, only people who have consented are named.
     fileprivate func commitments(
         of event: EventID,
         _ request: PageRequest,

@@ -20,6 +20,7 @@ package struct Commitments: Sendable {
     let offlineGifts: OfflineGifts
     let secrets: any SecretMaker
 
+    /// A clerk is any member of the event's organization. An organizer is a member who may manage the event.
     enum Role { case clerk, organizer }
 
     /// Records that a paddle was raised at a level. If its holder has that commitment already, it stays the only one.

@@ -1,5 +1,6 @@
 package import DomainCore
 
+/// What going live copies from a rehearsal: the auctioneer's levels, but no promises.
 extension CommitmentsCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] { CarriedTable.unchanged("raise-levels") }
 

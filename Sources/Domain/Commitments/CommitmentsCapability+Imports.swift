@@ -4,6 +4,7 @@ package import DomainImports
 import DomainTickets
 package import KVStore
 
+/// Lets imports and bank reconciliation find open promises, and pay them with offline gifts.
 extension CommitmentsCapability: PromiseProvider {
     package static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem] {
         let totals = try await snapshot.entries(at: query.events.map { CommitmentKeys.promised(at: $0) })
@@ -17,7 +18,7 @@ extension CommitmentsCapability: PromiseProvider {
         return items
     }
 
-    /// - Parameter own: Has an open commitment.
+    /// - Parameter own: A record with at least one open commitment.
     private static func item(_ own: PartyCommitments, of person: NamedPromiser) -> MoneyItem {
         let first = own.open[0]
         return MoneyItem(

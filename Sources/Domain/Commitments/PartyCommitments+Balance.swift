@@ -66,14 +66,15 @@ package struct AppliedGift: Sendable {
 
 /// Only the amount due is stored. What is paid is read from the gifts, so it follows their refunds in every snapshot.
 extension PartyCommitments {
-    /// In the order of arrival. Those from before instalments come first, and have settled their commitments.
+    /// All applied gifts, in the order of arrival. Gifts from before feature level 5 come first. They have no
+    /// instalment, and have settled their commitments.
     var gifts: [(reference: Commitment.GiftReference, instalment: Instalment?)] {
         var seen = Set(instalments.map(\.gift))
         return commitments.flatMap(\.gifts).filter { seen.insert($0).inserted }.map { ($0, nil) }
             + instalments.map { ($0.gift, $0) }
     }
 
-    /// For each of ``gifts``, what it covers of each commitment: those that it is for, oldest first.
+    /// For each of ``gifts``, the amount that it covers of each commitment. A gift covers its oldest commitment first.
     var shares: [[Int64]] {
         var rests = commitments.map(\.amount)
         return gifts.map { gift in
@@ -98,13 +99,14 @@ extension PartyCommitments {
         update(unreached) { $0.gifts.removeAll { $0 == instalment.gift } }
     }
 
-    /// Opens what a gift has covered again, unless the excess of another covers it.
+    /// Removes a gift. What it has covered becomes due again, unless the excess of another gift covers it.
     mutating func remove(_ gift: Commitment.GiftReference) {
         update(commitments.map(\.id)) { $0.gifts.removeAll { $0 == gift } }
         instalments.removeAll { $0.gift == gift }
         rebalance()
     }
 
+    /// Recomputes ``Commitment/uncovered`` from the gifts.
     mutating func rebalance() {
         let shares = shares
         let settling = gifts.filter { $0.instalment?.settles ?? true }.map(\.reference)
@@ -114,7 +116,7 @@ extension PartyCommitments {
         }
     }
 
-    /// - Parameter nets: What is left of each of ``gifts``.
+    /// - Parameter nets: The amount of each of ``gifts`` after refunds and chargebacks.
     func balances(nets: [Int64]) -> (commitments: [CommitmentBalance], gifts: [AppliedGift]) {
         let gifts = gifts
         let shares = shares
@@ -151,7 +153,7 @@ extension PartyCommitments {
 }
 
 extension Snapshot {
-    /// Returns what is left of each gift of each element, in two batches of reads.
+    /// Returns the amount of each gift of each record after refunds and chargebacks, in two batches of reads.
     func nets(of all: [PartyCommitments], at event: Event) async throws -> [[Int64]] {
         var cards = [DomainKey]()
         var offline = [OfflineGiftID]()

@@ -12,7 +12,7 @@ package struct PartyCommitments: Record, Hashable {
     struct PendingGift: Record, Hashable {
         let donation: DonationID
         let commitments: [CommitmentID]
-        /// Nil for the buyer.
+        /// The paying user, or nil if that is the buyer.
         var donor: UserID?
         var unknownFields = UnknownFields()
 
@@ -36,24 +36,25 @@ package struct PartyCommitments: Record, Hashable {
 
     package let event: EventID
     package let id: PromiserID
-    /// The sale of the person's place, and its buyer.
+    /// The reservation that includes the person's place. ``buyer`` made that reservation.
     package let party: ReservationID
     let buyer: UserID
     package let currency: Currency
-    /// Whether the person had an address at first. Nodes of feature level 4 rely on it.
+    /// Whether the person had an email address when this record was created. Nodes of feature level 4 rely on it.
     let wasReachable: Bool
     package internal(set) var commitments: [Commitment] = []
-    /// In the order of arrival. A gift from before ``FeatureLevel/promiseBalances`` has none.
+    /// The applied gifts, in the order of arrival. A gift from before ``FeatureLevel/promiseBalances`` has no
+    /// instalment.
     var instalments: [Instalment] = []
     var suspended: [SuspendedInstalment] = []
     /// The user who has agreed to be named on the screen. It does not count once the person has another address.
     var namedWithConsentOf: UserID?
     var pending: PendingGift?
-    /// The link and its reminders so far.
+    /// The number of emails sent so far: the link to pay and its reminders.
     package internal(set) var mailsSent: Int64 = 0
-    /// Whether the amount due has changed since the last of them.
+    /// Whether the amount due has changed since the last email.
     var hasNewBalance = false
-    /// When the next of them is due, if anything is open by then.
+    /// When the next email is due. It is sent only if a commitment is still open.
     var nextMailAt: Instant?
     package var unknownFields = UnknownFields()
 

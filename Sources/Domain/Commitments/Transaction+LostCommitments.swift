@@ -7,7 +7,7 @@ import KVStore
 extension Transaction {
     /// Makes a promiser await a rebuilt donation, and enters those of its commitments that were lost too.
     ///
-    /// Somebody without a paddle has no commitments that could be paid twice, so their donation becomes an ordinary one.
+    /// A donor without a paddle has no commitments that could be paid twice, so their donation becomes an ordinary one.
     ///
     /// - Throws: ``RebuildObstacle``, or `payment-in-progress` to be tried again later.
     func resumeCommitments(_ promises: [ChargeMemo.Promise], paidBy donation: inout Donation) async throws {

@@ -3,6 +3,7 @@ package import DomainPayments
 package import KVStore
 
 extension Donation {
+    /// What each cause has received from the donation. Empty unless the donation has succeeded.
     package var credits: [PaymentCredit] {
         guard status == .succeeded else { return [] }
         return legs.map { leg in

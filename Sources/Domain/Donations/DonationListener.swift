@@ -16,8 +16,8 @@ package protocol DonationListener: Capability {
 
     /// Schedules jobs that carry the changes to other homes.
     ///
-    /// - Parameter mails: The held mails with the donors' receipts, by the raw id of the donation. A listener whose job
-    ///   must come first removes the mail, and releases it in that job's commit.
+    /// - Parameter mails: The held emails with the donors' receipts, by the raw id of the donation. A listener whose
+    ///   job must run before an email is sent removes the entry, and releases the email in that job's commit.
     static func forward(
         _ changes: [DonationChange],
         holding mails: inout [UInt64: DeliveryID],

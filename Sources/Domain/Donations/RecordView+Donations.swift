@@ -31,6 +31,7 @@ extension Snapshot {
 }
 
 extension Expectation {
+    /// Expects a donation to exist and to satisfy `holds`.
     package init(
         _ rule: String,
         donation id: DonationID,

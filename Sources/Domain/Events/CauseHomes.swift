@@ -15,8 +15,9 @@ package struct CauseHomes: Record, Hashable {
     /// Bounds the cost of totals, and keeps closing and paying out within one transaction each.
     package static let maxSlices = 64
 
+    /// One bit for each whole home, by the home's number.
     private var bits: UInt64
-    /// Sorted. Only a busy event has any.
+    /// The slices (parts of a split home), sorted. Only a busy event has any.
     private var slices: [Home] = []
     package var unknownFields = UnknownFields()
 

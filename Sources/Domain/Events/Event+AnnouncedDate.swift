@@ -7,12 +7,13 @@ extension EventDetails {
     var statedDate: Instant? { ends ?? starts }
 }
 
-/// Organizers can edit an event's dates, so the current ones do not say what its buyers were told.
+/// Keeps the latest date that ticket buyers were given, because organizers can later edit an event's dates.
 extension Event {
-    /// The latest date that a buyer was told.
+    /// The later of the event's current date and its ``withdrawnDate``.
     package var announcedDate: Instant? { [details.statedDate, withdrawnDate].compactMap(\.self).max() }
 
-    /// Remembers a date that an edit takes back. Before the first sale, dates can be corrected freely.
+    /// Sets ``withdrawnDate`` if an edit makes the date earlier or removes it. Before the first sale, this does
+    /// nothing.
     mutating func keepAnnouncedDate(of old: Event, in txn: Transaction) async throws(TransactionError) {
         guard txn.level >= .payoutRisks, let date = old.announcedDate, announcedDate.map({ $0 < date }) ?? true else {
             return

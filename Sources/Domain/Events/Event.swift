@@ -36,7 +36,7 @@ public struct Event: Record, Hashable {
     package internal(set) var picture: EventPicture?
     /// Every slug that the event has had.
     var slugs: [String] = []
-    /// The latest ``EventDetails/statedDate`` that was moved forward or removed after tickets had been sold.
+    /// The latest ``EventDetails/statedDate`` that was made earlier or removed after tickets had been sold.
     package internal(set) var withdrawnDate: Instant?
     public var unknownFields = UnknownFields()
 

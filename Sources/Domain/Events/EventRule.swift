@@ -54,7 +54,7 @@ struct EventRule: VerificationRule {
         return slices + markers
     }
 
-    /// Any other home that holds an event's records is in the event's home list.
+    /// Expects the event's ``CauseHomes`` to list the home of `bucket`, unless that is the event's own home.
     private static func isHome(_ bucket: Bucket, of event: EventID) -> [Expectation] {
         let home = Home(moving: Bucket(of: event), to: bucket)
         if home == Home(of: event) { return [] }

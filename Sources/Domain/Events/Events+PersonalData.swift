@@ -30,7 +30,7 @@ extension EventsCapability: PersonalDataProvider {
             }
             return (rows, next)
         },
-        // Before closing, which copies the event into a job.
+        // This step precedes closing, because closing copies the event into a job.
         .step("event-descriptions") { context in
             let (events, next) = try await context.snapshot.personalEvents(of: context.user, after: context.cursor)
             for stored in events {
@@ -74,7 +74,8 @@ extension EventsCapability: PersonalDataProvider {
 }
 
 extension Events {
-    /// Takes a commit of its own, because the entries of one description can fill a transaction.
+    /// Saves the erased event in a commit of its own, because the search entries of one description can fill a
+    /// transaction.
     fileprivate func replace(_ stored: Stored<Event>, with event: Event) async throws {
         _ = try await services.database.transact { txn in
             txn.check(EventKeys.event(event.id).bytes, .hasVersion(stored.version))

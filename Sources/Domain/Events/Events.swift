@@ -284,7 +284,7 @@ public struct Events: Sendable {
         }
     }
 
-    /// Moves an event to a new status.
+    /// Closes or cancels an event, for one of its organizers.
     ///
     /// - Parameter answer: Builds the response to record.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`), or ``TransactionError``. An illegal transition is recorded

@@ -1,5 +1,6 @@
 package import DomainCore
 
+/// What going live copies from a rehearsal: the events, without the totals of their test money.
 extension EventsCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         let events = CarriedTable("events") { row, live in

@@ -51,7 +51,7 @@ extension RequestSubject.Kind {
 
 /// A capability that updates its own records in the transaction that changes an event.
 package protocol EventObserver: Capability {
-    /// Called after the event's details or its status were written.
+    /// Called after the event's details, status, visibility or organization were written.
     static func eventChanged(
         _ event: Event,
         previousStatus: Event.Status,

@@ -2,8 +2,8 @@ import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// A list of the events that are open and not hidden. Each exists for the whole site and for every organization, so that
-/// a site that lists only approved organizers does not read the events of others.
+/// An index of the events that are open and not hidden. Each list exists for the whole site and for every organization,
+/// so that a site that shows only approved organizers does not read the events of others.
 enum OpenEvents {
     /// The events without a start, newest first, in one currency or in all.
     case causes(Currency?)

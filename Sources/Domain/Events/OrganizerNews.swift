@@ -18,6 +18,7 @@ package struct OrganizerNews: Job {
     /// The gifts, or the ticket orders, of one event.
     package struct Sum: Record, Hashable {
         package let event: EventID
+        /// Whether this is a sum of ticket orders rather than of gifts.
         package let isSale: Bool
         package private(set) var count: UInt64 = 1
         package private(set) var money: Money

@@ -16,6 +16,7 @@ extension Organizers {
         return try await mayOrganize(user, for: organization, in: view)
     }
 
+    /// Returns whether the things that a user has set up as an organizer of the event may keep running.
     package func upholdsGrants(
         of user: UserID,
         _ event: Event,

@@ -2,7 +2,7 @@ import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// Parts for what other capabilities store with a user's personal events. A page is one event.
+/// Export and erasure steps for what other capabilities store with a user's personal events. Each page is one event.
 extension PersonalDataPart {
     package static func exportPersonalEvents(
         _ name: String,

@@ -63,11 +63,14 @@ package struct Meeting: Record, Hashable {
     package var durationMinutes = 60
     package var recurrence: RecurrenceRule?
     package var location: String?
+    /// The URL for joining online.
     package var link: String?
     package var agenda: String?
+    /// The written record of the meeting, not a duration.
     package var minutes: String?
     package var attachments: [AttachmentID] = []
     package var capacity: Int?
+    /// How long before each start the reminder is sent, or nil for no reminder.
     package var reminderMinutes: Int? = 1_440
     package var status = Status.scheduled
     /// The time of the cancellation. Unlike the status, it survives archiving.

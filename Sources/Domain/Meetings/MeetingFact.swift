@@ -14,12 +14,12 @@ package struct MeetingFact: Job, Hashable {
         case cancelled(occurrence: LocalDateTime?)
         case reminder(occurrence: LocalDateTime)
         case answered(AttendeeID, MeetingAnswer, occurrence: LocalDateTime?)
-        /// A change that keeps the sequence.
+        /// A change that keeps the meeting's ``Meeting/sequence``, such as a new agenda.
         case revised(MeetingTopic, occurrence: LocalDateTime?)
         /// An organizer has answered for an attendee.
         case entered(AttendeeID, occurrence: LocalDateTime?)
         case feedbackDue(occurrence: LocalDateTime)
-        /// The fact has the number of the ``AttendeeMessage``.
+        /// An attendee has written a message. The fact has the number of the ``AttendeeMessage``.
         case wrote(AttendeeID)
         /// The series now ends before this occurrence. If it is continued, a later part has the remaining ones.
         case shortened(from: LocalDateTime, isContinued: Bool)

@@ -105,7 +105,7 @@ extension MeetingsCapability {
             personalData: .erased("those of a personal meeting are deleted")
         ),
         MeetingAttendee.table, AttendeeMessage.table,
-        // The entries of the next two tables hold the meeting's event, so they are no function of an attendee.
+        // The entries of the next two tables hold the meeting's event, so they cannot be derived from an attendee.
         // `MeetingRule` compares them with the attendees in both directions.
         TableDeclaration(
             .meetingGuests,

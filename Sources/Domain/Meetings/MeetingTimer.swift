@@ -86,7 +86,7 @@ struct MeetingTimerState: Record, Hashable {
 extension Meetings {
     /// A daily series has at most 29 occurrences within the longest reminder time. More can only be moved there.
     private static let remindersPerRun = 32
-    /// New time zone rules can move a start, so a timer looks again this long before it has work.
+    /// New time zone rules can move a start, so the timer also runs this long before it has work.
     private static let recheckLead = Duration.hours(2)
 
     var timerHandler: JobHandler {
@@ -182,6 +182,7 @@ extension Meetings {
         return recheck > now ? recheck : max(next, now)
     }
 
+    /// Returns the coming occurrences whose reminder is due and has not been sent.
     private func overdue(
         _ state: MeetingTimerState,
         _ meeting: Meeting,

@@ -7,6 +7,7 @@ package enum MeetingTopic: UInt64, Hashable, Sendable, CaseIterable {
     case minutes, files, capacity
     /// Several topics, or the reason for a cancellation.
     case details
+    /// An organizer has entered the recipient's answer.
     case answer
 
     var name: String {
@@ -20,6 +21,7 @@ package enum MeetingTopic: UInt64, Hashable, Sendable, CaseIterable {
         }
     }
 
+    /// Whether a calendar shows this topic, so that the email needs a calendar part.
     var isInCalendars: Bool { self == .agenda || self == .details || self == .answer }
 }
 

@@ -3,7 +3,7 @@ package import DomainCore
 import DomainNotifications
 package import KVStore
 
-/// Who asks, and about which meeting.
+/// The caller of an operation, and the meeting that it concerns.
 package enum MeetingCaller: Hashable, Sendable {
     case user(UserID, of: MeetingID)
     /// The holder of an invitation's link.
@@ -113,6 +113,7 @@ extension Meetings {
 }
 
 extension MeetingAttendee {
+    /// Whether the person's data was erased, which leaves the name empty.
     package var isErased: Bool { name.isEmpty }
 }
 

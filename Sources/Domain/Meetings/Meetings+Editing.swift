@@ -7,7 +7,7 @@ extension Meetings {
     /// A move by at least this many days corrects a mistyped year.
     private static let yearCorrectionDays = 300
 
-    /// Gives a meeting new details, and returns what its attendees must be told.
+    /// Gives a meeting new details, and returns the change to announce to its attendees, if any.
     func apply(
         _ details: MeetingDetails,
         to meeting: inout Meeting,
@@ -62,8 +62,8 @@ extension Meetings {
         return .shortened(from: dropped, isContinued: false)
     }
 
-    /// Returns whether a new start corrects a mistyped one: the meeting was over when it was entered, or it is off by
-    /// a year and no occurrence has begun since. Feedback shows that it did take place.
+    /// Returns whether a new start corrects a mistyped one: the meeting was over when it was entered, or it is off by a
+    /// year and no occurrence has begun since. A meeting with feedback did take place, and is never corrected.
     private func isCorrection(
         of meeting: Meeting,
         to new: MeetingDetails,

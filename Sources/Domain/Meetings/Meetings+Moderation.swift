@@ -4,7 +4,7 @@ import DomainNotifications
 import KVStore
 
 extension Meetings {
-    /// Returns the meeting that an admin was told about, by its id or by an invitation's token.
+    /// Returns a meeting for an admin who reviews it. `reference` is the meeting's id or an invitation's token.
     ///
     /// - Throws: `forbidden`, `not-found`.
     package func reported(_ reference: String, _ actor: Actor) async throws -> Meeting {
@@ -42,13 +42,14 @@ extension Meetings {
 }
 
 extension RecordView {
-    /// Returns whether attendees can neither read a meeting nor get mail about it, apart from its cancellation.
+    /// Returns whether a meeting is hidden or its organization is suspended. Attendees can then neither read the
+    /// meeting nor get emails about it, apart from its cancellation.
     func isWithheld(_ meeting: Meeting) async throws(TransactionError) -> Bool {
         if meeting.isHidden { return true }
         return try await isSuspended(meeting.organization)
     }
 
-    /// Also for a guest whose address a blocked user has confirmed.
+    /// Returns whether an attendee is a blocked user, or a guest whose address a blocked user has confirmed.
     func isBlocked(attendee: MeetingAttendee) async throws(TransactionError) -> Bool {
         var user = attendee.user
         if user == nil, let email = attendee.email { user = try await userID(confirmed: FoldedAddress(email)) }

@@ -108,7 +108,7 @@ package final class Meetings: Sendable {
         }
     }
 
-    /// Runs an organizer's conditional update. `change` returns what the attendees must be told, if anything.
+    /// Runs an organizer's conditional update. `change` returns the change to announce to the attendees, if any.
     func update(
         _ id: MeetingID,
         seen version: Timestamp?,

@@ -1,5 +1,6 @@
 import DomainCore
 
+/// Going live copies no meetings or calendar subscriptions from a rehearsal.
 extension MeetingsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["calendar-feeds": "calendar subscriptions", "meetings": "meetings"]
 

@@ -97,9 +97,9 @@ public struct RecurringGift: Record, Hashable {
     public enum PauseReason: UInt64, Hashable, Sendable, CaseIterable {
         /// The donor paused it.
         case donor = 1
-        /// Payment failed several times in a row.
+        /// Payment failed several times in a row, or a ``StopCause`` applies.
         case notPaid = 2
-        /// One of its events no longer accepts donations.
+        /// One of its events no longer accepts donations, or is over.
         case eventClosed = 3
 
         /// The name used in the API.

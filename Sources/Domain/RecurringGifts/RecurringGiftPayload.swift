@@ -61,8 +61,8 @@ extension Transaction {
         try await publishChange(from: old, to: gift)
     }
 
-    /// Organizations never see an anonymous recurring gift: its id encodes the donor's home, and would link its
-    /// donations.
+    /// Reports the change to the webhooks of each receiving organization. An anonymous recurring gift is never
+    /// reported, because its id encodes the donor's home and would link its donations.
     func publishChange(from old: RecurringGift?, to new: RecurringGift) async throws(TransactionError) {
         guard level >= .optInWebhooks, !new.gift.isAnonymous, new.isRunning || old?.isRunning == true,
             old?.status != new.status || old?.gift.allocations != new.gift.allocations

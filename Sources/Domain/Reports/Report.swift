@@ -30,6 +30,7 @@ package struct Report: Record, Hashable {
     package let to: Instant?
     package let timeZone: String
     package internal(set) var schedule: ReportScheduleID?
+    /// The occurrence of the schedule for which the report was made. Nil for a requested report.
     package internal(set) var slot: LocalDateTime?
     /// The members who may read it without being organizers.
     package internal(set) var recipients: [UserID] = []

@@ -6,7 +6,7 @@ package enum ReportLimits {
     /// The time that nodes may work on one report. Waiting and outages do not count.
     package static let workingTime = Duration.minutes(30)
     package static let fileBytes = 1 << 30
-    /// The largest file that is attached to a mail.
+    /// The largest file that is attached to an email.
     package static let mailedBytes = 5_000_000
     /// More columns are not legible on a page.
     package static let pdfColumns = 16

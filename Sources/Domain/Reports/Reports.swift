@@ -38,7 +38,7 @@ package final class Reports: Sendable {
         package var format: ReportFormat
         package var from: Instant?
         package var to: Instant?
-        /// Nil for the organization's.
+        /// Nil for the organization's time zone.
         package var timeZone: String?
 
         package init(_ source: ReportSource, _ format: ReportFormat, organization: OrganizationID? = nil) {

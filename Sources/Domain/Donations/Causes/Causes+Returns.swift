@@ -3,7 +3,7 @@ package import DomainPayments
 package import KVStore
 
 extension Snapshot {
-    /// Returns what a donor has got back of a donation.
+    /// Returns the amounts of a donation that have gone back to the donor.
     package func returns(of donation: Donation) async throws(TransactionError) -> PaymentReturns {
         try await PaymentReturns(
             of: .init(.donation, donation.id),

@@ -7,8 +7,8 @@ public import KVStore
 
 /// Queries for the totals and donation histories of causes, read from the ledger.
 ///
-/// The amount raised is the cause's balance plus payouts and fees, and the donations are entries in its ledger history. Both
-/// are spread over several homes (see ``CauseHomes``) and are read from one snapshot.
+/// The amount raised is the cause's balance plus payouts, fees and settled debts. The donations are entries in its
+/// ledger history. Both are spread over several homes (see ``CauseHomes``) and are read from one snapshot.
 public struct Causes: Sendable {
     package let services: Services
     package let organizers: any Organizers
@@ -122,7 +122,7 @@ public struct Causes: Sendable {
         return (mayOrganize ? .organizer : .anybody, postings)
     }
 
-    /// Returns a transfer if the user is a party to it.
+    /// Returns a transfer if the user is a party to it or organizes the event that it credits.
     ///
     /// - Parameter isPrivileged: Whether the caller may see all transfers. Anonymous donors stay hidden even then.
     /// - Returns: The transfer, and whether the caller may see the donor's identity.

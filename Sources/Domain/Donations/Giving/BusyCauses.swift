@@ -4,8 +4,9 @@ import Synchronization  // impure: a briefly held lock, so that the fast path do
 
 /// What one node knows about the causes that get donations from split homes.
 ///
-/// Each slice makes a cause's totals dearer for ever, so only a busy cause gets any. A cause never loses one, so the
-/// cache can only be incomplete, which costs a two-phase commit.
+/// A slice is the part of a split home that is in one partition. Each slice of a cause makes reading its totals
+/// permanently more expensive, so only a busy cause gets any. A cause never loses a slice, so this cache can only be
+/// incomplete, which costs a two-phase commit.
 package final class BusyCauses: Sendable {
     /// A cause is busy once this many donations within ``window`` have lacked a slice.
     package static let threshold = 8

@@ -8,7 +8,7 @@ package struct CardFee: Sendable {
     let basisPoints: Int64
     /// Minor units for each payment.
     let fixed: Int64
-    /// Knows the multiples in which cards pay a currency.
+    /// Supplies the smallest step in which cards can pay a currency.
     var payments: Payments?
 
     package init(basisPoints: Int64, fixed: Int64) {

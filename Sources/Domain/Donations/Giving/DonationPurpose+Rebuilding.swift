@@ -13,7 +13,7 @@ extension Donation {
         return plain.encoded
     }
 
-    /// Makes a rebuilt donation an ordinary one, because the party that it paid for is lost.
+    /// Makes a rebuilt donation an ordinary one, because the promiser whose commitments it paid is lost.
     package mutating func leaveParty() { options.party = nil }
 }
 
@@ -44,7 +44,7 @@ extension DonationPurpose: RebuildablePurpose, AssignablePurpose {
         return purchase(donation, of: (gift, lost.memo))
     }
 
-    /// Nobody knows whether the payer wanted to be named, so the gift is anonymous.
+    /// Books a charge as a gift to an event. The gift is anonymous, because the payer's choice is unknown.
     package func assign(
         _ money: Money,
         of payer: UserID,

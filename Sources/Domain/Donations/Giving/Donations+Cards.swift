@@ -125,7 +125,7 @@ extension Donations {
         try txn.insert(DonorOf(donation.donor), at: DonationKeys.donor(of: donation.id))
     }
 
-    /// Returns the donation, refreshed from the current state of its payment.
+    /// Returns the donation, refreshed from the current state of its payment. This may query the payment gateway.
     package func look(at known: Stored<Donation>) async throws -> Stored<Donation> {
         guard known.record.status == .processing, let id = known.record.payment, let payments else { return known }
         let payment = try await payments.payment(id, for: known.record.donor)

@@ -17,7 +17,7 @@ package struct GiftOptions: Record, Hashable {
     package var fulfillsPledge = false
     /// The id of the promiser whose commitments the gift pays. Belongs to feature level 4.
     package var party: UInt64?
-    /// At most one. Stored inline, it would enlarge every copy of a donation.
+    /// The storage of ``taxDetails``, with at most one element. An inline value would enlarge every copy of a donation.
     private var boxedTaxDetails: [TaxDetails] = []
     package var unknownFields = UnknownFields()
 

@@ -2,6 +2,7 @@ import DomainCore
 import KVStore
 
 extension FeatureLevel {
+    /// A gift is matched again when the bank reverses a lost dispute.
     fileprivate static let restoredMatches: FeatureLevel = 6
 }
 

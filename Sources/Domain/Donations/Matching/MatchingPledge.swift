@@ -138,6 +138,7 @@ struct MatchedGift: Record, Hashable {
     /// The donation's revision that the shares reflect.
     var revision: UInt64
     var shares: [Share]
+    /// Whether the gift is a sponsor's payment of pledges, rather than a gift that pledges match.
     let isPayment: Bool
     /// What lost disputes had taken from the gift at that revision.
     var lost: Int64

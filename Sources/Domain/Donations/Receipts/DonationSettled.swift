@@ -5,16 +5,17 @@ import DomainNotifications
 package import KVStore
 
 extension FeatureLevel {
-    /// The job that numbers a donation's receipt also releases its mail.
+    /// The job that numbers a donation's receipt also releases the receipt's email.
     package static let heldReceiptMails: FeatureLevel = 5
 }
 
 /// Issues and sends the receipt for a settled donation, and notifies the webhooks of the receiving organizations.
 ///
-///     donation-settled ──▶ gifts-received ──▶ mail
-///     donors' partition    organization's: donor record, receipt number, release of the mail
+///     donation-settled ──▶ gifts-received ──▶ email
+///     donors' partition    organization's: donor record, receipt number, release of the email
 ///
-/// A mail that ran before the number is given would number its own receipt, and conflict with all others that do.
+/// The email is held until the receipt has its number. An email that was sent earlier would have to number its own
+/// receipt, and would conflict with all other emails that do so.
 struct DonationSettled: Job {
     static let kind = JobKind(3, "donation-settled")
     let donation: DonationID

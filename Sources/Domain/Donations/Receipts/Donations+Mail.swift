@@ -17,10 +17,10 @@ extension DonationsCapability: NoticeOriginProvider {
 }
 
 extension DonationsCapability: MailDecorator {
-    /// Makes a receipt's mail a letter, with the donor's name and the organizers' own thanks.
+    /// Adds a greeting with the donor's name, and the organizers' thank-you texts, to the email with a receipt.
     package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
         guard let donation = try await mail.receiptedDonation() else { return }
-        // The address need not be confirmed: the mail has cost a payment, and the attached receipt has the name anyway.
+        // The address need not be confirmed: only a payment causes this email, and its receipt has the name anyway.
         let account = try await mail.snapshot.disclose(.acting(donation.donor))
         if let name = donation.guest?.name ?? account.name { content.greeting = .named(name) }
         var thanks: [String] = []
@@ -32,7 +32,7 @@ extension DonationsCapability: MailDecorator {
 }
 
 extension MailContext {
-    /// Returns the donation if this is the mail with its receipt.
+    /// Returns the donation if this email carries its receipt, and otherwise nil.
     package func receiptedDonation() async throws -> Donation? {
         guard notice.rawValue == Notices.donationReceipt.rawValue, let user else { return nil }
         return try await snapshot.donation(DonationID(subject.id), of: user)?.record

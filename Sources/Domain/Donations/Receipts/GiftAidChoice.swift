@@ -8,9 +8,9 @@ package struct GiftAidChoice: Record, Hashable {
     }()
 
     package enum Scope: UInt64, Hashable, Sendable, CaseIterable {
-        /// With its repeats, if it is recurring.
+        /// The declaration covers this gift and, if it is recurring, its repeats.
         case gift = 1
-        /// Also the gifts of the past four years, and future ones.
+        /// The declaration also covers the gifts of the past four years, and future gifts.
         case all = 2
 
         package var name: String { "\(self)" }
@@ -38,7 +38,8 @@ package struct GiftAidChoice: Record, Hashable {
 }
 
 extension Gift {
-    /// Not part of ``validate()``: a recurring gift keeps its declaration when that cause leaves it.
+    /// Checks that a Gift Aid declaration is for a gift in GBP and names one of its events. This is not part of
+    /// ``validate()``, because a recurring gift keeps its declaration when that event's share ends.
     package func validateDeclaration() throws(DomainError) {
         guard let choice = options.taxDetails?.giftAid else { return }
         var errors = ValidationErrorCollector()

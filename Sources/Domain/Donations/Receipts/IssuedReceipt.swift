@@ -153,7 +153,8 @@ extension IssuedReceipt {
 }
 
 extension Snapshot {
-    /// Returns the receipts of settled donations, in order. One that has not been issued shows the current names.
+    /// Returns the receipts of settled donations, in order. A receipt that has not been issued yet shows the current
+    /// names.
     package func receipts(of donations: [Donation]) async throws -> [IssuedReceipt] {
         let stored: [Stored<IssuedReceipt>] = try await existingRecords(at: donations.map(IssuedReceipt.key(of:)))
         let issued = Dictionary(stored.map { ($0.record.donation, $0.record) }) { first, _ in first }

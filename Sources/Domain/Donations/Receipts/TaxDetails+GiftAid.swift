@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// A donor in the form that HMRC's Gift Aid schedule accepts.
+/// Formats and checks a donor's details for HMRC's Gift Aid schedule, the list of gifts in a claim.
 extension TaxDetails {
     private static let nameWidth = 35
     private static let houseWidth = 40
@@ -11,7 +11,7 @@ extension TaxDetails {
         case company
         /// The first name is only a title.
         case title
-        /// Neither a complete UK postcode, nor another country.
+        /// The address has neither a complete UK postcode nor a country other than the UK.
         case address
     }
 
@@ -33,15 +33,16 @@ extension TaxDetails {
         Self.cell(String(lastName.map { $0 == "-" ? " " : $0 }), width: Self.nameWidth)
     }
 
-    /// For a donor abroad, as much of the address as fits.
+    /// The street with the house name or number. For a donor abroad, as much of the whole address as fits.
     package var scheduleHouse: String {
         let parts = domesticPostcode == nil ? [street, town, country, postalCode] : [street]
         return Self.cell(parts.compactMap(\.self).joined(separator: " "), width: Self.houseWidth)
     }
 
+    /// The UK postcode, or `X`, by which the schedule marks an address abroad.
     package var schedulePostcode: String { domesticPostcode ?? "X" }
 
-    /// Whether it has a complete UK postcode, or another country.
+    /// Whether the address has a complete UK postcode, or a country other than the UK.
     package var isLocatable: Bool {
         postalAddress.britishPostcode != nil || postalAddress.countryCode ?? "GB" != "GB"
     }
@@ -52,7 +53,8 @@ extension TaxDetails {
             .filter { Self.cell($0.1, width: 1).isEmpty }.map(\.0)
     }
 
-    /// Accepts details with a ``giftAidDoubt``, unless they name no place abroad at all. Claims hold their gifts back.
+    /// Requires Latin letters, and a complete UK postcode unless another country is given. Details with another
+    /// ``giftAidDoubt`` are accepted, and claims leave out their gifts.
     package func validateForGiftAid(under pointer: String, _ errors: inout ValidationErrorCollector) {
         for name in nonLatinParts { errors.add("\(pointer)/\(name)", "invalid-format", "must be in Latin letters") }
         if !isLocatable, country == nil || postalAddress.countryCode != nil {

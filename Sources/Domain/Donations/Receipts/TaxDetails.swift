@@ -14,13 +14,13 @@ package struct TaxDetails: Record, Hashable {
 
     package var firstName: String
     package var lastName: String
-    /// With the house name or number.
+    /// The street, with the house name or number.
     package var street: String
     package var town: String
     package var postalCode: String
     package var region: String?
     package var country: String?
-    /// Set if the person pays for a company. The receipt then names it, and the address is its own.
+    /// Set if the person pays for a company. The receipt then names the company, and the address is the company's.
     package var company: String?
     package var giftAid: GiftAidChoice?
     package var unknownFields = UnknownFields()

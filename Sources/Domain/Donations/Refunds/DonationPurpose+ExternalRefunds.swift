@@ -2,6 +2,7 @@ import DomainCore
 package import DomainPayments
 package import KVStore
 
+/// Records a refund that was made at the payment gateway rather than through Gala.
 extension DonationPurpose: RefundablePurpose {
     package func refundedExternally(
         _ order: inout RefundOrder

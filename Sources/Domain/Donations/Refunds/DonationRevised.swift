@@ -12,7 +12,7 @@ struct DonationRevised: Job {
     let donor: UserID
     let revision: UInt64
     let differences: [Difference]
-    /// Whether a refund and not a chargeback is the cause. Nil below ``FeatureLevel/optInWebhooks``.
+    /// True for a refund and false for a chargeback. Nil below ``FeatureLevel/optInWebhooks``, which sends no webhook.
     let isRefund: Bool?
     var subject: UInt64 { donation.rawValue }
     var unknownFields = UnknownFields()
@@ -149,6 +149,7 @@ struct ReceivingCauses {
     }
 }
 
+/// Calls every capability that is a ``DonationListener``.
 struct DonationListeners: Sendable {
     private let all: [any DonationListener.Type]
 
@@ -160,7 +161,8 @@ struct DonationListeners: Sendable {
         for listener in all { listener.expectReads(of: donations, in: snapshot) }
     }
 
-    /// Returns writes that take the held mails, and return those that no listener has taken over.
+    /// Returns the writes of all listeners. The closure takes the held receipt emails, and returns the emails that no
+    /// listener has taken over.
     func report(
         _ changes: [DonationChange],
         matching: [GiftMatching],

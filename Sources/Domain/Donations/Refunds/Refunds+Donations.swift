@@ -71,6 +71,7 @@ extension Refunds {
         return try await refund(donation, try Self.shares(of: donation, [part]), reason, once: key, answer)
     }
 
+    /// Notes that the request has used the admin role, unless the user organizes all the events anyway.
     private func noteAdminWrite(unless user: UserID, organizes events: [EventID], in snapshot: Snapshot) async throws {
         guard let write = AdminWrite.current else { return }
         let own = try await organized(events, by: user, in: snapshot)

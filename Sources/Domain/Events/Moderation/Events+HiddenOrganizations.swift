@@ -4,7 +4,7 @@ import DomainNotifications
 import KVStore
 
 extension Events {
-    /// Each event has a marker in up to 64 homes and 64 slices.
+    /// The events per transaction. The number is small because each event has a marker in up to 64 homes and 64 slices.
     private static let sweepPageSize = 5
 
     /// Hides an organization, or a user's personal one, or shows it again. Notifies its owners. Requires an admin.
@@ -62,6 +62,6 @@ extension Events {
 }
 
 extension DomainError {
-    /// The request would mail somebody about an event that an admin has hidden.
+    /// The request would send an email about a hidden event.
     package static let hiddenEvent = DomainError.invalid("/eventId", "hidden-event", "must not be a hidden event")
 }

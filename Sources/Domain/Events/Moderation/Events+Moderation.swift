@@ -3,7 +3,8 @@ package import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Hiding events and approving organizers. All changes require an admin and are idempotent.
+/// Hiding events and approving organizers. Changes require an admin and are idempotent. Any caller may check
+/// visibility.
 extension Events {
     // MARK: Visibility
 
@@ -83,6 +84,7 @@ extension Events {
         return charity != event.organizationID
     }
 
+    /// Saves the event, writes or deletes its open-cause markers in all its homes, and calls the observers.
     func saveVisibility(of event: inout Event, replacing stored: Stored<Event>, in txn: Transaction) async throws {
         event.made = event.made ?? stored.version.instant
         try await txn.save(event, replacing: stored.record)

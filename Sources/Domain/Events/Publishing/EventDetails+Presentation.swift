@@ -5,7 +5,7 @@ extension EventDetails {
     package static let thankYouCharacters = 1...1_000
     package static let suggestedAmountsLimit = 6
 
-    /// Whether a field is set that needs the feature level `realMoney`.
+    /// Whether any of the fields that need the feature level `realMoney` is set.
     var hasPresentation: Bool { story != nil || slug != nil || thankYou != nil || !suggestedAmounts.isEmpty }
 
     func validatePresentation(_ faults: inout ValidationErrorCollector) {

@@ -56,6 +56,7 @@ package struct NewEventPicture: Sendable {
     }
 }
 
+/// One stored JPEG file of an ``EventPicture``.
 struct PictureContent: Record {
     let digest: UInt64
     let bytes: [UInt8]

@@ -51,7 +51,7 @@ package enum EventSlug {
         event.slugs.append(slug)
     }
 
-    /// Keeps a slug taken that its event gives up.
+    /// Keeps a slug taken after its event has given it up, so that no other event can claim it.
     static func retire(_ slug: String, in txn: Transaction) { txn.put([1], at: retiredKey(slug).bytes) }
 
     private static func isTaken(_ slug: String, in txn: Transaction) async throws(TransactionError) -> Bool {

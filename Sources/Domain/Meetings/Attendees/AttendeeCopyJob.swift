@@ -59,7 +59,7 @@ extension Meetings {
         }
     }
 
-    /// Returns whether attendees are left, for whom it has scheduled a job.
+    /// Copies one page of attendees. If more remain, it schedules the next job and returns true.
     func copyPage(_ job: AttendeeCopyJob, to meeting: Meeting, number: UInt64, in txn: Transaction) async throws -> Bool
     {
         let page: Page<Stored<MeetingAttendee>> = try await txn.records(

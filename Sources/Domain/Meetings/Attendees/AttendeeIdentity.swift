@@ -4,8 +4,8 @@ import KVStore
 
 /// A user and the guest with their confirmed address are one attendee.
 ///
-/// The match is made when the user reads, so an invitation to an address does not tell whether it has an account.
-/// Records are linked or merged only when that person accepts.
+/// The match is made when the user reads, so inviting an address does not reveal whether it has an account. Records are
+/// linked or merged only when that person answers "accepted" or "maybe".
 extension RecordView {
     func confirmedAddress(of id: UserID) async throws(TransactionError) -> FoldedAddress? {
         try await user(id).flatMap { $0.isEmailConfirmed ? $0.address : nil }
@@ -33,7 +33,8 @@ extension RecordView {
 }
 
 extension Transaction {
-    /// Removes an attendee's second record, and gives them its place if it has one. Returns the stored record.
+    /// Removes the same person's second record. If that record had accepted, `old` takes its place. Returns the record
+    /// that remains.
     func mergeTwin(into old: MeetingAttendee) async throws -> MeetingAttendee {
         guard level >= .meetingRevisions, let twin = try await twin(user: old.user, email: old.email, in: old.meeting)
         else { return old }

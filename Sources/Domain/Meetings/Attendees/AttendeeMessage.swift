@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// What an attendee wrote to the organizers: a reply to a mail, or a note with an answer.
+/// What an attendee wrote to the organizers: a reply to an email, or a note with an answer.
 package struct AttendeeMessage: TableRecord, Hashable {
     static let maxCharacters = 20_000
     static let maxPerAttendee = 100
@@ -10,11 +10,11 @@ package struct AttendeeMessage: TableRecord, Hashable {
     package let attendee: AttendeeID
     package let text: String
     package let createdAt: Instant
-    /// The `From` address of a mail. It is not verified.
+    /// The `From` address, if the message came by email. It is not verified.
     package var sender: String?
     package var unknownFields = UnknownFields()
 
-    /// Repairs the text, because the sender of a mail would never see an error.
+    /// Shortens the text and removes control characters, because the sender of an email would never see an error.
     init(_ number: UInt64, _ text: String, from attendee: MeetingAttendee, at now: Instant) {
         self.number = number
         meeting = attendee.meeting

@@ -9,7 +9,7 @@ extension FeatureLevel {
 /// Erases a guest without an account whom no organizer can see: the guest was removed, or the organizer was erased.
 struct GuestErasure: Job {
     static let kind = JobKind(141, "meeting-guest-erasure")
-    /// The guest's cancellation needs their address, and a mail quota can delay it by a week.
+    /// The guest's cancellation needs their address, and an email quota can delay it by a week.
     private static let delay = Duration.days(8)
 
     let meeting: MeetingID
@@ -37,7 +37,7 @@ struct GuestErasure: Job {
         writer.number(3, revision)
     }
 
-    /// A merged guest has an account, and is erased with it.
+    /// Returns whether an attendee is to be erased. A merged guest has an account, and is erased with that account.
     private static func applies(to guest: MeetingAttendee, in view: some RecordView) async throws -> Bool {
         guard guest.user == nil, !guest.isErased, guest.mergedInto == nil else { return false }
         if guest.isRemoved { return true }
@@ -46,7 +46,7 @@ struct GuestErasure: Job {
         return try await view.isErased(meeting.creator)
     }
 
-    /// Does nothing for an attendee who is to stay.
+    /// Schedules the erasure of a guest whom no organizer can see. Does nothing for any other attendee.
     static func schedule(for guest: MeetingAttendee, in txn: Transaction) async throws {
         guard txn.level >= .guestErasure, try await applies(to: guest, in: txn) else { return }
         let due = try await txn.now().advanced(by: delay)

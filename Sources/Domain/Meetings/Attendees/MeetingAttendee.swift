@@ -31,7 +31,7 @@ package struct MeetingAttendee: Record, Hashable {
     package internal(set) var meeting: MeetingID
     /// Nil for a guest.
     package internal(set) var user: UserID?
-    /// The address that the organizer typed. Mail to a user goes to the one in their profile.
+    /// The address that the organizer typed. Emails to a user go to the address in their profile.
     package var email: String?
     /// The name at the time of the invitation. Empty after the user was erased. Organizers see it only
     /// through `Snapshot.disclosed(_:)`.
@@ -45,7 +45,7 @@ package struct MeetingAttendee: Record, Hashable {
     package var occurrenceAnswers: [OccurrenceAnswer] = []
     package var invitedBy: UserID
     package var invitedAt: Instant
-    /// A removed attendee has no access and no place. The record stays, so that their calendar can be told.
+    /// A removed attendee has no access and no place. The record stays, so that a cancellation can be sent.
     package var isRemoved = false
     /// Whether an organizer entered ``answer``. It then proves nothing about the attendee.
     package var isEntered = false
@@ -81,13 +81,14 @@ package struct MeetingAttendee: Record, Hashable {
         exception(for: occurrence)?.isEntered ?? isEntered
     }
 
-    /// Whether they have said themselves that they may come. A guest has thereby confirmed their address.
+    /// Whether the attendee has answered "accepted" or "maybe" themselves. That confirms a guest's address.
     var isConfirmed: Bool {
         let own = (isEntered ? [] : [answer]) + occurrenceAnswers.filter { !$0.isEntered }.map(\.answer)
         return own.contains { $0 == .accepted || $0 == .maybe }
     }
 
-    /// An answer belongs to its date, so it survives a move of the series to another time of day.
+    /// Returns the attendee's own answer for an occurrence. It is matched by date, so it survives a move of the series
+    /// to another time of day.
     func exception(for occurrence: LocalDateTime?) -> OccurrenceAnswer? {
         occurrenceAnswers.filter { $0.occurrence.date == occurrence?.date }.max { $0.sequence < $1.sequence }
     }

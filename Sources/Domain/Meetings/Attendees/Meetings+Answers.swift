@@ -59,7 +59,7 @@ extension Meetings {
         }
     }
 
-    /// Records an answer that an organizer got in another way, and tells the attendee.
+    /// Records an answer that an organizer has received in another way, and notifies the attendee.
     ///
     /// - Returns: The organizer's view, with that attendee.
     /// - Throws: As ``answer(_:as:scope:)``, and `forbidden`, `upgrade-not-finished`.

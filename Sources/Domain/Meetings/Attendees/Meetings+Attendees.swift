@@ -7,7 +7,7 @@ import KVStore
 /// Somebody to invite.
 package enum MeetingInvitee: Hashable, Sendable {
     case user(username: String)
-    /// A person without an account, who answers by the link in the mail.
+    /// A person without an account, who answers through the link in their email.
     case guest(email: String, name: String)
 }
 
@@ -199,12 +199,12 @@ extension Meetings {
     ) async throws -> (MeetingAttendee, isNew: Bool) {
         let known = try await txn.attendee(indexedAt: candidate.indexKey)
         if let known, !known.isRemoved { return (known, false) }
-        // Only a link that the person has made themselves may show here.
+        // The person's other record counts only if they linked the two. Otherwise it would reveal their account.
         if let twin = try await txn.twin(user: candidate.user, email: candidate.email, in: view.meeting.id) {
             let isClaimed = twin.email.map(FoldedAddress.init) == candidate.email.map(FoldedAddress.init)
             if isClaimed || known?.mergedInto == twin.id { return (twin, false) }
         }
-        // Somebody who was removed keeps their id, and thereby the links in their earlier mails.
+        // An attendee who was removed keeps their id, so the links in their earlier emails work again.
         let attendee = MeetingAttendee(
             id: known?.id ?? AttendeeID(number),
             meeting: view.meeting.id,
@@ -223,8 +223,8 @@ extension Meetings {
         return (attendee, true)
     }
 
-    /// Counts guests against the inviter's daily limit. Any user can create a meeting, so without it the platform would
-    /// mail their text to any number of strangers.
+    /// Counts guests against the inviter's daily limit. Any user can create a meeting, so without the limit the
+    /// platform would email their text to any number of strangers.
     private func admit(
         guests count: Int,
         needing needed: Int,
@@ -242,14 +242,14 @@ extension Meetings {
 
     // MARK: Reading and removing
 
-    /// - Throws: `not-found`, also for a reader who is no organizer.
+    /// - Throws: `not-found`, also for a reader who is not an organizer.
     package func attendee(_ id: AttendeeID, of view: MeetingView) async throws -> MeetingAttendee {
         guard view.role == .organizer else { throw DomainError.notFound }
         let snapshot = try await services.database.snapshot()
         return try await snapshot.disclosed([snapshot.attendee(id, of: view.meeting.id)])[0]
     }
 
-    /// Returns what became of the latest invitation, change or cancellation that was mailed to each attendee.
+    /// Returns the delivery status of the latest invitation, change or cancellation that was emailed to each attendee.
     package func mailStatuses(of attendees: [MeetingAttendee]) async throws -> [MailStatus?] {
         try await services.database.snapshot().mailStatuses(attendees.map(\.mailTracking))
     }

@@ -3,14 +3,15 @@ package import DomainCore
 package import KVStore
 
 extension MeetingAttendee {
-    /// Nil for a guest.
+    /// The invited user, and whether they have agreed to be named to the organizers. Nil for a guest.
     package var namedUser: NamedUser? {
         user.map { NamedUser($0, isConfirmed || $0 == invitedBy ? .accepted : .invited) }
     }
 }
 
 extension Snapshot {
-    /// Returns attendees as their organizers may see them. Until a user accepts, their name is what an organizer typed.
+    /// Returns attendees as their organizers may see them. A user who was invited by username appears under that
+    /// username until they answer "accepted" or "maybe".
     package func disclosed(_ attendees: [MeetingAttendee]) async throws(TransactionError) -> [MeetingAttendee] {
         let invited = attendees.enumerated().compactMap { index, attendee -> (index: Int, user: UserID)? in
             guard let named = attendee.namedUser, attendee.email == nil, !attendee.isErased else { return nil }
@@ -32,6 +33,7 @@ extension MeetingsCapability: InvitationProvider {
     }
 }
 
+/// Offers a user's open meeting invitations to the list of invitations in their account.
 private struct UnansweredMeetings: InvitationSource {
     let meetings: Meetings
 

@@ -2,7 +2,7 @@ package import DomainCore
 import KVStore
 
 extension Meetings {
-    /// Mail servers retry for about this long.
+    /// How long an identical message counts as a repetition. Mail servers retry for about this long.
     private static let repeatWindow = Duration.days(5)
 
     /// Stores a message and notifies an organizer, unless it repeats a recent one.

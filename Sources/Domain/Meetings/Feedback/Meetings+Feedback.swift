@@ -68,6 +68,7 @@ extension Meetings {
         return (attendee, found.occurrence)
     }
 
+    /// Returns the time after which an occurrence must have ended to still take feedback.
     func earliestEndForFeedback(at now: Instant) -> Instant {
         now.advanced(by: .days(-settings[.meetingFeedbackDays]))
     }

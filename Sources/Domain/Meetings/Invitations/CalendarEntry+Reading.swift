@@ -7,7 +7,7 @@ import KVStore
 extension CalendarEntry {
     /// The purpose of the token in an attendee's `ORGANIZER` address.
     static let replyPurpose = "calendar-reply"
-    /// A series may have notes for 1,000 occurrences, with up to 400 KB each.
+    /// The most occurrences whose notes are read. A series may have notes for 1,000, with up to 400 KB each.
     private static let maxNotesRead = 20
 
     /// Reads what the entry of a meeting needs.

@@ -29,7 +29,8 @@ struct CalendarEntry {
 
     private var isWithdrawn: Bool { recipient?.attendee.isRemoved == true }
 
-    /// Has no host name, because operators can change theirs and the `UID` must not change.
+    /// Returns the iCalendar `UID`. It has no host name, because operators can change theirs and a `UID` must not
+    /// change.
     static func uid(of meeting: MeetingID) -> String { "meeting-\(meeting)@gala" }
 
     func write(to writer: inout CalendarWriter) {
@@ -182,6 +183,7 @@ private struct Span {
         end = start.advanced(by: .minutes(minutes))
     }
 
+    /// Whether the local start does not exist, because the clock is set forward over it.
     var isSkipped: Bool { zone.localTime(at: start) != local }
 
     var touchesClockChange: Bool {

@@ -56,7 +56,7 @@ package struct MeetingCalendars: Sendable {
         secrets = registry[(any SecretMaker).self]
     }
 
-    /// Returns a meeting's file: their invitation for an attendee, and a published copy for any other reader.
+    /// Returns a meeting's calendar file: the invitation for an attendee, and a published copy for any other reader.
     ///
     /// - Throws: `not-found`.
     package func file(for caller: MeetingCaller) async throws -> CalendarFile {

@@ -6,7 +6,7 @@ import KVStore
 /// Turns a fact into one job for each recipient.
 ///
 ///     MeetingFact ──▶ MeetingFanOut ──▶ MeetingFanOut …       one commit for each page of attendees
-///          └───────────────┴─────────────────┴──▶ MeetingNoticeJob ──▶ notification, or mail to a guest
+///          └───────────────┴─────────────────┴──▶ MeetingNoticeJob ──▶ notification, or email to a guest
 ///
 /// Each arrow is one commit that also ends the job before it, so every recipient is notified exactly once.
 extension MeetingFact {
@@ -58,8 +58,9 @@ extension MeetingFact {
         return MeetingNoticeJob.schedule(message, to: attendees.map(\.record), number: number, run)
     }
 
-    /// A host who is no longer an organizer must not learn who attends. Another organizer stands in for one
-    /// whose meetings were not handed over, because they are only blocked, or left before feature level 7.
+    /// Notifies the meeting's host of an answer or a message. A host who is no longer an organizer must not learn who
+    /// attends, so an owner or a manager is notified instead. That happens if the meeting was not handed over, because
+    /// the host is only blocked, or left before feature level 7.
     private func notifyOrganizer(
         of meeting: Meeting,
         _ message: MeetingMessage,
@@ -101,7 +102,7 @@ struct MeetingFanOut: Job {
     static let pageSize = 100
 
     let message: MeetingMessage
-    /// The fact's number.
+    /// The ``MeetingFact/number`` of the fact that caused this job.
     let number: UInt64
     private var after: [UInt8]?
     private var page: UInt64 = 0

@@ -3,7 +3,7 @@ package import DomainCore
 package import DomainNotifications
 import KVStore
 
-/// The part of the meetings capability that tells people and their calendars about meetings.
+/// Registers the part of the meetings capability that notifies people and their calendars, and erases its data.
 enum MeetingInvitations {
     static func register(in registry: inout ServiceRegistry) {
         let meetings = registry[Meetings.self]
@@ -46,7 +46,7 @@ enum MeetingInvitations {
         return try await eraseName(of: entry, after: after, &context).map { cursorAt(item.key) + $0 } ?? nextInvitation
     }
 
-    /// Erases the first guest with one of the user's confirmed addresses, who thereby leaves the index.
+    /// Erases the first guest with one of the user's confirmed addresses. That also removes the guest from the index.
     ///
     /// The cursor is the guest's key, followed by a cursor in the hosts' inboxes until those are done.
     @Sendable private static func eraseGuest(_ context: inout ErasureContext) async throws -> [UInt8]? {
@@ -55,7 +55,7 @@ enum MeetingInvitations {
         guard let guest = guests.items.first?.record else { return nil }
         let key = MeetingKeys.attendee(guest.id, of: guest.meeting).bytes
         if context.cursor == key {
-            // Its waiting mails are in this home.
+            // The guest's waiting emails are in this home.
             context.homes.insert(Home(of: guest.id))
             try await context.registry[Meetings.self].eraseAttendee(MeetingIndexEntry(guest))
             return [0]
@@ -64,7 +64,7 @@ enum MeetingInvitations {
         return try await eraseName(of: MeetingIndexEntry(guest), after: after, &context).map { key + $0 } ?? key
     }
 
-    /// No place in an inbox begins like this.
+    /// Marks a cursor in the inbox of a later host. No place in an inbox begins with these bytes.
     private static let successorMark = Array("successor".utf8)
 
     /// Visits one page of the inbox of one of a meeting's hosts.

@@ -4,22 +4,22 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Completes a mail about a meeting with its details, the link for answering, and the calendar part.
+/// Completes an email about a meeting with its details, the link for answering, and the calendar part.
 ///
-/// All of that shows the meeting as it is when the mail is sent. Mails may overtake each other, and this way a late one
-/// cannot take a calendar back to an earlier state.
+/// All of these show the meeting as it is when the email is sent. Emails may overtake each other, and this way a late
+/// email cannot take a calendar back to an earlier state.
 struct MeetingMail {
     private let mail: MailContext
     private let meeting: Meeting
     private let attendee: MeetingAttendee
     private let isWithheld: Bool
     private let timetable: MeetingTimetable
-    /// The occurrence that the mail is about, or else the next one.
+    /// The occurrence that the email is about, or else the next one.
     private let shown: MeetingOccurrence
 
     private static let maxAgendaCharacters = 5_000
 
-    /// Returns nil for a mail that has become wrong or pointless while it waited.
+    /// Returns nil for an email that has become wrong or pointless while it waited.
     static func content(for mail: MailContext) async throws -> MailContent? {
         let id = MeetingID(mail.subject.id)
         let page = "\(mail.settings.siteURL)/meetings/\(id)"
@@ -57,7 +57,7 @@ struct MeetingMail {
             )
         else { return nil }
         isWithheld = try await mail.snapshot.isWithheld(meeting)
-        // A cancellation must not spread the texts once more.
+        // The cancellation for a removed attendee or a hidden meeting must not repeat the meeting's texts.
         if isWithheld || attendee.record.isRemoved {
             meeting.location = nil
             meeting.link = nil
@@ -83,7 +83,7 @@ struct MeetingMail {
         MeetingTopic.allCases.first { $0.name == mail.text(MeetingMessage.Argument.scope) }
     }
 
-    /// Whether the mail is about an occurrence that this meeting no longer has, or about the end of the series there.
+    /// Whether the email is about an occurrence that this meeting no longer has, or about the end of the series there.
     private var isAboutDroppedDate: Bool {
         mail.occurrence.map { !timetable.series.contains(meeting.slot(onDateOf: $0)) } ?? false
     }
@@ -93,7 +93,7 @@ struct MeetingMail {
         return [Notices.meetingInvited, Notices.meetingChanged, Notices.meetingCancelled].contains(where: uses)
     }
 
-    /// The page that has what the mail is about, below the meeting's.
+    /// The path, below the meeting's page, of the page that the email is about.
     private var subpage: String {
         if uses(Notices.meetingFeedback) { return "/rate?date=\(shown.occurrence)" }
         if mail.text(MeetingMessage.Argument.scope) == MeetingMessage.Ending.continued.name { return "/dates" }
@@ -109,7 +109,8 @@ struct MeetingMail {
         return try await mail.snapshot.profile(of: meeting.organization)?.contactEmail ?? own
     }
 
-    /// Returns the mail that gives an organizer an attendee's message, unless it was erased or the role has ended.
+    /// Returns the email that gives an organizer an attendee's message. Returns nil if the message was erased or the
+    /// recipient is no longer an organizer.
     private func relayedMessage(page: String) async throws -> MailContent? {
         guard let user = mail.user,
             try await mail.snapshot.effectiveRole(of: user, in: meeting.organization) ?? .member >= .manager
@@ -135,10 +136,11 @@ struct MeetingMail {
         return if case .instant(let instant)? = fact?.value { instant } else { nil }
     }
 
+    /// Whether the email should still be sent.
     private var isRelevant: Bool {
         if attendee.isErased || attendee.mergedInto != nil { return false }
         if isWithheld, !isCancellation || !meeting.wasCancelled && !attendee.isRemoved { return false }
-        // The attendee was invited again.
+        // The scope "attendee" marks a withdrawn invitation, which is obsolete if the attendee was invited again.
         if mail.text(MeetingMessage.Argument.scope) == "attendee" { return attendee.isRemoved }
         guard isReminder else { return true }
         return !attendee.isRemoved && !isAboutDroppedDate && !shown.isCancelled
@@ -176,7 +178,7 @@ struct MeetingMail {
 }
 
 extension MailContext {
-    /// The occurrence of a series that the mail is about.
+    /// The occurrence of a series that the email is about.
     fileprivate var occurrence: LocalDateTime? {
         text(MeetingMessage.Argument.occurrence).flatMap { LocalDateTime($0) }
     }

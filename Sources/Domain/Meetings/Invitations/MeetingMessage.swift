@@ -2,21 +2,24 @@ import DomainCalendar
 import DomainCore
 import DomainNotifications
 
-/// What a notification about a meeting says, to whomever it goes.
+/// The content of a notification about a meeting, which is the same for all its recipients.
 ///
-/// It holds only the meeting's name and a time. Locations, links and agendas are read when a mail is sent, so erasing
-/// them from the meeting leaves no copy in other users' inboxes.
+/// The record holds only the meeting's name and a time. Locations, links and agendas are read when an email is sent, so
+/// erasing them from the meeting leaves no copy in other users' inboxes.
 struct MeetingMessage: Record, Hashable {
     enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         case invited = 1
         case changed = 2
         case cancelled = 3
+        /// The recipient's invitation was withdrawn.
         case removed = 4
         case reminder = 5
+        /// Notifies the host of an attendee's answer.
         case answered = 6
-        /// A calendar's acceptance came too late.
+        /// A calendar has accepted, but no place was left.
         case full = 7
         case feedback = 8
+        /// Notifies the host of an ``AttendeeMessage``.
         case wrote = 9
 
         var notice: Notice {
@@ -37,7 +40,7 @@ struct MeetingMessage: Record, Hashable {
     enum Ending: UInt64, Hashable, Sendable {
         /// The occurrence and all after it are cancelled.
         case following = 1
-        /// They are now a later part, which has its own invitation.
+        /// The occurrence and all after it now belong to a later part of the series, which has its own invitation.
         case continued = 2
         /// All occurrences are in the past.
         case over = 3
@@ -73,7 +76,7 @@ struct MeetingMessage: Record, Hashable {
     let createdAt: Instant
     var answer: MeetingAnswer?
     var topic: MeetingTopic?
-    /// The user whose quota the mails count against. By default, the one who invited the recipient.
+    /// The user whose quota the emails count against. If nil, that is the user who invited the recipient.
     var author: UserID?
     var ending: Ending?
     var unknownFields = UnknownFields()

@@ -12,7 +12,7 @@ struct MeetingNoticeJob: Job {
     let user: UserID?
     /// The recipient, or in a notice to an organizer the attendee whom it is about.
     let attendee: AttendeeID
-    /// The fact's number.
+    /// The ``MeetingFact/number`` of the fact that caused this job.
     let number: UInt64
     var unknownFields = UnknownFields()
 
@@ -165,6 +165,7 @@ private struct PendingNotice {
         return try await snapshot.noticePreferences(of: attendee.invitedBy)?.language ?? .english
     }
 
+    /// The account whose email quota is charged, if any.
     private var cause: MailCause {
         let author = job.message.author ?? attendee.invitedBy
         return switch job.message.kind {
@@ -174,7 +175,8 @@ private struct PendingNotice {
         }
     }
 
-    /// A request for feedback is not tracked: its absence would tell organizers who has given some.
+    /// Tracks the delivery of invitations, changes and cancellations. A request for feedback is not tracked, because
+    /// its absence would show organizers who has already given feedback.
     private var tracking: MailTracking? {
         [.invited, .changed, .cancelled, .removed].contains(job.message.kind) ? attendee.mailTracking : nil
     }

@@ -32,7 +32,7 @@ extension MeetingReplies {
         return reply.includesFollowing && occurrence != nil ? remarks.following(answer) : nil
     }
 
-    /// Records an answer unless a later one was taken before. If no place is left, the attendee is told.
+    /// Records an answer unless a later one was recorded before. If no place is left, the attendee is notified.
     private func record(
         _ reply: MeetingReply,
         stamp: Instant?,
@@ -56,7 +56,7 @@ extension MeetingReplies {
             let message = MeetingMessage(.full, about: view.meeting, occurrence: nil, at: view.now)
             refusal = MeetingNoticeJob(message, to: attendee, number: try await meetings.services.ids.mint(1)[0])
         }
-        // A crash before this commit fails the request, and the mail is offered again.
+        // A crash before this commit fails the request, and the email is offered again.
         _ = try await database.transact { txn in
             if let entry {
                 var history = try await txn.record(ReplyHistory.self, at: key)?.record ?? ReplyHistory()

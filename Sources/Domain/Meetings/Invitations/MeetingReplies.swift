@@ -3,14 +3,14 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Takes the replies that attendees and their calendars mail to the `ORGANIZER` address of their invitation.
+/// Handles the replies that attendees and their calendars email to the `ORGANIZER` address of their invitation.
 ///
-/// That address is signed and names the attendee, so it is their credential, like the link in their mail. The sender
-/// does not matter: it is easy to forge, and often an alias of the invited address.
+/// That address is signed and names the attendee, so it is their credential, like the link in their invitation. The
+/// sender does not matter: it is easy to forge, and often an alias of the invited address.
 ///
 /// Whatever cannot be recorded as that attendee's answer becomes a message to the organizers.
 package struct MeetingReplies: Sendable {
-    /// The parts of a received mail that a meeting reads.
+    /// The parts of a received email that ``MeetingReplies`` reads.
     package struct Mail: Sendable {
         package let recipients: [String]
         package var sender: String?
@@ -20,12 +20,13 @@ package struct MeetingReplies: Sendable {
         package var calendar: String?
         /// The names of the attachments, which are not kept.
         package var files: [String] = []
+        /// Whether a program sent the email, as with an out-of-office reply.
         package var isAutomatic = false
 
         package init(recipients: [String]) { self.recipients = recipients }
     }
 
-    /// Each event of a reply takes two commits.
+    /// The most `VEVENT`s of one email that are recorded. Each takes two commits.
     private static let maxEvents = 20
 
     let meetings: Meetings
@@ -35,11 +36,11 @@ package struct MeetingReplies: Sendable {
 
     package func isReply(to recipients: [String]) -> Bool { invitation(in: recipients) != nil }
 
-    /// Records the answers in a mail, and passes the rest on to the organizers. Idempotent.
+    /// Records the answers in an email, and passes the rest on to the organizers. Idempotent.
     ///
-    /// - Returns: False if the mail needs other handling: it is not for an invitation, it is automatic and no calendar's
-    ///   reply, or its attendee was removed or has written too many messages.
-    /// - Throws: ``TransactionError``, after which the mail must be offered again.
+    /// - Returns: False if the email needs other handling: it is not for an invitation, it is automatic and not a
+    ///   calendar's reply, or its attendee has no access or has written too many messages.
+    /// - Throws: ``TransactionError``, after which the email must be offered again.
     package func take(_ mail: Mail) async throws -> Bool {
         guard let (meeting, attendee) = invitation(in: mail.recipients) else { return false }
         let caller = MeetingCaller.attendee(attendee, of: meeting)
@@ -72,14 +73,15 @@ package struct MeetingReplies: Sendable {
         try await addMessage(remarks + Self.notes(of: replies, in: mail), from: nil, as: caller)
     }
 
-    /// Returns what the attendee may have typed. Outlook has the same note in the comment and in the mail's text.
+    /// Returns what the attendee may have typed. Outlook has the same note in the comment and in the email's text.
     private static func notes(of replies: [CalendarReply], in mail: Mail) -> [String] {
         let texts = replies.compactMap(\.comment) + (hasGeneratedText(mail) ? [] : [mail.text])
         var seen: Set<String> = []
         return texts.filter { text in seen.insert(text.filter { !$0.isWhitespace }).inserted }
     }
 
-    /// Such a text would notify the organizers twice of each answer. In doubt, it counts as typed.
+    /// Returns whether a calendar program wrote the email's text. Passing it on would notify the organizers twice of
+    /// each answer. In doubt, the text counts as typed.
     private static func hasGeneratedText(_ mail: Mail) -> Bool {
         // Google Calendar has the note in the calendar part.
         if mail.calendar?.contains("PRODID:-//Google Inc//") == true, mail.text.contains("calendar.google.com") {
@@ -93,7 +95,7 @@ package struct MeetingReplies: Sendable {
         names.isEmpty ? "" : "[Files not delivered: \(names.prefix(20).joined(separator: ", "))]"
     }
 
-    /// Does nothing if there is neither a text nor a sender.
+    /// Stores the paragraphs as an ``AttendeeMessage``. Does nothing if there is neither a text nor a sender.
     private func addMessage(_ paragraphs: [String], from sender: String?, as caller: MeetingCaller) async throws {
         let text = Self.withoutTokens(paragraphs.filter { !$0.isEmpty }.joined(separator: "\n\n"))
         if text.isEmpty, sender == nil { return }
@@ -107,7 +109,7 @@ package struct MeetingReplies: Sendable {
         }
     }
 
-    /// A reply quotes the links and the address with which an organizer could act as the attendee.
+    /// Removes quoted links and signed addresses, with which an organizer could act as the attendee.
     private static func withoutTokens(_ text: String) -> String {
         let quoted = CalendarEntry.clipped(text, to: AttendeeMessage.maxCharacters)
         return quoted.replacing(#/(?:/rsvps/|/unsubscribe/|token=)[A-Za-z0-9_-]+|[A-Za-z2-7]{42,}/#, with: "…")

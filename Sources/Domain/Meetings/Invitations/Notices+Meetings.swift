@@ -261,7 +261,7 @@ extension Notices {
         ]
     )
 
-    /// A calendar cannot show that its acceptance was refused.
+    /// Sent when a calendar accepts a full meeting, because a calendar cannot show that its acceptance was refused.
     static let meetingFull = Notice(
         130,
         "meeting-full",
@@ -348,7 +348,7 @@ extension Notices {
     )
     .exempt(.recipient)
 
-    /// - Parameter mail: What a mail adds to the text.
+    /// - Parameter mail: What an email adds to the text.
     private static func words(_ title: String, _ text: String, mail: String) -> Notice.Translation {
         Notice.Translation(title, text, mail: text + "\n\n" + mail)
     }

@@ -3,7 +3,7 @@ import DomainCore
 
 /// The latest replies of an attendee's calendar, one for each occurrence and one for the whole meeting.
 ///
-/// Mail may arrive twice or out of order, and must not undo a later answer (RFC 5546, section 2.1.5). Stamps are
+/// An email may arrive twice or out of order, and must not undo a later answer (RFC 5546, section 2.1.5). Stamps are
 /// compared only with each other, because the calendar's clock may be wrong.
 struct ReplyHistory: Record, Hashable {
     /// Oldest first.

@@ -67,7 +67,7 @@ extension Meetings {
 extension Meeting {
     var isSplit: Bool { previous != nil || next != nil }
 
-    /// Unlike the status, this does not wait for the timer that ends the meeting.
+    /// Returns whether the meeting is scheduled and not over. Unlike the status, this does not wait for the timer.
     func isComing(at now: Instant) -> Bool { status == .scheduled && !MeetingTimetable(self).isOver(at: now) }
 }
 

@@ -6,7 +6,8 @@ package import KVStore
 /// Changes to an occurrence and all that follow it. The series ends before that occurrence, and a new meeting with the
 /// same attendees continues it, because one `UID` can have only one rule.
 extension Meetings {
-    /// Returns the meeting that has these occurrences afterwards: a new one, unless they are all or nothing changes.
+    /// Edits an occurrence and all that follow. Returns the meeting that has them afterwards, which is a new one unless
+    /// the occurrence is the first or nothing changes.
     ///
     /// - Parameter edit: Gets the result of ``Meeting/details(from:)``.
     /// - Throws: As ``change(_:seen:by:scope:_:)``, and `upgrade-not-finished`.

@@ -243,7 +243,7 @@ extension Meeting {
         new.link = details.link == series.link ? nil : details.link
         new.isCancelled = details.isCancelled
         new.cancelReason = details.isCancelled ? details.cancelReason : nil
-        // A correction of a time in the past asks nobody again.
+        // Correcting a time in the past does not outdate the answers.
         if level >= .meetingDates, !new.hasSameTime(as: old, in: series), timetable.zone.instant(of: start) > now {
             new.timeSequence = sequence + 1
         }

@@ -80,7 +80,7 @@ extension Meeting {
         txn.put(notes, at: key)
     }
 
-    /// For a series with a corrected start, none of whose occurrences was really held.
+    /// Deletes the earlier details after a corrected start, because none of the series' occurrences was really held.
     mutating func discardHeldDetails(in txn: Transaction) {
         for key in heldAgendaKeys { txn.delete(key) }
         heldDetails = []

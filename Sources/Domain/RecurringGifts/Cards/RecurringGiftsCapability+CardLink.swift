@@ -2,11 +2,11 @@ import DomainCore
 package import DomainNotifications
 
 extension RecurringGiftsCapability {
-    /// Adds a link to the card's page to each mail about a renewal that needs the donor.
+    /// Adds a link to the page for changing the card to each email about a failed or paused renewal.
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
         var content = MailContent()
         let notices = [Notices.recurringGiftFailed, Notices.recurringGiftPaused, Notices.recurringGiftNeedsCard]
-        // A guest cannot sign in, and gets a signed link to the gift with every mail.
+        // A guest cannot sign in, and gets a signed link to the gift in every email.
         guard notices.contains(where: { $0.rawValue == mail.notice.rawValue }), mail.user?.isGuest == false else {
             return content
         }

@@ -18,7 +18,7 @@ extension RecurringGiftsCapability: NoticeOriginProvider {
 }
 
 extension RecurringGiftsCapability: MailDecorator {
-    /// Says in a receipt's mail that the gift repeats, and where to stop it.
+    /// Adds to a receipt's email that the gift repeats, and where to end it.
     package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
         guard let donation = try await mail.receiptedDonation(), let id = donation.recurringGift,
             let gift = try await mail.snapshot.recurringGift(id, of: donation.donor)?.record, gift.status == .active

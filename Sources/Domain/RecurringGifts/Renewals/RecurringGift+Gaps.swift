@@ -3,16 +3,16 @@ import DomainDonations
 import DomainPayments
 import KVStore
 
-/// Recurring gifts after a ``DataGap``, which may have swallowed charges, changes and whole gifts.
+/// Recurring gifts after a ``DataGap``, a period whose charges, changes and new gifts may have been lost in a restore.
 extension RecurringGift {
-    /// A shorter gap is unlikely to hold a donor's change, and not worth a mail to all donors.
+    /// A shorter gap is unlikely to contain a donor's change, and does not justify an email to all donors.
     private static let longGap = Duration.hours(1)
     /// The time that a donor has to repeat a lost change.
     private static let noticePeriod = Duration.days(3)
     /// How far the gateway's clock may be behind the cluster's.
     private static let clockMargin = Duration.hours(1)
 
-    /// Names a date of this gift to the gateway.
+    /// Returns the description of one date of this gift that is stored with its charge at the payment gateway.
     func occurrence(on date: Instant) -> ChargeMemo.Occurrence {
         .init(of: id, at: date, schedule: [interval.months, interval.seconds, day].map { UInt64($0) })
     }
@@ -26,12 +26,12 @@ extension RecurringGift {
         return charge.created.map { $0.advanced(by: Self.clockMargin) >= date } ?? true
     }
 
-    /// Returns the long gap that the donor must hear of before the next donation, if any.
+    /// Returns the long gap of which the donor must be notified before the next donation, if any.
     func unannouncedGap(among gaps: DataGaps) -> DataGap? {
         gaps.recent.first { $0.until > announcedGap ?? made && $0.until.duration(since: $0.since) >= Self.longGap }
     }
 
-    /// Tells the donor that changes may be lost, and postpones the donation that is due.
+    /// Notifies the donor that changes may be lost, and postpones the donation that is due.
     mutating func announce(_ gap: DataGap, at now: Instant, in txn: Transaction) throws(TransactionError) {
         announcedGap = now
         try wait(for: date, until: now.advanced(by: Self.noticePeriod), in: txn)

@@ -60,7 +60,7 @@ extension RecurringGifts {
             _ = try await database.transact { txn in try await close(job, now, txn) }
             return
         }
-        // A rebuilt donation moves the gift to its next date, which makes this job stale.
+        // Rebuilding a lost donation moves the gift to its next date, which makes this job stale.
         let unexplained = try await unexplainedCharges(of: known)
         let gap = known.unannouncedGap(among: try await database.snapshot().dataGaps())
         let order = try await order(of: known)
@@ -98,7 +98,8 @@ extension RecurringGifts {
         if let skipped { await donations.payments?.reportSkippedRenewal(of: known.id, on: skipped) }
     }
 
-    /// Returns the latest charges of the gift's card that have no payment, or nil if the gateway cannot tell.
+    /// Returns the latest charges of the gift's card that have no payment record, or nil if the gateway cannot list
+    /// them.
     private func unexplainedCharges(of gift: RecurringGift) async throws -> [PaymentIntent]? {
         guard let card = gift.card, let payments = donations.payments else { return [] }
         // The renewal is postponed anyway, unless the payment ends just now. The new one then asks the gateway itself.
@@ -111,7 +112,7 @@ extension RecurringGifts {
         guard let card = gift.card else { return nil }
         if donations.payments?.gateway?.fault(in: gift.gift.total) != nil { return nil }
         var next = gift.gift
-        // The cause that its declaration names may have closed, and left the series.
+        // The share of the event that the Gift Aid declaration names may have ended.
         if let named = next.options.taxDetails?.giftAid?.event, !next.allocations.contains(where: { $0.event == named })
         {
             next.options.taxDetails?.giftAid = nil
@@ -131,6 +132,7 @@ extension RecurringGifts {
         try await txn.update(gift, replacing: old)
     }
 
+    /// Pauses the gift because one of its events is closed or over.
     private func close(_ job: Renewal<some RenewalPayer>, _ now: Instant, _ txn: Transaction) async throws {
         guard let old = try await job.due(in: txn) else { return }
         var gift = old

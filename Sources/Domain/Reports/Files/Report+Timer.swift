@@ -2,7 +2,7 @@ import DomainCore
 import KVStore
 
 extension Report {
-    /// Ends a lease, expires the report, and finally deletes its record.
+    /// Ends a slice's lease, later expires the finished report, and finally deletes its record.
     static let lifetimeTimer = RecordTimer<Self>(
         JobKind(181, "report-timer"),
         subject: { $0.id.rawValue },

@@ -8,15 +8,16 @@ import KVStore
 
 /// Runs one ``ReportSlice``.
 struct ReportWorker {
-    /// Well within the claim of a call job.
+    /// The working time of one slice. It is well within the time for which a node claims a call job.
     private static let sliceLength = Duration.seconds(15)
     private static let checkpointInterval = Duration.seconds(2)
-    /// Rendering makes no commits, and may queue behind other reports.
+    /// The lease while a PDF file is rendered. Rendering makes no commits, and may queue behind other reports.
     private static let printingLease = Duration.minutes(3)
     private static let partsPerCommit = 4
     /// Rows are encoded in small groups, because a batch of wide rows could take much memory.
     private static let rowsPerGroup = 500
-    /// A simulated store may keep snapshots for only ten seconds, so a report that stayed stepwise might never finish.
+    /// The number of slices that use the test setting `reports.stepwise`. A simulated store may keep snapshots for only
+    /// ten seconds, so a report that stayed stepwise might never finish.
     private static let stepwiseSlices: UInt64 = 14
 
     /// The report is no longer this slice's.
@@ -149,7 +150,7 @@ struct ReportWorker {
 
     private mutating func suspend(_ writer: inout ReportWriter) async throws {
         try await checkpoint(&writer)
-        // Before the next slice is scheduled, because it may start at once.
+        // The writer is kept before the next slice is scheduled, because that slice may start at once.
         let next = ReportSlice(slice.report, generation: slice.generation + 1)
         await reports.suspended.keep(writer, for: next, at: now)
         try await commit { [now] report, txn in try report.handOver(at: now, in: txn) }
@@ -214,7 +215,8 @@ struct ReportWorker {
 }
 
 extension Report {
-    /// Doubles after each interruption, because the cause may be a step that takes longer than the lease.
+    /// The length of a slice's lease. It doubles after each of the first three interruptions, because their cause may
+    /// be a step that takes longer than the lease.
     fileprivate var lease: Duration { .seconds(10 << min(interruptions, 3)) }
 }
 

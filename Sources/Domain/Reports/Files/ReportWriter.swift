@@ -21,7 +21,7 @@ struct ReportWriter: Sendable {
     private var tableBytes = 0
     /// Nil unless it is a default report.
     private var totals: ReportTotals?
-    /// The columns of a PDF file. That of a default report has no ids.
+    /// The indexes of the columns that a PDF file shows. A default report omits its ids.
     private let printed: [Int]
 
     /// Bounds the memory and the rendering time of a PDF file whose cells are long.
@@ -117,7 +117,7 @@ struct ReportWriter: Sendable {
         )
     }
 
-    /// The author of a query names its columns.
+    /// Returns a column's heading. A custom query keeps the names that its author gave.
     private func title(of column: String) -> String {
         totals == nil ? column : DefaultReport.heading(of: column)
     }

@@ -5,9 +5,9 @@ import DomainQueries
 import KVStore
 
 extension ReportsCapability {
-    /// Adds the file and its warnings to the mail about a report, or says why the file is missing.
+    /// Adds the file and its warnings to the email about a report, or says why the file is missing.
     ///
-    /// A mail can wait for days, so the recipient's right is checked at each attempt.
+    /// An email can wait for days, so the recipient's right to the report is checked at each attempt.
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
         if mail.subject.type == ScheduleHandover.subjectType { return ScheduleHandover.mailContent(for: mail) }
         let snapshot = mail.snapshot
@@ -43,7 +43,7 @@ extension Report {
 private enum AttachmentFate {
     case attached
     case tooLarge
-    /// The address may be mistyped, and the file names donors.
+    /// The recipient's address is not confirmed. It may be mistyped, and the file names donors.
     case unconfirmed
 
     init(_ report: Report, to user: User, at address: String) {

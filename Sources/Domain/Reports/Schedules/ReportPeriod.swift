@@ -2,7 +2,8 @@ package import DomainCalendar
 package import DomainCore
 import DomainQueries
 
-/// The time that a slot's report covers. The raw values are persisted.
+/// The time that a scheduled report covers. `day` to `year` and `quarter` mean the last whole period before the slot.
+/// The raw values are persisted.
 package enum ReportPeriod: UInt64, Hashable, Sendable, CaseIterable {
     case day = 1
     case week = 2

@@ -16,7 +16,7 @@ package struct ReportSchedules: Sendable {
         package var source: ReportSource
         package var format: ReportFormat
         package var start: LocalDateTime
-        /// Nil for the organization's.
+        /// Nil for the organization's time zone.
         package var timeZone: String?
         package var recurrence: String?
         package var period: ReportPeriod

@@ -11,7 +11,7 @@ struct ReportSlotTimer: Job {
     let schedule: ReportScheduleID
     /// The job does nothing unless this is still the schedule's `nextAt`.
     let due: Instant
-    /// Runs before `due`, and only moves the timer if new time zone rules have made the slot earlier.
+    /// A recheck runs before `due`, and only moves the timer if new time zone rules have made the slot earlier.
     fileprivate var isRecheck = false
     var subject: UInt64 { schedule.rawValue }
     /// A recheck has its own identity, so that verification does not take it for the timer.

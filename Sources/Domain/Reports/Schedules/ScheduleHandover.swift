@@ -3,7 +3,7 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Passes a former organizer's schedules to an owner. They are paused, because nobody vouches for their recipients.
+/// Passes a former organizer's schedules to an owner, and pauses them until their recipients are confirmed.
 struct ScheduleHandover: Sendable {
     static let subjectType = "report-schedules"
 
