@@ -17,7 +17,7 @@ package struct SecurityPolicy: Hashable, Sendable {
     package var hasStrictStaffLogins = false
     /// Whether only approved organizers appear on the start page and in its search.
     @Adjustable package var listsApprovedOnly = false
-    /// Whether `/metrics` requires an operator's token.
+    /// Whether `/metrics` requires an admin's token or an API key with the scope `metrics`.
     package var metricsRequireToken = false
     /// Whether an operator's password works only in a request that no proxy has forwarded.
     package var refusesProxiedOperators = false

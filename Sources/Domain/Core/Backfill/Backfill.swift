@@ -21,9 +21,9 @@ package struct Backfill: Hashable, Sendable {
         case readable
     }
 
-    /// It is stored, so it never changes.
+    /// The name is stored, so it must never change.
     package let name: String
-    /// The feature level at which it starts.
+    /// The feature level at which the backfill starts.
     package let level: FeatureLevel
     package let stateKey: DomainKey
     private let completionField: Int
@@ -55,6 +55,7 @@ package struct Backfill: Hashable, Sendable {
 
     var progressKey: DomainKey { DomainKey(.backfillProgress, in: Bucket(0)).appending(name) }
 
+    /// Decodes the entry at ``stateKey``. A missing entry means that the backfill has not started.
     package func state(from entry: StoredEntry?) throws(TransactionError) -> State {
         guard let entry else { return .disabled }
         let fields = try Stored<AnyRecord>(entry, at: stateKey.bytes).record.unknownFields.fields

@@ -39,7 +39,7 @@ package struct BackfillStatus: Hashable, Sendable {
     package let state: Backfill.State
     /// The share of the buckets that were scanned.
     package let percent: Int
-    /// The records scanned, while it runs.
+    /// The records scanned, while the backfill runs.
     package let rows: UInt64?
     /// The error of the last step, if that failed.
     package let lastError: String?

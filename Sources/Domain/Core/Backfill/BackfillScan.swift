@@ -15,7 +15,7 @@ package struct BackfillScan: Sendable {
     let prerequisites: [Backfill]
     let visit: Visitor
 
-    /// - Parameter tables: The first of its declarations is scanned.
+    /// - Parameter tables: The scan reads only the first of these declarations.
     package init(
         _ backfill: Backfill,
         over tables: some DeclaredTables,
@@ -72,7 +72,7 @@ private struct IndexBuilder {
                 }
             }
         } catch TransactionError.refused(.checkFailed, _) {
-            // A writer adds only the entries that differ, so a changed record still needs its others.
+            // A writer adds only the entries that differ, so a changed record may still lack its other entries.
             try await retry(batch.map(\.record.key), in: database)
         }
     }

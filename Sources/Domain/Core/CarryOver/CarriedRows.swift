@@ -2,7 +2,7 @@ import KVStore
 
 /// The first rows of a live cluster, while ``CarryOver`` collects them.
 ///
-/// Each has the version of the row that it comes from, because some records take their creation time from it.
+/// Each row has the version of the row that it comes from, because some records take their creation time from it.
 package struct CarriedRows {
     /// An Ed25519 key pair.
     package typealias SigningKey = (secret: [UInt8], publicKey: [UInt8])
@@ -13,14 +13,15 @@ package struct CarriedRows {
     var leftBehind: Set<String> = []
     var finalSteps: [(inout CarriedRows) -> Void] = []
 
-    /// Guest users exist only for their gifts and tickets. An unfinished erasure would lose its job.
+    /// Returns whether a user's rows are carried over. Guest users are not, because they exist only for their test
+    /// gifts and tickets. Erased users are not, because an unfinished erasure would lose its job.
     package func keeps(_ user: UserID) -> Bool { !user.isGuest && !erasedUsers.contains(user) }
 
     package mutating func keep(_ row: ScannedEntry) throws {
         entries[row.keyBytes] = StoredEntry(.bytes(try row.bytes()), version: row.version)
     }
 
-    /// - Parameter key: Nil for the row's own.
+    /// - Parameter key: Nil for the key of `row`.
     package mutating func put(_ record: some Record, at key: DomainKey? = nil, from row: ScannedEntry) {
         entries[key?.bytes ?? row.keyBytes] = StoredEntry(.bytes(record.encoded), version: row.version)
     }

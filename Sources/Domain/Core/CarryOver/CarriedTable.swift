@@ -3,7 +3,7 @@ package protocol CarryOverProvider: Capability {
     static var carriedTables: [CarriedTable] { get }
     /// Tables with people's work that cannot be carried, each with a description. The operator is told of their rows.
     static var tablesToSetUpAgain: [String: String] { get }
-    /// Tables with test money, activity or derived data.
+    /// Tables that are dropped without notice, because they hold test money, activity or derived data.
     static var droppedTables: [String] { get }
 }
 
@@ -18,7 +18,7 @@ package struct CarriedTable: Sendable {
     let name: String
     let carry: @Sendable (ScannedEntry, inout CarriedRows) throws -> Void
 
-    /// - Parameter name: That of the ``TableDeclaration``.
+    /// - Parameter name: The name in the table's ``TableDeclaration``.
     package init(_ name: String, carry: @escaping @Sendable (ScannedEntry, inout CarriedRows) throws -> Void) {
         self.name = name
         self.carry = carry

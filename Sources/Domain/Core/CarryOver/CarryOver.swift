@@ -1,6 +1,7 @@
 package import KVStore
 
-/// Reduces the rows of a rehearsal to what its organizers have set up, as the first data of a live cluster.
+/// Reduces the rows of a rehearsal (a cluster in test mode) to what its organizers have set up, as the first data of a
+/// live cluster.
 ///
 /// A ``CarryOverProvider`` must list every table, so a new one neither brings test money along nor vanishes unnoticed.
 package struct CarryOver {
@@ -12,7 +13,7 @@ package struct CarryOver {
         "outbox", "backfill-progress", "incidents",
     ]
 
-    /// The tables that no capability lists. A row of one fails the carry-over.
+    /// The tables that no capability lists. A row in such a table fails the carry-over.
     package let unlistedTables: Set<String>
     private let descriptions: [String: String]
     private var leftBehind: Set<String> = []
@@ -25,7 +26,8 @@ package struct CarryOver {
     private var namespaceRows: [EntryPage.Entry] = []
     private var erasedUsers: Set<UserID> = []
 
-    /// - Precondition: Every listed table is declared and listed once. A carried one has no timers: jobs are not carried.
+    /// - Precondition: Every listed table is declared and listed once. A carried table has no timers, because jobs are
+    ///   not carried.
     package init(_ capabilities: [any Capability.Type]) {
         let providers = capabilities.compactMap { $0 as? any CarryOverProvider.Type }
         let all = CarriedTable.unchanged("backfill-states") + providers.flatMap { $0.carriedTables }

@@ -2,14 +2,16 @@ package import KVStore
 
 /// A problem that only the operator can remove. `galactl doctor` and the console show it, and admins are notified.
 ///
-/// It is open until it is resolved, or has not been raised again for its kind's lifetime.
+/// An incident is open until it is resolved, or until it has not been raised again for its kind's lifetime.
 package struct Incident: Record, Hashable {
+    /// What all incidents with one cause share: the severity, the title and the remedy.
     package struct Kind: Hashable, Sendable {
         /// The name of `doctor`'s check.
         package let name: String
         let severity: Severity
         let title: String
         package let remedy: String
+        /// How long an incident stays open after it was last raised.
         let lifetime: Duration
 
         package init(
@@ -38,13 +40,14 @@ package struct Incident: Record, Hashable {
     package static let keys = DomainKey(.incidents, in: Bucket(0))
 
     package let name: String
-    /// Tells incidents of one kind apart.
+    /// Distinguishes the incidents of one kind, such as those of different nodes.
     package let subject: String
     package let severity: Severity
     package let title: String
     package let detail: String
     package let remedy: String
     package fileprivate(set) var since: Instant
+    /// The time at which the incident closes unless it is raised again.
     package fileprivate(set) var until: Instant
     /// The time by which the operator must act. It replaces the kind's lifetime.
     package let deadline: Instant?
@@ -73,7 +76,7 @@ package struct Incident: Record, Hashable {
 
     package func isOpen(at now: Instant) -> Bool { now < until }
 
-    /// Whether the record is neither shown nor holds back a notification.
+    /// Whether the record can be deleted: the incident is closed, and no longer suppresses a repeated notification.
     package func isObsolete(at now: Instant) -> Bool { !isOpen(at: now) && mayNotify(at: now) }
 
     fileprivate func mayNotify(at now: Instant) -> Bool {
@@ -141,7 +144,7 @@ extension Transaction {
 
     /// Closes an incident, if there is one.
     package func resolve(_ kind: Incident.Kind, subject: String = "") async throws(TransactionError) {
-        // Not the current time, which is still to come on a node whose clock lags.
+        // The current time would not do, because it is still in the future on a node whose clock lags.
         let closed = Instant(milliseconds: 0)
         guard var incident = try await incident(kind, subject: subject), incident.until != closed
         else { return }

@@ -1,4 +1,4 @@
-/// Notifies every admin of a new incident, and deletes obsolete ones. These jobs share a serial queue.
+/// Notifies every admin of a new incident, and deletes obsolete incidents. These jobs share a serial queue.
 ///
 /// `DomainNotifications` has the handler.
 package struct IncidentRaised: Job {

@@ -9,7 +9,7 @@ package actor Incidents {
 
     private struct Entry {
         let incident: Incident
-        /// Whether the store lacks it.
+        /// Whether the incident is only in this node's memory, and still has to be stored.
         var isLocal = false
     }
 
@@ -25,6 +25,7 @@ package actor Incidents {
     /// Sets the function that logs incidents.
     package func onRaise(_ log: @escaping @Sendable (Incident) -> Void) { self.log = log }
 
+    /// Opens or extends an incident. A repetition within a minute is neither logged nor stored again.
     package func raise(_ kind: Incident.Kind, subject: String = "", _ detail: String) async {
         let now = services.now
         let incident = Incident(kind, subject: subject, detail, at: now)

@@ -1,11 +1,12 @@
 package import KVStore
 
-/// Slows a node's background work while its requests queue. The work calls ``pause()`` after each step: a mail, a batch
-/// of an import or a report, or a page of a backfill.
+/// Slows a node's background work while its requests queue. The work calls ``pause()`` after each step: the delivery of
+/// a notification, a batch of an import or a report, or a page of a backfill.
 ///
-/// Requests queue if some of them are slow, and so is a timestamp, which passes through the same task pool and main
-/// loops. Either alone is no reason to yield: a request may wait for the payment gateway, and a busy store may still
-/// serve all requests in time. A node whose requests queue also asks the others to yield, through an ``OverloadNotice``.
+/// The pacer concludes that requests queue if some of them are slow and its probe is slow too. The probe fetches a
+/// timestamp, which passes through the same task pool and main loops. Neither sign is enough by itself: a request may
+/// wait for the payment gateway, and a busy store may still serve all requests in time. A node whose requests queue
+/// also asks the others to yield, through an ``OverloadNotice``.
 ///
 /// While requests queue, the spacing between steps doubles; while they do not, it shrinks to nothing. Steps get their
 /// turns in order of arrival, and both the spacing and a single pause are capped, so no work starves.
@@ -32,9 +33,10 @@ package actor BackgroundPacer {
         }
     }
 
-    /// Well within the lease of a report and of the maintenance tasks.
+    /// The longest pause. It is well within the leases of a report and of the maintenance tasks.
     static let maxPause = Duration.seconds(2)
-    /// For calls, which hold no lease while they pause. Many of them run at once, so each has to wait longer.
+    /// The longest pause of a call job, which holds no lease while it pauses. Many calls run at once, so each waits
+    /// longer.
     static let maxCallPause = Duration.seconds(4)
     private static let spacings = Duration.milliseconds(5)...Duration.milliseconds(250)
     private static let probeInterval = Duration.milliseconds(250)
@@ -56,7 +58,7 @@ package actor BackgroundPacer {
     private var lastNotice: (readAt: MonotonicTime, isPosted: Bool)?
     private var lastAdjustment: MonotonicTime
     private var isProbing = false
-    /// The latency of the network, which is no sign of load.
+    /// The lowest latency of any probe. It is due to the network, and does not indicate load.
     private var fastestProbe: Duration?
     private var spacing = Duration.zero
     private var lastTurn: MonotonicTime

@@ -7,10 +7,10 @@ struct BatchDelay {
     static let targetBatchSize = 64
     /// The maximum number of waits between two commits.
     private static let maxWaits = 2
-    /// Longer than all waits for one batch.
+    /// The time without commits after which a lane counts as idle. It is longer than all waits for one batch.
     fileprivate static let idlePeriod = Duration.seconds(3)
 
-    /// One second on average. It varies by home, so that homes do not all commit at the same time.
+    /// The longest wait, one second on average. It varies by home, so that homes do not all commit at the same time.
     private let maxWait: Duration
     private var waitsLeft = 0
     /// Nil after an idle period.
@@ -50,7 +50,7 @@ struct BatchDelay {
 
 /// Counts the jobs since the last idle period. On a quiet site, no job waits for others.
 struct JobStreak {
-    /// More than the jobs of one gift.
+    /// The number of jobs from which a streak is long. One gift causes fewer jobs than this.
     private static let longCount = 8
 
     private var count = 0

@@ -8,7 +8,7 @@ import KVStore
 struct BatchLimit {
     private static let maxOperations = Double(TransactionLimits.operations) * 0.9
 
-    /// By kind.
+    /// The estimated operations for each byte of a job, by the job's kind.
     private var operationsPerByte: [UInt8: Double] = [:]
 
     /// Returns how many of the first jobs are expected to fit: at least one.
@@ -24,7 +24,7 @@ struct BatchLimit {
     /// Records the operations of each part of a batch, whether or not it can be committed. An estimate rises at once, and
     /// falls gradually.
     ///
-    /// - Parameter parts: Each has jobs of one kind.
+    /// - Parameter parts: Each part has jobs of one kind.
     mutating func measured(_ parts: [[StoredJob]], _ operations: [Int]) {
         var totals: [UInt8: (operations: Double, size: Double)] = [:]
         for (jobs, count) in zip(parts, operations) {

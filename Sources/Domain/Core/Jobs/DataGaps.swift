@@ -5,12 +5,14 @@ extension FeatureLevel {
     package static let dataGaps: FeatureLevel = 4
 }
 
-/// A period whose writes may be missing, although the world has seen their effects.
+/// A period whose writes may be missing, although they have had effects outside the cluster, such as emails and
+/// charges.
 package struct DataGap: Record, Hashable {
     /// The time of the backup if ``isExact``. Otherwise the earliest write that is known to be lost, or ``until``.
     package private(set) var since: Instant
     /// When the cluster went on with the remaining data.
     package let until: Instant
+    /// Whether the start of the gap is known, as it is after a restore.
     package let isExact: Bool
     /// The number of its card payments that were rebuilt from the gateway.
     package private(set) var rebuiltPayments: UInt64 = 0
@@ -53,7 +55,7 @@ package struct DataGap: Record, Hashable {
 /// The gaps in the history of this data. A backup keeps them.
 ///
 /// A restore and a recovery from a lost majority each record one. A node that was started from an old disk image does
-/// not know it, so a charge without a payment records one too.
+/// not know that it lacks data, so a charge at the gateway that has no stored payment records a gap too.
 package struct DataGaps: Record, Hashable {
     fileprivate static let key = DomainKey(.settings, in: Bucket(0)).appending("gaps")
     private static let maxCount = 32

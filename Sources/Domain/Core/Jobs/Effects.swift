@@ -5,12 +5,12 @@ extension Table {
     package static let settings = Table(0x07)
 }
 
-/// A stored operator switch that controls whether mail, text messages and webhook requests leave the cluster.
+/// A stored operator switch that controls whether call jobs (see ``JobHandler``) run. They send emails, text and push
+/// messages and webhook requests, and call the payment gateway. Imports and reports also run as call jobs.
 ///
 /// A cluster that runs on a copy of the data must not contact users, because the original may still be running or may
 /// already have done so. The switch therefore records the cluster it was set for. In a cluster with a different
-/// `cluster.id`, all calls are held until an operator releases them. Held jobs wait and are not lost. This includes
-/// jobs that call the payment gateway.
+/// `cluster.id`, all calls are held until an operator releases them. Held jobs wait and are not lost.
 public struct Effects: Sendable {
     private let services: Services
     private let cluster: String
@@ -115,6 +115,7 @@ public struct Effects: Sendable {
     /// Returns whether the data is a copy for which no operator has released calls yet.
     package func isCopy(_ setting: Setting) -> Bool { setting.isCopy || setting.cluster != cluster }
 
+    /// Stores a new mode. The mode `run` also releases a copy of the data.
     package func write(
         _ mode: Mode,
         _ comment: String?,

@@ -4,8 +4,8 @@ package import KVStore
 package struct JobGroup: Sendable {
     /// The node's estimate of cluster time.
     package let now: Instant
-    /// Never a slice: timers, deliveries and the jobs that an erasure drops are looked for in whole homes. If the
-    /// group ``spansHomes``, it is that of the first job.
+    /// The whole home of the jobs, never a slice, because timers, deliveries and the jobs that an erasure drops are
+    /// looked for in whole homes. If the group ``spansHomes``, this is the home of the first job.
     package let home: Home
     /// A snapshot taken at the start of the run.
     package let snapshot: Snapshot
@@ -33,7 +33,7 @@ package struct JobGroup: Sendable {
         try await ids.mint(at: Array(repeating: home, count: count)).sorted()
     }
 
-    /// Returns a new id for each home, in the same order. Those of one home ascend.
+    /// Returns a new id for each home, in the same order. The ids of one home are in ascending order.
     package func mint(at homes: [Home]) async throws -> [UInt64] {
         let minted = try await ids.mint(at: homes)
         var unused = Dictionary(zip(homes, minted).map { ($0, [$1]) }, uniquingKeysWith: +).mapValues {

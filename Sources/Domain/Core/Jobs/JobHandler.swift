@@ -4,8 +4,11 @@ public import KVStore
 public struct JobHandler: Sendable {
     public let kind: JobKind
     private(set) var work: Work
+    /// See ``sharingCommits()``.
     private(set) var sharesCommits = false
+    /// See ``reading(_:_:)``.
     private(set) var usualReads: (@Sendable (_ content: [UInt8]) -> [DomainKey])?
+    /// See ``givingUp(_:_:)``.
     private(set) var giveUp: (@Sendable (_ content: [UInt8], Instant, Transaction) throws -> [UInt8])?
 
     fileprivate var isBatched: Bool { if case .commit(.together) = work { true } else { false } }

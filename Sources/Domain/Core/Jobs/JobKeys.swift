@@ -79,6 +79,7 @@ public struct JobIdentity: Hashable, Sendable {
 struct StoredJob: Hashable, Sendable {
     let home: Home
     let due: Instant
+    /// The job's kind, subject and revision.
     let place: JobIdentity
     let record: JobRecord
     /// The commit timestamp. While it is unchanged, no other worker has touched the job.

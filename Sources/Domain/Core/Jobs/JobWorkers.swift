@@ -23,17 +23,18 @@ public actor JobWorkers {
     package let handlers: JobHandlers
     let dependencies: Dependencies
     let effects: EffectsGate
-    /// By kind of call.
+    /// The shared commits of each kind of call that has them.
     let sharedCommits: [UInt8: SharedCommits]
     private var homes: Set<Home> = []
     private var slices: [Home] = []
     /// Nil while a read is under way.
     private var passesUntilSliceRead: Int? = 0
-    /// By the first home of each worker.
+    /// The health of each worker, by its first home.
     private var states: [Home: HomeState] = [:]
-    /// They outlive a worker whose partition has only split or merged.
+    /// The takeover of each home. It outlives a worker whose partition has only split or merged.
     private var takeovers: [Home: Takeover] = [:]
     private var permits: [UInt8: CallPermits] = [:]
+    /// Whether the permit of ``acquireLastAttemptPermit()`` is taken.
     private var hasLastTry = false
     /// The totals since startup.
     public private(set) var counts = JobCounts()
@@ -127,6 +128,7 @@ public actor JobWorkers {
         return groups.map(\.homes)
     }
 
+    /// Forgets the worker of these homes, so that the next pass starts a new worker for those that this node leads.
     func leave(_ left: [Home]) {
         for home in left {
             homes.remove(home)
@@ -166,7 +168,7 @@ public actor JobWorkers {
 
     // MARK: Call permits
 
-    /// Waits until the least of the wanted permits for calls of a kind are free, and returns the number acquired.
+    /// Waits until at least `wanted.lowerBound` permits for calls of a kind are free, and returns the number acquired.
     func acquirePermits(_ wanted: ClosedRange<Int>, of kind: UInt8, limit: Int) async -> Int {
         await withCheckedContinuation { permits[kind, default: CallPermits(free: limit)].acquire(wanted, $0) }
     }

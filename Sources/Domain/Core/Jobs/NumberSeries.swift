@@ -1,12 +1,12 @@
 package import KVStore
 
-/// Keeps the numbers of documents unique across a ``DataGap``, in which an unknown part of their series was given out.
+/// Keeps the numbers of documents unique across a ``DataGap``, in which an unknown number of them may have been issued.
 ///
 ///     … 41, 42 │ gap: 43, 44, … │ 100001, 100002, …
 package enum NumberSeries {
     /// A new series begins after a multiple of this. At least half as many numbers are skipped.
     package static let length: UInt64 = 100_000
-    /// A restore and a recovery both take longer, so a series in constant use need not read the gaps.
+    /// A restore and a recovery both take longer than this, so a series in constant use need not read the gaps.
     private static let shortestGap = Duration.seconds(30)
 
     /// Returns whether `number` can be the first of a series, so that it needs no predecessor.

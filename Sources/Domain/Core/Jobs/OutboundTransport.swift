@@ -1,9 +1,9 @@
-/// Makes outbound calls: mail, and HTTP requests to providers and webhook receivers.
+/// Makes outbound calls: emails, and HTTP requests to providers and webhook receivers.
 ///
 /// A call runs outside any transaction and may take up to ``OutboundLimits/callSeconds``. It never throws: every outcome
 /// is a ``CallResult``.
 public protocol OutboundTransport: Sendable {
-    /// Submits one mail to the mail server.
+    /// Submits one email to the mail server.
     func send(_ mail: OutgoingMail) async -> CallResult
     /// Sends one HTTP `POST`. Redirects are not followed.
     func post(_ request: OutgoingPost) async -> CallResult
@@ -77,8 +77,8 @@ public enum CallResult: Hashable, Sendable {
     case refusedForNow(reason: String, retryAfter: Duration? = nil)
     /// All data was sent but no response arrived, so the outcome is unknown.
     case unanswered(reason: String)
-    /// A permanent failure: SMTP 5xx for this mail or its recipient, HTTP 410, or a forbidden address. `isRecipient` is
-    /// true if the mail server named the recipient's mailbox as unknown.
+    /// A permanent failure: SMTP 5xx for this email or its recipient, HTTP 410, or a forbidden address. `isRecipient`
+    /// is true if the mail server named the recipient's mailbox as unknown.
     case refusedForGood(reason: String, isRecipient: Bool = false)
 
     /// The failure reason for the delivery log, or nil on success.

@@ -21,6 +21,7 @@ package struct OverloadNotice: Sendable {
         _ = try? await database.transact(patience: .seconds(2)) { $0.put([1], at: Self.key) }
     }
 
+    /// Returns whether any node has reported an overload within the period.
     package func isPosted(within period: Duration) async -> Bool {
         guard database.level >= .overloadNotices, let snapshot = try? await database.snapshot(patience: .seconds(1)),
             let posted = try? await snapshot.get(Self.key)

@@ -13,7 +13,8 @@ extension PartitionWorker {
     static let claim = Duration.seconds(2 * OutboundLimits.callSeconds)
     /// The holder of a claim stops working on it this long before it expires.
     private static let claimMargin = Duration.seconds(2)
-    /// A result is first recorded at the snapshot of its call, unless the store may soon stop keeping that.
+    /// A result is first recorded at the snapshot of its call, unless that snapshot is older than this, and the store
+    /// may soon drop it.
     private static let maxReusedSnapshotAge = Duration.seconds(5)
 
     enum CallProgress {

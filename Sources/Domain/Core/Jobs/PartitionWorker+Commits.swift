@@ -7,9 +7,10 @@ extension PartitionWorker {
 
     /// The maximum number of jobs per commit.
     static let batch = 50
-    /// The same if all are batchable or shared.
+    /// The maximum number of jobs per commit if all of them are batchable or shared.
     private static let maxBatchableJobs = 140
-    /// Under overload, a batch that times out is planned again, which adds to the overload.
+    /// The timeout of a shared commit. It is long because a batch that times out is planned again, which adds to an
+    /// overload.
     private static let sharedCommitTimeout = Duration.seconds(15)
     /// The interval at which a home's lane checks whether the shared lane has released the home.
     private static let handoverInterval = Duration.milliseconds(10)
@@ -57,11 +58,12 @@ extension PartitionWorker {
         handlers.sharesCommits(job.place.kind) && !isSuspect(job, now)
     }
 
+    /// Returns whether a home has due commit jobs that do not belong to the shared lane.
     func hasOwnJobs(_ home: Home, at now: Instant) -> Bool {
         !dueCommits(in: [home], at: now, limit: 1) { !isShared($0, now) }.isEmpty
     }
 
-    /// Returns the due jobs for one commit, without suspects.
+    /// Returns the due jobs for one commit, without the jobs that may have crashed a node.
     func nextBatch(in homes: [Home], at now: Instant, where isIncluded: (StoredJob) -> Bool) -> [StoredJob] {
         fitting(dueCommits(in: homes, at: now, limit: Self.maxBatchableJobs) { !isSuspect($0, now) && isIncluded($0) })
     }

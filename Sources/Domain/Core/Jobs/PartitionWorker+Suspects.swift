@@ -124,7 +124,8 @@ extension PartitionWorker {
         await releaseDependents(ofDead: job)
     }
 
-    /// This has its own commit, so that a crash in it cannot repeat. If it fails, they wait for the job's replay.
+    /// Releases what waits for a dead job: see ``JobHandler/givingUp(_:_:)``. The release has its own commit, so that a
+    /// crash in it cannot repeat. If it fails, the dependents wait until an operator replays the job.
     private func releaseDependents(ofDead job: StoredJob) async {
         guard let release = handlers[job.place.kind]?.giveUp else { return }
         let key = job.place.deadKey(at: job.home)

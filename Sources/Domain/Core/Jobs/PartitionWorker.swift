@@ -19,9 +19,9 @@ actor PartitionWorker {
 
     /// The long-poll timeout. It bounds how long a worker takes to notice that it must stop.
     private static let pollTimeout = Duration.seconds(3)
-    /// The same for homes in which nothing happens. Each poll ends the quiescence of their partition.
+    /// The long-poll timeout for homes in which nothing happens. Each poll ends the quiescence of their partition.
     private static let idlePollTimeout = Duration.seconds(20)
-    /// The same while a lane runs. It may end with jobs to retry, which no change announces.
+    /// The long-poll timeout while a lane runs. The lane may end with jobs to retry, which no change announces.
     private static let lanePollTimeout = Duration.seconds(1)
     /// The pause between polls while the shared lane is busy. Its jobs wait for a batch anyway.
     private static let busyPollPause = Duration.milliseconds(300)
@@ -43,7 +43,7 @@ actor PartitionWorker {
     var lanes: Set<Lane> = []
     var batchDelays: [Lane: BatchDelay] = [:]
     var batchLimit = BatchLimit()
-    /// The jobs of the shared lane.
+    /// Counts the recent jobs of the shared lane.
     var streak = JobStreak()
     /// The homes in the shared lane's current batch.
     var sharingHomes: Set<Home> = []
@@ -153,7 +153,8 @@ actor PartitionWorker {
         }
     }
 
-    /// A home's own lane often runs a chain of jobs, each of which would wait for the next poll.
+    /// Whether to pause between polls, so that jobs gather for the shared lane. It is false while a home's own lane
+    /// runs, because that lane often runs a chain of jobs, each of which would wait for the next poll.
     private var isGathering: Bool {
         isBusy && !isBehind && !lanes.contains { if case .home = $0 { true } else { false } }
     }
@@ -162,7 +163,8 @@ actor PartitionWorker {
     var isBusy: Bool { services.pacer != nil && streak.isLong(at: services.now) }
 
     /// Returns the time by which jobs are due. The node's estimate can be ahead after a failover, so it makes no job
-    /// due unless the store has confirmed that time. For a job that was due when it was written, the change feed has.
+    /// due unless the store has confirmed that time. For a job that was due when it was written, the change feed has
+    /// already confirmed the time.
     func confirmedNow() async throws -> Instant {
         let estimate = services.now
         confirmedTime = max(confirmedTime, cursor?.instant ?? confirmedTime)

@@ -4,7 +4,7 @@ package import KVStore
 ///
 /// The hold ends when a verification of a later timestamp passes, or when an operator releases the effects without one.
 package struct RecoveryHold: Record, Hashable {
-    /// It is stored for the nodes that join later, which do not know of the recovery.
+    /// The time of the latest recovery. It is stored for the nodes that join later, which do not know of the recovery.
     private var recoveredAt = Timestamp.zero
     private var verifiedAt = Timestamp.zero
     package var unknownFields = UnknownFields()
@@ -51,7 +51,7 @@ package struct RecoveryHold: Record, Hashable {
         txn.put(hold, at: key)
     }
 
-    /// Ends the hold, unless the timestamp that has passed is from before the recovery.
+    /// Ends the hold, unless the snapshot that has passed verification is from before the recovery.
     package static func end(verifiedAt timestamp: Timestamp, in database: Database) async throws {
         guard database.level >= .dataGaps else { return }
         _ = try await database.transact { txn in

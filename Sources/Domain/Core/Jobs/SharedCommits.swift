@@ -2,8 +2,8 @@ import KVStore
 
 /// Lets the calls of one kind share the commits that record their results.
 ///
-/// While calls keep ending, the first caller of a partition waits briefly, and then commits for all who have joined it.
-/// If that fails, each caller commits alone and gets its own error.
+/// While calls keep ending, the first caller of a partition waits briefly, and then commits for all callers that have
+/// joined it. If that fails, each caller commits alone and gets its own error.
 actor SharedCommits {
     private static let maxDelay = Duration.milliseconds(250)
     private static let delayStep = Duration.milliseconds(50)
@@ -22,13 +22,13 @@ actor SharedCommits {
     private let services: Services
     private let permits: Int
     private let sleep: @Sendable (Duration) async throws -> Void
-    /// The callers who have joined a first one, by partition.
+    /// The callers that have joined the first caller of each partition.
     private var joiners: [KeyRange: [(member: Member, reply: CheckedContinuation<Outcome, Never>)]] = [:]
     private var delay = SharedCommits.delayStep
     private var streak = JobStreak()
 
     /// - Parameter permits: The kind's limit of concurrent calls. A call keeps its permit while it waits, so the delay
-    ///   shrinks if half of them do.
+    ///   shrinks if half of the permits are held by waiting calls.
     init(_ services: Services, permits: Int, sleep: @escaping @Sendable (Duration) async throws -> Void) {
         self.services = services
         self.permits = permits
@@ -39,7 +39,7 @@ actor SharedCommits {
     ///
     /// - Parameters:
     ///   - reads: The keys that `body` usually reads.
-    ///   - known: An earlier snapshot that has cached them. A caller who commits alone tries it first, which saves a
+    ///   - known: An earlier snapshot that has cached them. A caller that commits alone tries it first, which saves a
     ///     timestamp and a read unless one of those keys has changed.
     func transact<Value: Sendable>(
         at home: Home,

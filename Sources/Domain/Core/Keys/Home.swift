@@ -55,6 +55,7 @@ public struct Home: Hashable, Comparable, Sendable {
         self = origin.moved(to: Home(of: bucket)) == bucket ? Home(of: bucket) : Home(sliceOf: bucket)
     }
 
+    /// Decodes ``code``. Returns nil if the number is neither a home nor a slice.
     package init?(code: UInt64) {
         if code < Self.count {
             self.init(UInt8(code))
@@ -70,6 +71,7 @@ public struct Home: Hashable, Comparable, Sendable {
         slice.map { Self.sliceCodes.lowerBound + UInt64(number) << 4 + UInt64($0) } ?? UInt64(number)
     }
 
+    /// The home that contains this slice, or this home itself.
     package var whole: Home { Home(number) }
 
     /// The home's first bucket, which holds its per-home tables.

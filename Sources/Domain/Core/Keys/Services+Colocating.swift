@@ -8,7 +8,7 @@ package protocol ExchangingIdentifierSource: IdentifierSource {
 
 /// Chooses ids by the bucket that they hash to. It is best effort: any other id only adds a partition to a commit.
 extension Services {
-    /// A slice gets one id in 16, so fewer than one search in 3,000 fails.
+    /// The number of ids to try. A slice gets one id in 16, so fewer than one search in 3,000 fails.
     package static let drawsPerSlice = 128
     private static let drawsPerPartition = 4_096
 

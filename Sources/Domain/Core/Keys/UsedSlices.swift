@@ -1,6 +1,6 @@
 package import KVStore
 
-/// The slices that may have rows. Whoever reads all homes, such as job workers, reads these too.
+/// The slices that may have rows. Code that reads all homes, such as the job workers, must read these slices too.
 ///
 /// **Invariant.** A slice is listed by the commit that first opens a cause in it, and every other row there follows from
 /// a donation to such a cause. It stays listed after a merge, because its rows stay.

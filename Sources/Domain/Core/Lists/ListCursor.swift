@@ -5,7 +5,7 @@ package import KVStore
 ///     for try await ticket in snapshot.all(Ticket.self, under: prefix) { … }
 ///     let memberships = try await ListCursor { try await organizations.memberships(of: user, $0) }.collect()
 ///
-/// A page may be short or empty before the end, so code that decides on a whole list must not stop at the first.
+/// A page may be short or empty before the end, so code that decides on a whole list must not stop at the first page.
 package struct ListCursor<Item, Failure: Error>: AsyncSequence, AsyncIteratorProtocol {
     private let read: (PageRequest) async throws(Failure) -> Page<Item>
     /// Nil after the last page.

@@ -3,7 +3,7 @@ package struct GarbageCollectionTask<Cursor: Sendable>: MaintenanceTask {
     /// Gets nil at the start of a pass, and returns nil as `next` at its end.
     package typealias Step = @Sendable (Cursor?) async throws -> (removed: Int, next: Cursor?)
 
-    /// About ten minutes.
+    /// The number of rounds between two passes, which is about ten minutes.
     private static var pauseRounds: Int { 120 }
     /// The number of records that a step must remove for the next one to follow at once.
     private static var productiveRemovals: Int { 100 }

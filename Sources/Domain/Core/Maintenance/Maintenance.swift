@@ -57,7 +57,7 @@ package struct Maintenance: Sendable {
 /// One task's turn in a round.
 package struct MaintenanceRound: Sendable {
     private static let maxSteps = 500
-    /// The other tasks wait meanwhile.
+    /// The longest turn of one task. The other tasks wait meanwhile.
     private static let maxDuration = Duration.seconds(10)
 
     package var counts: MaintenanceCounts

@@ -33,7 +33,7 @@ public struct MaintenanceLease: Sendable {
             if let found, found.holder != holder, found.until > now { return false }
             var record = MaintenanceLeaseRecord(holder: holder, until: now.advanced(by: Self.length))
             record.unknownFields = found?.unknownFields ?? UnknownFields()
-            // Its holder deletes expired records.
+            // The lease must work on full disks, because its holder deletes expired records.
             txn.allowDiskReserve()
             txn.put(record, at: Self.key)
             return true

@@ -1,11 +1,13 @@
 package import KVStore
 
 extension FeatureLevel {
-    /// Offline payments that are corrected in place, have a dated bounce, or are refunded in part or from hand.
+    /// Offline payments that are corrected in place, have a dated bounce, or are refunded in part or before their
+    /// deposit.
     package static let paymentMovements: FeatureLevel = 6
 }
 
-/// Money that an organization has received itself, for a gift, an order or a promise.
+/// Money that an organization has received outside the payment gateway, for a gift, an order or a promise (a guest's
+/// pledge at a paddle raise). *Hand* means cash and cheques that have not been deposited yet.
 ///
 ///     payer ── received ──▶ hand ── deposited ──▶ bank
 ///       ▲                    │                     │
@@ -43,6 +45,7 @@ package struct OfflinePayment: Hashable, Sendable {
         package var finalAccount: Account { account == .hand ? .bank : account }
     }
 
+    /// Where the money is. `elsewhere` is for the method `other`, whose money is neither in hand nor in the bank.
     package enum Account: Hashable, Sendable { case hand, bank, elsewhere }
 
     package enum Status: Hashable, Sendable {
@@ -79,9 +82,10 @@ package struct OfflinePayment: Hashable, Sendable {
         self.reference = reference
     }
 
-    /// The day that its documents have.
+    /// The date on the payment's tax documents: that of its postmark, or else the day on which it was received.
     package var taxDay: CalendarDate { Postmark.taxDay(postmarkedOn, receivedOn: date) }
 
+    /// Whether the payment has bounced or was removed.
     package var isVoid: Bool { status != .received }
 
     package var bouncedOn: CalendarDate? { if case .bounced(let day) = status { day } else { nil } }
@@ -112,14 +116,15 @@ package struct OfflinePayment: Hashable, Sendable {
         return all
     }
 
-    /// Returns whether the two differ in more than their refunds.
+    /// Returns whether two payments differ in more than their refunds.
     package func differsInReceipt(from other: OfflinePayment) -> Bool {
         (money, date, postmarkedOn, method, reference, status) != (
             other.money, other.date, other.postmarkedOn, other.method, other.reference, other.status
         )
     }
 
-    /// Takes the receipt out of the books on its own day. Refunds that staff have paid stay.
+    /// Cancels the payment. If staff have recorded a refund, the payment bounces on the day of its arrival, so that the
+    /// refund stays in the books. Otherwise, and below feature level 6, the payment is removed.
     package mutating func void(at level: FeatureLevel) {
         status = level >= .paymentMovements && refunds.contains(where: \.isByHand) ? .bounced(on: date) : .removed
     }

@@ -4,7 +4,7 @@ package struct OfflineRefund: Record, Hashable {
     /// In minor units of the payment's currency.
     package let amount: Int64
     package let recordedAt: Instant
-    /// Whether staff have recorded it. False if a file has reported it.
+    /// Whether staff have recorded the refund. False if it comes from an imported file.
     package var isByHand = false
     /// Whether the cheque or cash itself went back, and never reached the bank. Belongs to feature level 6.
     package var isFromHand = false

@@ -4,16 +4,20 @@ extension FeatureLevel {
     package static let postmarks: FeatureLevel = 6
 }
 
-/// The rules for the day on which a payment was mailed. Documents have that day, and the books that of its arrival.
+/// The rules for the day on which a payment was mailed. Tax documents show that day, and the books show the day of its
+/// arrival.
 package enum Postmark {
     package static let maxDaysInPost = 31
 
-    /// Returns the day that counts for taxes. A postmark no longer does if a correction has moved the arrival away.
+    /// Returns the day that counts for taxes. That is the postmark if it is at most ``maxDaysInPost`` days before the
+    /// arrival and not after it. Otherwise, as after a correction of the arrival, it is the arrival.
     package static func taxDay(_ postmark: CalendarDate?, receivedOn arrival: CalendarDate) -> CalendarDate {
         guard let postmark, postmark.year >= 1970 else { return arrival }
         return (0...maxDaysInPost).contains(arrival.daysSince1970 - postmark.daysSince1970) ? postmark : arrival
     }
 
+    /// Checks a postmark that staff have entered.
+    ///
     /// - Throws: `invalid`, `upgrade-not-finished`.
     package static func check(
         _ postmark: CalendarDate?,

@@ -9,13 +9,14 @@ package import KVStore
 package struct Erasure: Record, Hashable {
     package let user: UserID
     package let requestedAt: Instant
-    /// The user, or an admin.
+    /// The user who has requested the erasure: the erased user, or an admin.
     package let requestedBy: UserID
     /// The user's display name. Kept until the end of the first pass, for the receipts of older donations.
     package private(set) var name: String?
-    /// Kept until the end of the first pass, to find where it is quoted.
+    /// Kept until the end of the first pass, to find the records that quote the user name.
     package private(set) var username: String?
-    /// The folded addresses that the user had confirmed. Kept until the end of the first pass, from feature level 4.
+    /// The email addresses, in folded form, that the user had confirmed. Kept until the end of the first pass, from
+    /// feature level 4.
     package var addresses: [String] = []
     /// The start of the running pass, or nil between passes.
     package private(set) var passStartedAt: Instant?

@@ -26,7 +26,7 @@ package struct ExportContext: Sendable {
     package let registry: ServiceRegistry
     /// Rows that mention one of these ids are omitted. A total must leave them out too, or the difference reveals them.
     package var concealed: Set<UInt64> = []
-    /// Whether `user` is a guest user in the export of their account.
+    /// Whether `user` is a guest user whose data is included in the export of the account that has claimed it.
     package var followsAccount = false
 
     package init(user: UserID, snapshot: Snapshot, page: PageRequest, registry: ServiceRegistry) {

@@ -15,7 +15,7 @@ public struct ByteWriter: ~Copyable {
     /// Whether the storage is on the heap and must be deallocated with the writer.
     private var ownsStorage = false
 
-    /// - Parameter room: The initial storage. It must outlive the writer.
+    /// - Parameter storage: The initial storage. It must outlive the writer.
     init(in storage: UnsafeMutableRawBufferPointer) { self.storage = storage }
 
     deinit { if ownsStorage { storage.deallocate() } }

@@ -1,11 +1,11 @@
-/// Says under which name, and in which visit, a guest made a gift or a reservation.
+/// The name and the visit under which a guest (a visitor without an account) has made a gift or a reservation.
 ///
 /// Anybody can type any address, so the guest user identifies a mailbox and not a caller. The visit identifies the
 /// caller: it owns the idempotency keys and the limits, and decides which records a token may read.
 package struct GuestMark: Record, Hashable {
     package let visit: UInt64
     package let name: String
-    /// The language of the mails about the record, as an ISO 639-1 code.
+    /// The language of the emails about the record, as an ISO 639-1 code.
     package let language: String?
     /// Whether the caller has proved that they read the mailbox.
     package var isConfirmed: Bool
@@ -45,7 +45,7 @@ extension UserID {
     /// Whether this is the id of a guest user: the owner of all that was given or bought with one address and no account.
     package var isGuest: Bool { rawValue >> 48 == Self.guestPrefix }
 
-    /// Returns a guest user's id. It is random, because a minted id would tell when the address was first used.
+    /// Returns a guest user's id. It is random, because a minted id would reveal when the address was first used.
     package static func guest(_ random: UInt64) -> UserID { UserID(guestPrefix << 48 | random & (1 << 48 - 1)) }
 }
 

@@ -17,7 +17,8 @@ public struct Services: Sendable {
     @usableFromInline let storage: Storage
     @inlinable public var database: Database { storage.database }
     @inlinable public var ids: any IdentifierSource { storage.ids }
-    /// Without one, background work never waits: neither for requests, nor to share a commit with other homes.
+    /// Slows background work while requests queue. If it is nil, background work never waits: neither for requests, nor
+    /// to share a commit with other homes.
     package var pacer: BackgroundPacer?
 
     public init(database: Database, ids: any IdentifierSource) { storage = Storage(database: database, ids: ids) }

@@ -3,7 +3,8 @@ package import KVStore
 /// A job that exists while its record needs it. Saving the record schedules, moves or cancels the job, which is stored
 /// in the record's home.
 ///
-/// A job that was retried has another key, and cannot be cancelled. Handlers therefore compare it with the record.
+/// A job that was retried has another key, and cannot be cancelled. Handlers therefore compare the job's due time with
+/// the record's.
 package struct RecordTimer<R: Record>: Sendable {
     package let kind: JobKind
     let job: @Sendable (R) -> TimerJob?
@@ -23,7 +24,7 @@ package struct RecordTimer<R: Record>: Sendable {
         self.job = { job($0).map { TimerJob(identity: JobIdentity(of: $0.job), due: $0.due, content: $0.job.encoded) } }
     }
 
-    /// Must save the record with another due time or none, or remove it.
+    /// The work of a timer that fires. It must save the record with another due time or none, or remove the record.
     package typealias Action = @Sendable (R, _ due: Instant, Transaction) async throws -> Void
 
     /// Returns a handler that runs `fire` if the record is still due at the job's time.

@@ -20,7 +20,7 @@ public struct Table: Hashable, Sendable {
         return table
     }
 
-    /// Unique, and in key order.
+    /// A number that is unique to the table, and ascends in key order.
     package var ordinal: Int { Int(rawValue) + Int(extendedNumber) }
 
     /// Returns the prefix of an entity's rows, in a table whose keys are in its bucket and begin with its id.

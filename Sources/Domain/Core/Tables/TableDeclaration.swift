@@ -26,7 +26,7 @@ package struct TableDeclaration: DeclaredTables {
         case derived
     }
 
-    /// Tells apart the released tables that share a number. Offsets and lengths count the bytes after that number.
+    /// Distinguishes the released tables that share a number. Offsets and lengths count the bytes after that number.
     package enum KeyPattern: Hashable, Sendable {
         case byte(ClosedRange<UInt8>, at: Int)
         case length(ClosedRange<Int>)

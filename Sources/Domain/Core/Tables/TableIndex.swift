@@ -1,5 +1,6 @@
 package import KVStore
 
+/// One row of a ``TableIndex``.
 package struct IndexEntry: Hashable, Sendable {
     package let key: DomainKey
     package let value: [UInt8]
@@ -26,7 +27,8 @@ package final class TableIndex<R: Record>: Sendable {
     /// - Parameters:
     ///   - isUnique: Whether a transaction that adds an existing entry is refused with `check-failed`.
     ///   - backfill: Nil only if the index is as old as the records that have entries in it.
-    ///   - hasSameEntries: For entries that are costly to make: returns true only if two versions of a record have the same.
+    ///   - hasSameEntries: For entries that are costly to make: returns true only if two versions of a record have the
+    ///     same entries.
     ///   - record: Returns the key of the record that an entry belongs to.
     package init(
         _ table: Table,

@@ -21,7 +21,7 @@ package struct PersonName: Hashable, Sendable {
     private static let maleTitles = set("mr herr herrn monsieur")
     private static let femaleTitles = set("mrs ms miss frau mme mlle madame sra")
     private static let titles = maleTitles.union(femaleTitles).union(set("mx dr prof professor rev revd sir"))
-    /// These are also first names, so they are titles only before one.
+    /// These words are also first names, so they count as titles only before another first name.
     private static let ranks = set("dame lady lord")
     private static let particles = set("al bin da de del della den der di dos du el la le st ten ter van von zu")
     private static let honours = set("cbe dl esq ii iii jp jr kc mbe md mp obe phd sr")
@@ -85,7 +85,8 @@ package struct PersonName: Hashable, Sendable {
     // MARK: Comparing
 
     /// Returns whether both can name the same donor. It ignores titles, legal forms, the order of words and the
-    /// spelling of umlauts, and an initial stands for any first name that it begins. Nobody is the same as a couple.
+    /// spelling of umlauts, and an initial stands for any first name that it begins. A single person never matches a
+    /// couple.
     package func mayBe(_ other: PersonName) -> Bool { Comparison(self).matches(Comparison(other)) }
 
     /// A name prepared for many comparisons.
@@ -109,7 +110,7 @@ package struct PersonName: Hashable, Sendable {
                 ? true : title.contains(where: maleTitles.contains) ? false : nil
         }
 
-        /// Names that match have one of these in common.
+        /// Keys for looking up candidates. Two names that match have one of these keys in common.
         package var keys: [String] {
             [all.joined(separator: " "), family.joined() + "\t" + (given.first?.prefix(1) ?? "")]
         }

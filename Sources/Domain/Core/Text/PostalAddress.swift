@@ -20,7 +20,7 @@ package struct PostalAddress: Hashable, Sendable {
     private static let outwardShapes = ["A9", "A99", "A9A", "AA9", "AA99", "AA9A"]
     private static let codeOnItsOwnLine = ["GB", "GG", "IE", "IM", "JE", "ZA"]
     private static let codeAfterRegion = ["AU", "CA", "IN", "JP", "NZ", "SG", "US"]
-    /// The countries of the two lists above do this too.
+    /// Further countries that write the house number first, as those of the two lists above do.
     private static let numberBeforeStreet = ["FR", "LU", "MC"]
 
     package init(
@@ -43,7 +43,8 @@ package struct PostalAddress: Hashable, Sendable {
         shape = String(compactCode.map { !$0.isASCII ? "?" : $0.isLetter ? "A" : $0.isNumber ? "9" : "?" })
     }
 
-    /// The ISO 3166 code, from a British postcode, the country's name or a Canadian postcode. Nil if none of them tells.
+    /// The ISO 3166 code, from a British postcode, the country's name or a Canadian postcode. Nil if none of them
+    /// identifies a country.
     package var countryCode: String? {
         if let britishPostcode { return Self.islands[String(britishPostcode.prefix(2))] ?? "GB" }
         return country.flatMap(CountryNames.code) ?? (shape == "A9A9A9" ? "CA" : nil)
@@ -59,7 +60,7 @@ package struct PostalAddress: Hashable, Sendable {
 
     /// Returns the address with line breaks.
     ///
-    /// - Parameter home: The code of the country to assume if the address does not tell.
+    /// - Parameter home: The code of the country to assume if ``countryCode`` is nil.
     package func text(home: String? = nil) -> String {
         let land = countryCode ?? home ?? (region == nil ? "" : "US")
         let code = britishPostcode ?? (shape == "A9A9A9" ? spacedCode : postalCode)

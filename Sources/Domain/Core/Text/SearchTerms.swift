@@ -18,7 +18,7 @@ package struct SearchTerms {
     private static let minSuffixBytes = 3
     /// The first byte of U+0800 and above in UTF-8: Thai, Chinese, Japanese, Korean and others.
     private static let firstUnspacedByte: UInt8 = 0xE0
-    /// Both sort before every byte of a word.
+    /// The bytes that end a whole term and a cut term. Both sort before every byte of a word.
     private static let whole: UInt8 = 0
     private static let cut: UInt8 = 1
 
@@ -50,7 +50,7 @@ package struct SearchTerms {
     /// - Parameters:
     ///   - scope: The prefix of all entries that are searched together.
     ///   - position: Identifies a result, and orders the results.
-    ///   - suffix: Tells apart the records of one result, such as the messages of a case.
+    ///   - suffix: Distinguishes the records of one result, such as the messages of a case.
     package func entries(
         in scope: DomainKey,
         position: UInt64,

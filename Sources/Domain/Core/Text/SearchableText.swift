@@ -4,8 +4,8 @@ extension String {
     /// It folds case, accents, vowel points, letter width, ligatures, the digits of other scripts, and typographic
     /// apostrophes, quotes, dashes and spaces, and drops invisible characters. `CHILDREN’S CAFÉ` is `children's cafe`.
     ///
-    /// Stored keys contain this form, so a change needs a new index. Identifiers have narrower rules of their own:
-    /// user names and mail addresses.
+    /// Stored keys contain this form, so a change needs a new index. Identifiers have narrower rules of their own: user
+    /// names and email addresses.
     package var searchable: String {
         if utf8.allSatisfy({ $0 < 0x80 }) {
             guard utf8.contains(where: { TextFolding.lowercased($0) != $0 }) else { return self }

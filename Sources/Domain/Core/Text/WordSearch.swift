@@ -117,7 +117,7 @@ package struct WordSearch {
         let common = all.dropFirst().reduce(all[0]) { $0.intersection($1) }.sorted()
         guard let known = ends.compactMap(\.self).min() else { return (common, nil) }
         let positions = common.filter { $0 <= known }
-        // No result lies before the next position of any word.
+        // No result can come before the next position of any word.
         var end = known
         for (word, read) in zip(all, ends) {
             let next = word.filter { $0 > known }.min().map { $0 - 1 }

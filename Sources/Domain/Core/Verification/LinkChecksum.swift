@@ -6,7 +6,7 @@
 ///     transfer ──▶ + hash(link)        entry ──▶ − hash(link)        the sum over all keys is zero
 ///
 /// A missing, surplus or different end leaves a sum other than zero, except with a probability of 2⁻⁶⁴: the hash is
-/// SipHash with a random key. The sum does not tell which link is broken, so ``Verification`` then scans again and
+/// SipHash with a random key. The sum does not show which link is broken, so ``Verification`` then scans again and
 /// looks up every reference. A link's value must therefore imply all the expectations that it replaces.
 package final class LinkChecksum {
     private(set) var sum = 0

@@ -7,9 +7,9 @@ public import KVStore
 ///                 └──────────┴───────────┴───────────┴──▶ sums that span homes are merged and compared
 ///
 /// A lane reads its keys once, in order. Only sums are kept in memory, and those of accounts only until the end of
-/// their bucket. References between records are checked in both directions: those of indexes, transfers and donations by a
-/// ``LinkChecksum``, the others by lookups, a page at a time. A side of a transfer can therefore be neither missing nor
-/// duplicated, since it has only one possible key.
+/// their bucket. References between records are checked in both directions: those of indexes, transfers and donations
+/// by a ``LinkChecksum``, the others by lookups, a page at a time. A side of a transfer can therefore be neither
+/// missing nor duplicated, since it has only one possible key. Each capability adds its own rules. The main rules are:
 ///
 /// - each row matches its table's declaration, each index is exact, and each record has its timers
 /// - each account's balance is the sum of its history minus its pending debits, and is not below its floor
@@ -54,8 +54,8 @@ public struct Verification: Sendable {
     }
 
     /// - Parameters:
-    ///   - laneCount: From 1 to the number of homes. It affects only the order of the breaches.
-    ///   - firstPass: It does not affect the report.
+    ///   - laneCount: From 1 to the number of homes. The count affects only the order of the breaches.
+    ///   - firstPass: The pass to begin with. It does not affect the report.
     ///   - progress: Called after each page.
     package func run(
         at timestamp: Timestamp?,

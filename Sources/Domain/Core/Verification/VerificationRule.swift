@@ -45,7 +45,7 @@ extension GlobalVerificationRule {
 package final class ScannedEntry {
     /// A reader positioned after the key's table.
     package let key: KeyReader
-    /// Nil if rules must return an ``Expectation`` for every reference.
+    /// The checksum in which rules count their links. Nil if rules must return an ``Expectation`` for every reference.
     package let links: LinkChecksum?
     private let item: EntryPage.Entry
     private var decoded: (any Record)?
