@@ -1,6 +1,7 @@
 import Domain
 
 extension Assembly {
+    /// All capabilities and web features. A program passes this list to `Assembly.install` when it starts.
     package static let all: [Any.Type] = Capabilities.all + features
 
     private static let features: [Any.Type] = [

@@ -22,7 +22,7 @@ public struct HTTPService: Service {
     private let directHandler: DirectHandler
     /// The path templates of the API's resources. Tests use them to check coverage.
     let apiPaths: [String]
-    /// Likewise for the pages.
+    /// The path templates of the pages.
     let pagePaths: [String]
     let pageServices: PageServices
     /// The documentation of the routes.

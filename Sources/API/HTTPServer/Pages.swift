@@ -17,6 +17,7 @@ package enum Pages {
         return services.api.hasSite ? routes : routes.filter { ClusterPaths.contains($0.path) } + entrancesWithoutSite
     }
 
+    /// The redirects that replace the start page and the user's page on a node without the site.
     private static let entrancesWithoutSite = [
         PageRoute("/", show: { _ in .redirect("/console") }),
         PageRoute("/me", for: .users, show: { .redirect((try? $0.session()) == nil ? "/console" : "/me/settings") }),

@@ -12,12 +12,12 @@ extension Platform {
     ///   - settings: The notification settings.
     ///   - tickets: The ticket settings, such as hold durations.
     ///   - policy: The settings for protection against abuse.
-    ///   - outside: The transport for outbound mail and HTTP requests.
+    ///   - outside: The transport for outbound emails and HTTP requests.
     ///   - secrets: The source of random ids and keys.
-    ///   - inboundSecrets: The secrets accepted for signatures on inbound mail.
+    ///   - inboundSecrets: The secrets accepted for signatures on inbound emails.
     ///   - socialKeys: The keys accepted for signatures on posts from social networks.
     ///   - cluster: The cluster's name, `cluster.id`.
-    ///   - holdsEffects: Whether to hold outbound mail and requests until an operator releases them.
+    ///   - holdsEffects: Whether to hold outbound emails and requests until an operator releases them.
     package convenience init(
         _ services: Services,
         gateway: any BuiltInGateway,

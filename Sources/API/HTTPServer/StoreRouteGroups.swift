@@ -1,4 +1,4 @@
-// `APIStore` is below the site, so its groups join the catalog here.
+// `APIStore` does not import the site's `RouteGroup`, so its groups get their conformances here.
 
 extension APIKeysCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [APIKeyRoutes.self]

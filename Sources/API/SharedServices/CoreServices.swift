@@ -1,6 +1,6 @@
 package import APIRequestHandling
 
-/// The dependencies of the routes below the site.
+/// The dependencies of the routes that work without the site: the key-value service and the cluster's administration.
 package struct CoreServices: Sendable {
     package let sessions: Sessions
     package let inspector: any ClusterInspector

@@ -6,7 +6,7 @@ package protocol SiteHooks: Sendable {
     var isTestMode: Bool { get async }
     /// The problem kinds with which the site may refuse a new value of a setting.
     var settingProblems: [ProblemKind] { get }
-    /// Likewise for the removal of a stored value.
+    /// The problem kinds with which the site may refuse to remove the stored value of a setting.
     var resetProblems: [ProblemKind] { get }
 
     /// Checks the site's set-up or, if it is off, that the node can do without it.

@@ -2,7 +2,7 @@
 ///
 /// Anything that is not listed belongs to the site, so a new capability is off there by default.
 package enum ClusterPaths {
-    /// Each with everything below it.
+    /// Paths that are served with everything below them.
     private static let trees = [
         "/v1/kv", "/v1/kv-transactions", "/v1/namespaces", "/v1/api-keys", "/v1/cluster", "/v1/config", "/v1/jobs",
         "/v1/backup", "/v1/restore", "/v1/verify", "/v1/sessions", "/v1/users/me/second-factor",
@@ -12,6 +12,7 @@ package enum ClusterPaths {
         "/console/settings", "/console/checks",
     ]
 
+    /// Paths that are served only if they match exactly.
     private static let leaves: Set = [
         "/v1/users", "/v1/users/me", "/v1/users/me/password", "/v1/users/me/export", "/v1/users/{id}",
         "/v1/users/{id}/roles", "/v1/users/{id}/sessions", "/v1/users/{id}/second-factor", "/v1/users/{id}/export",

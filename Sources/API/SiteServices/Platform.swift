@@ -38,7 +38,7 @@ public final class Platform: Sendable {
     /// The cluster's name, `cluster.id`.
     package let cluster: String
     let siteCache = SiteCache()
-    /// The secrets accepted for signatures on inbound mail.
+    /// The secrets accepted for signatures on inbound emails.
     package let inboundSecrets: [String]
     /// The keys accepted for signatures on posts from social networks.
     package let socialKeys: [[UInt8]]
@@ -47,8 +47,10 @@ public final class Platform: Sendable {
     /// The platform's base URL, for links.
     package let site: String
     package let letterheads: DocumentLetterheads
-    /// The URL of the card entry page, or nil if the pages accept no cards.
+    /// The URL of the card entry page. If it is nil, the pages use the gateway's hosted checkout, if there is a
+    /// gateway.
     package let cardPage: String?
+    /// See ``CardSettings/otherMethods``. Nil without a gateway, or if there is a ``cardPage``.
     package let otherMethods: (@Sendable (Currency) -> [GatewayMethod])?
     /// Counts the requests that background work yields to.
     package let requestMetrics: RequestMetrics?

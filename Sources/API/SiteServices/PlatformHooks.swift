@@ -1,6 +1,7 @@
 import APIRequestHandling
 import KVStore
 
+/// Gives the routes that administer the cluster their access to the site: its test mode and its set-up checks.
 struct PlatformHooks: SiteHooks {
     let platform: Platform
 
@@ -10,7 +11,7 @@ struct PlatformHooks: SiteHooks {
     var resetProblems: [ProblemKind] { [.payoutsOpen] }
 
     func upgradeWasFinalized() async {
-        // If this fails, the first node that notices the new level does it.
+        // If this fails, the first node that notices the new level adopts the data.
         _ = try? await platform.payments.ledger.adoptEarlierData()
     }
 

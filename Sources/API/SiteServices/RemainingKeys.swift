@@ -3,7 +3,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Leads to the API keys that keep working when their creator is demoted, blocked or deleted. They are revoked only on
+/// Links to the API keys that keep working when their creator is demoted, blocked or deleted. They are revoked only on
 /// request, because a program may depend on them.
 package struct RemainingKeys: Sendable {
     /// For the documentation of the routes that remove an admin.
@@ -14,7 +14,8 @@ package struct RemainingKeys: Sendable {
 
     private let creator: UserID
 
-    /// Returns nil if there are none. If the keys cannot be read, there may be some: that must not prevent a removal.
+    /// Returns nil if the user has no such keys. If the keys cannot be read, it assumes that there are some instead of
+    /// throwing, because a store error must not prevent the removal of an admin.
     package static func of(_ user: UserID, in accounts: Accounts, _ actor: Actor) async throws -> Self? {
         let keys = APIKeys(accounts.services, secrets: SystemSecrets())
         do {

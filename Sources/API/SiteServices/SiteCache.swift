@@ -1,6 +1,6 @@
 import KVStore
 
-/// The site's identity for the frame of every page. While the store is unavailable, it keeps the last one.
+/// Caches the site's identity for the frame of every page. While the store is unavailable, it keeps the last value.
 actor SiteCache {
     private static let lifetime = Duration.seconds(2)
     private static let timeout = Duration.seconds(2)

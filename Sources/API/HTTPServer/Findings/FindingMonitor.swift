@@ -10,11 +10,12 @@ import ServiceLifecycle
 ///     problem ─ grace period ─▶ stored incident ─▶ the mail queue, and the first node's request to the webhook
 ///                                      └─ the store cannot write ─▶ this node sends both itself
 ///
-/// It is silent on a copy of the data, and until it has read that the data is not one. Any other hold of effects delays
-/// only the mail, because a stolen session must not silence incidents.
+/// The monitor reports nothing on a copy of the data, or before it has read that the data is not a copy. Any other hold
+/// of effects delays only the emails, because a stolen session must not silence incidents.
 actor FindingMonitor: Service {
     private static let roundsPerGracePeriod = 5
-    /// One commit may fail because of an election.
+    /// The failures to store an incident that are tolerated before this node sends it itself. An election can cause
+    /// one.
     private static let toleratedFailures = 1
 
     private struct Problem {
@@ -26,7 +27,8 @@ actor FindingMonitor: Service {
 
     private struct Progress {
         var problem: Problem
-        /// The rounds since it was first seen. They are counted, because cluster time stops without a majority.
+        /// The rounds since the problem was first seen. Rounds are counted instead of time, because cluster time stops
+        /// without a majority.
         var rounds = 0
         var storedAt: Instant?
         var failures = 0
@@ -37,7 +39,7 @@ actor FindingMonitor: Service {
     private let logger: Logger
     private let find: @Sendable () async -> Findings
     private let sender: IncidentSender
-    /// By the incident's key.
+    /// The current problems, by the key of their incident.
     private var problems: [[UInt8]: Progress] = [:]
     private var hasReadIncidents = false
     private var hold: BackupMonitor.Hold? = .copy
@@ -63,7 +65,7 @@ actor FindingMonitor: Service {
         }
     }
 
-    /// Calls must not overlap.
+    /// Runs the checks once, and raises or resolves incidents. Calls must not overlap.
     func round() async {
         guard platform.services.database.level >= .incidents else { return }
         let findings = await find()
@@ -105,7 +107,7 @@ actor FindingMonitor: Service {
         return found
     }
 
-    /// Reads all that a report needs once the store has failed, and returns the stored incidents.
+    /// Reads in advance what a report will need if the store fails, and returns the stored incidents.
     private func readStore(on node: UInt64) async throws -> [Incident] {
         hold = try await platform.backupMonitor.hold()
         try await sender.readRecipients()
@@ -116,7 +118,8 @@ actor FindingMonitor: Service {
         return incidents
     }
 
-    /// Takes over the incidents from before this node's start, which is often their repair.
+    /// Takes over the incidents from before this node's start, so that it can resolve them. A restart is often the
+    /// repair.
     private func adopt(_ incidents: [Incident], on node: UInt64) {
         for incident in incidents {
             guard let rule = CheckCatalog.rules.first(where: { $0.name == incident.name }),
@@ -133,7 +136,8 @@ actor FindingMonitor: Service {
             return
         }
         if progress.storedAt == nil, progress.failures == 0 { logger.log(incident) }
-        // While a partition is unavailable, a stored incident's mail could wait for it.
+        // While a partition is unavailable, the email about a stored incident could be delayed until the partition is
+        // back.
         if findings.isComplete,
             (try? await platform.services.database.transact({ try await $0.raise(incident) })) != nil
         {

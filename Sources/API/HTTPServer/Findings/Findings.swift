@@ -4,7 +4,7 @@ import Domain
 /// One node's results of the checks of `galactl doctor`, except those that call a provider.
 struct Findings: Sendable {
     let node: UInt64
-    /// Whether it has the lowest id of the nodes that it hears, and so sends what only one node should.
+    /// Whether this node has the lowest id among the nodes that are up. It then sends what only one node should send.
     var isFirstNode = true
     /// False if the checks that need the store were left out.
     var isComplete = true

@@ -9,7 +9,7 @@ import NIOCore
 actor IncidentSender {
     /// The minimum time between two messages about an incident that cannot be stored.
     private static let repeatInterval = Duration.days(1)
-    /// How long an incident that has ended is still worth a request.
+    /// How long an incident that has ended is still posted to the webhook.
     private static let maxAge = Duration.hours(1)
 
     private struct Message: Hashable {
@@ -66,7 +66,8 @@ actor IncidentSender {
         }
     }
 
-    /// The reason is not logged, because it may quote an address or the secret URL.
+    /// Returns whether a message needs no further attempt, and logs a failure. The reason is not logged, because it may
+    /// quote an email address or the secret URL.
     private func isSettled(_ result: CallResult) -> Bool {
         if result == .done { return true }
         logger.warning("An incident was not delivered. Check incidents.webhook and the mail server.")

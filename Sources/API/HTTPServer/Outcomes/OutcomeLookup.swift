@@ -1,7 +1,7 @@
 import APIRequestHandling
 import Domain
 
-/// Finds out what became of a request with an idempotency key. Pass a response through ``StoredResponses`` before
+/// Finds out the outcome of a request with an idempotency key. Pass a response through ``StoredResponses`` before
 /// returning it.
 struct OutcomeLookup {
     enum Outcome: Sendable {

@@ -33,7 +33,7 @@ final class StoredResponses: Sendable {
     /// Returns a stored response as the caller may read it now.
     ///
     /// - Parameter scope: The scope of its idempotency key, such as `POST /v1/meetings`.
-    /// - Throws: An error of the read that does not tell whether the caller has access.
+    /// - Throws: An error of the read that leaves it open whether the caller has access.
     func disclose(_ stored: RecordedResponse, scope: String, _ context: APIContext) async throws -> RecordedResponse {
         // A guest's scope has a third word. Some forms have a scope without a route.
         let path = String(scope.split(separator: " ").dropFirst().first ?? "")
@@ -124,7 +124,7 @@ final class StoredResponses: Sendable {
         return path
     }
 
-    /// Replaces the body. It keeps `id` and `status`, which tell a client what became of its request.
+    /// Replaces the body. It keeps `id` and `status`, which show a client the outcome of its request.
     private static func withholding(
         _ stored: RecordedResponse,
         _ body: JSONInput,

@@ -10,9 +10,9 @@ package import KVStore
 ///     yes                   no, or in the same way the user's value
 ///     yes                   in another way         a conflict: nothing is saved, and the page shows both
 ///
-/// A page has one *fill* function, which suggests the stored values exactly as a browser sends them back untouched. It
-/// passes it to ``editing(_:)`` for display, and to ``PageCall/merging(_:)`` for saving. The template renders
-/// `{{>baseline}}` inside the form. Fields that the function does not fill are left alone.
+/// A page has one *fill* function, which suggests the stored values exactly as a browser sends them back untouched. The
+/// page passes that function to ``editing(_:)`` for display, and to ``PageCall/merging(_:)`` for saving. The template
+/// renders `{{>baseline}}` inside the form. Fields that the function does not fill are left alone.
 extension Form {
     /// What a fill function declares besides the values.
     struct MergeRules: Sendable {

@@ -8,7 +8,8 @@ import APISiteServices
 struct FormBaseline: Equatable, Sendable {
     static let field = "baseline"
     private static let digestBytes = 9
-    /// Bounds the work for a forged form. A page of the guest list needs less than half.
+    /// The longest baseline that is parsed, which bounds the work for a forged form. A page of the guest list needs
+    /// less than half.
     private static let maxCharacters = 128 << 10
 
     var digests: [String: String] = [:]
@@ -19,7 +20,7 @@ struct FormBaseline: Equatable, Sendable {
 
     init(encoded: String) { digests = URLText.fields(encoded.prefix(Self.maxCharacters)).filter { !$0.value.isEmpty } }
 
-    /// Never empty, because a sign-in does not carry empty fields.
+    /// The value of the hidden field. It is never empty, because a sign-in does not preserve empty fields.
     var encoded: String {
         let pairs = digests.map { "\(URLText.encoded($0.key))=\($0.value)" }
         return pairs.isEmpty ? "empty" : pairs.sorted().joined(separator: "&")

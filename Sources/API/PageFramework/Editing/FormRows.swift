@@ -1,7 +1,7 @@
 /// Assigns the items of a stored list to the numbered rows of a form, such as `zone1` and `zone2`. An item stays in the
 /// row that showed it, even if somebody else has added, removed or reordered items since.
 package struct FormRows: Sendable {
-    /// Bounds the work for a forged form.
+    /// The valid row numbers, which bound the work for a forged form.
     private static let numbers = 0..<1_000
 
     /// The row of each stored item, in the list's order.

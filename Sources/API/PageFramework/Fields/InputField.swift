@@ -55,14 +55,14 @@ package struct InputField<Model, R: Rule>: Sendable where R.Value: Sendable {
         return field
     }
 
-    /// Requires either this member or an earlier one.
+    /// Requires exactly one of this member and `other`, which must be declared earlier.
     package func instead(of other: String) -> Self {
         var field = rare()
         field.alternative = other
         return field
     }
 
-    /// A nil result counts as an absent value.
+    /// Passes each value through `normalize` before it is set. A nil result counts as an absent value.
     package func normalized(_ normalize: @escaping @Sendable (R.Value) -> R.Value?) -> Self {
         var field = self
         field.set = { [set] in set(&$0, $1.flatMap(normalize)) }

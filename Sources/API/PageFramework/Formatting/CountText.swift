@@ -6,7 +6,7 @@ package enum CountText {
         "no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve",
     ]
 
-    /// Only for pages that are always in English.
+    /// Returns a count with its noun. Use it only on pages that are always in English.
     ///
     /// - Parameters:
     ///   - one: The singular noun.

@@ -56,7 +56,7 @@ extension Form {
 }
 
 extension Event {
-    /// The day in the organization's books.
+    /// Returns today's date in the time zone of the page's organization, or else in that of the event.
     package func today(_ platform: Platform) -> CalendarDate {
         TimeText.parts(platform.services.now, in: PageScope.current.timeZone ?? details.timeZone).date
     }

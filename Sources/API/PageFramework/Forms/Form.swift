@@ -60,7 +60,7 @@ package struct Form: Sendable {
         if !(1...64).contains(attempt.utf8.count) { put(RequestIdentity.minted(), for: "attempt") }
     }
 
-    /// Whether the URL has filled in any field but the attempt id.
+    /// Whether any field other than the attempt id has a value, as when the URL has filled it in.
     package var isPrefilled: Bool { values.keys.contains { $0 != "attempt" } }
 
     /// Whether the form's CSRF token matches the session that submitted it.
@@ -251,6 +251,7 @@ struct FormProblem: Sendable {
     }
 }
 
+/// One field of a ``Form`` as a template sees it.
 package struct FormField: MustacheParent, Sendable {
     package let name: String
     package let value: String

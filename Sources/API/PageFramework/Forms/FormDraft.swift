@@ -12,10 +12,10 @@ package struct FormDraft {
     package static let field = "draft"
 
     private static let lifetimeSeconds = 3_600
-    /// Browsers drop cookies of more than 4,096 bytes. Two hold the longest valid gift form.
+    /// Browsers drop cookies of more than 4,096 bytes. Two cookies hold the longest valid gift form.
     private static let cookieBytes = 3_900
     private static let cookieCount = 2
-    /// UTF-8 never contains it.
+    /// The byte between the draft's values. UTF-8 never contains it.
     private static let separator: UInt8 = 0xFF
 
     let names: [String]

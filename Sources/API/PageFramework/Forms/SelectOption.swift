@@ -1,6 +1,6 @@
 package import APISiteServices
 
-/// For the partial `select-option`.
+/// An option of a `select`, for the partial `select-option`.
 package struct SelectOption: Sendable {
     package let value: String
     package let text: String
@@ -16,7 +16,8 @@ package struct SelectOption: Sendable {
         all.map { Self(value: $0.id.description, text: $0.name, isChosen: $0.id.description == chosen) }
     }
 
-    /// The API accepts further codes, which saving the form must not lose.
+    /// Returns the countries that forms offer, and `chosen` if it is not among them. The API accepts further codes,
+    /// which saving the form must not lose.
     package static func countries(chosen: String?) -> [Self] {
         let known = Country.all.map { Self(value: $0.code, text: $0.name, isChosen: $0.code == chosen) }
         guard let chosen, Country.named(chosen) == nil else { return known }

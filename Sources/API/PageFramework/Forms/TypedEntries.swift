@@ -47,7 +47,7 @@ struct TypedEntries: Sendable {
         return !untypedNames.contains { Form.name(field.name, isLike: $0) }
     }
 
-    /// A `link` is a meeting's URL in one form, and the token of a mailed link in others.
+    /// A `link` is a meeting's URL in one form, and the token of an emailed link in other forms.
     private static func isSecret(_ field: FormField) -> Bool {
         InterruptedRequest.passwordFields.contains(field.name) || field.name == "code"
             || field.name == "link" && !field.value.contains("://")

@@ -4,8 +4,8 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Decides when a page runs as a guest user. Only ``APIContext/caller`` changes: the ``Visitor``, and so the page's frame,
-/// stays anonymous or the account's.
+/// Decides when a page runs as a guest user, who owns the gifts and tickets of an email address without an account.
+/// Only ``APIContext/caller`` changes: the ``Visitor``, and so the page's frame, stays anonymous or the account's.
 package struct GuestAdmission: Sendable {
     /// The hidden field of the partial `guest-fields`. Together with the attempt id it determines the visit.
     ///
@@ -138,6 +138,7 @@ extension Form {
 }
 
 extension PageCall {
+    /// Returns the same call with another form and, optionally, another context.
     package func replacing(_ form: Form, context: APIContext? = nil) -> PageCall {
         PageCall(request: request, context: context ?? self.context, visitor: visitor, form: form, query: query)
     }

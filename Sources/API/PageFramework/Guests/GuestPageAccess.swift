@@ -1,6 +1,7 @@
 package import APISiteServices
 
-/// What a guest needs to open a page. On a page that declares none, a guest is an anonymous visitor.
+/// The pass that a guest needs to open a page. A pass is the content of a guest's signed token. On a page that declares
+/// none, a guest is an anonymous visitor.
 package enum GuestPageAccess: Hashable, Sendable {
     /// A pass that opens the object in the path.
     case object(GuestObject.Kind)

@@ -15,7 +15,7 @@ package enum PageLanguage {
 
     package static let parameter = "lang"
     package static let cookieName = "gala-language"
-    /// The longest lifetime that browsers allow.
+    /// The cookie's lifetime, which is the longest that browsers allow.
     private static let cookieLifetimeSeconds = 400 * Int.secondsPerDay
 
     /// The prefixes of the routes that have no translation: those for organizers, staff and admins, and the
@@ -29,7 +29,8 @@ package enum PageLanguage {
         !englishPaths.contains { path.utf8.starts(with: $0.utf8) }
     }
 
-    /// Agents share the pages of support with requesters, but their tools have no translation.
+    /// Returns whether a route follows the visitor's language. Support agents get the support pages in English, because
+    /// their tools have no translation.
     static func isTranslated(_ route: PageRoute, for caller: Caller?) -> Bool {
         route.isTranslated && !(route.path.hasPrefix("/support") && caller?.roles.handlesCases == true)
     }

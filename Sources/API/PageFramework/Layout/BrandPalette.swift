@@ -19,7 +19,8 @@ struct BrandPalette: Sendable {
 
     var fileName: String { Self.prefix + String(color.description.dropFirst()) + Self.suffix }
 
-    /// For the header, buttons and links. 6.5:1 against white leaves 4.5:1 against soft text and tinted notes.
+    /// The shade for the header, buttons and links. A contrast of 6.5:1 against white leaves 4.5:1 against soft text
+    /// and tinted notes.
     var surface: BrandColor { color.darkened(toContrast: 6.5) }
 
     var styleSheet: String {

@@ -10,7 +10,8 @@ extension Menu {
 }
 
 extension MenuEntry {
-    /// None of these may read the store: the console must open during an outage.
+    /// The entries of the admins' console. None of them may read the store, because the console must open during an
+    /// outage.
     static let console: [MenuEntry] = [
         MenuEntry("Overview", "/console", in: .console, rank: 0),
         MenuEntry(
@@ -51,7 +52,7 @@ extension String {
 }
 
 extension Instant {
-    /// Such as `2031-09-20 16:00 Berlin time`.
+    /// The time as the console shows it, such as `2031-09-20 16:00 Berlin time`.
     package var consoleText: String {
         let zone = PageScope.current.timeZone
         return (LocalTime.text(self, in: zone) ?? "").replacing("T", with: " ") + " " + TimeText.zone(zone)

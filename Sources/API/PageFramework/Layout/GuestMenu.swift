@@ -1,4 +1,5 @@
 extension MenuEntry {
+    /// The tabs of a guest who has followed a sign-in link.
     static let guest: [MenuEntry] = [
         MenuEntry(trKey("Gifts"), "/me/gifts", in: .guest, rank: 0),
         MenuEntry(trKey("Recurring gifts"), "/me/recurring", in: .guest, rank: 10),

@@ -5,7 +5,7 @@
 ///                                ├─ money, reports, …                          └─ …
 ///                                └─ team, more
 package final class Menu: Sendable {
-    /// In English. Empty if the menu is named after the page's organization or event.
+    /// The menu's name, in English. It is empty if the menu is named after the page's organization or event.
     let text: String
     let parent: Menu?
     /// The position among the parent's entries and menus, ascending.

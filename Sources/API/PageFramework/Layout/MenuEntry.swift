@@ -5,7 +5,7 @@ package import APISiteServices
 ///
 /// A menu only hides links. Each page checks access itself.
 package struct MenuEntry: Sendable {
-    /// In English. Marked with ``trKey(_:)`` if donors see it.
+    /// The link's text, in English. It is marked with ``trKey(_:)`` if donors see it.
     let text: String
     /// A route's pattern, whose only parameter is `{organization}` or `{event}`. It may have a query.
     package let path: String
@@ -53,6 +53,7 @@ package struct MenuEntry: Sendable {
         return entry
     }
 
+    /// Returns the entry with a badge for unread items. The closure returns the badge's text, or nil for no badge.
     package func counting(unread: @escaping @Sendable (MenuContext) async throws -> String?) -> MenuEntry {
         var entry = self
         entry.unread = unread
@@ -75,7 +76,8 @@ package struct MenuEntry: Sendable {
         return best
     }
 
-    /// The routes below a donor's lists, such as receipts, have no menu unless a pattern ends in a slash.
+    /// Returns the length of the longest pattern that matches a route. The routes below a donor's lists, such as
+    /// receipts, have no menu unless a pattern ends in a slash.
     private func match(_ route: String) -> Int? {
         patterns.filter { pattern in
             guard route.hasPrefix(pattern) else { return false }

@@ -16,7 +16,7 @@ struct MenuTree {
 
     let current: MenuEntry
     private let scope: PageScope
-    /// In the order of the menus, depth first.
+    /// The visible entries, in the order of the menus, depth first.
     private let shown: [Shown]
 
     init(around current: MenuEntry, _ context: MenuContext, hasSite: Bool) async {
@@ -64,7 +64,7 @@ struct MenuTree {
         return context.scope.workspace?.role.map { $0 >= entry.role } ?? entry.admitsAdmins
     }
 
-    /// Returns a menu's entries and sections. An event's menu is a group of its own, and no section of its parent.
+    /// Returns a menu's entries and sections. An event's menu is a group of its own, and not a section of its parent.
     func items(in menu: Menu) -> [MenuItem] {
         var items: [MenuItem] = []
         var listed = [Menu.event]

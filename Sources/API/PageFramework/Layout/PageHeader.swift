@@ -4,16 +4,17 @@ import KVStore
 
 /// The links in a page's header that depend on stored data.
 struct PageHeader: Sendable {
+    /// Whether visitors can order helpers. See ``HelperProvider``.
     var offersHelpers = false
     /// Leads to the visitor's organization, to the list of their organizations and events, or to a guest's gifts.
     var workspace: MenuLink?
-    /// On a charity's site, only its managers may.
+    /// Whether the visitor may start a cause. On a charity's site, only the charity's managers may.
     var mayStartCauses = false
 }
 
 /// A capability through which visitors order helpers.
 package protocol HelperProvider: Capability {
-    /// Returns whether any can be ordered, so that the header links to them.
+    /// Returns whether any helper can be ordered, so that the header links to them.
     static func offersHelpers(_ platform: Platform) async throws -> Bool
 }
 

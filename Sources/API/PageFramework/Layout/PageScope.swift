@@ -2,7 +2,8 @@ package import APISiteServices
 import KVStore
 import Synchronization
 
-/// Whom the page being rendered is about. It selects the page's menus, brand and time zone.
+/// The site, organization, event or record that the current page is about. The scope selects the page's menus, brand
+/// and time zone.
 ///
 /// The dispatcher fills it from the path. A handler adds what it only learns from a record, such as a report's
 /// organization.
@@ -67,10 +68,12 @@ package struct PageScope: Sendable {
         storage?.scope.withLock { change(&$0) }
     }
 
+    /// Runs `body` with this scope as ``current``.
     package func bind<Result>(_ body: () async throws -> Result) async rethrows -> Result {
         try await Self.$storage.withValue(Storage(self)) { try await body() }
     }
 
+    /// Like ``bind(_:)``, for synchronous code.
     package func rendering<Result>(_ body: () -> Result) -> Result {
         Self.$storage.withValue(Storage(self), operation: body)
     }
@@ -115,6 +118,7 @@ package struct PageScope: Sendable {
 }
 
 extension Event {
-    /// The zone of the times on its pages. A cause without one follows its organization; dates without one are in UTC.
+    /// The zone of the times on its pages. If the event has no zone, an undated cause uses that of its organization,
+    /// and an event with a date uses UTC (nil).
     package var pageTimeZone: String? { details.timeZone ?? (details.starts == nil ? PageScope.current.timeZone : nil) }
 }

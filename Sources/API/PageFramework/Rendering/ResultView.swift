@@ -17,6 +17,7 @@ package struct ResultView: Sendable {
     package struct Link: Sendable {
         let address: String
         let text: String
+        /// Whether the link is styled as a secondary button.
         var isQuiet = false
 
         package init(_ address: String, _ text: String, isQuiet: Bool = false) {
@@ -26,6 +27,7 @@ package struct ResultView: Sendable {
         }
     }
 
+    /// The CSS class of the status indicator.
     let bulb: String
     let icon: String
     let headline: String

@@ -72,7 +72,7 @@ package struct ConfirmingView: Sendable {
 }
 
 extension PageCall {
-    /// The form with the query's values on a GET request.
+    /// Returns the form, with the named fields filled in from the query if this is a GET request.
     package func prefilledForm(_ names: [String]) -> Form {
         var form = form
         if request.isRead { for name in names { form.suggest(query[name], for: name) } }

@@ -94,7 +94,7 @@ package struct PageCall: Sendable {
 
     /// Returns this site's origin as the browser sees it, such as `https://gala.example.org`, for use in return URLs.
     ///
-    /// - Parameter usual: The configured site URL. It is the fallback, and determines whether the scheme is HTTPS.
+    /// - Parameter configured: The configured site URL. It is the fallback, and determines whether the scheme is HTTPS.
     package func site(or configured: String) -> String {
         if let origin = request.headers[.origin], origin.hasPrefix("http"), !PageSessions.isCrossSite(request) {
             return origin

@@ -84,7 +84,7 @@ package struct PageRoute: Sendable {
     var uploadBytesLimit: Int?
     /// Whether the page follows the visitor's language.
     private(set) var isTranslated: Bool
-    /// The entries under which the page is shown.
+    /// The menu entries under which the page is shown.
     let menuEntries: [MenuEntry]
     /// See ``sharedWithManagers(of:)``.
     private(set) var organization: OrganizationLookup?

@@ -35,6 +35,7 @@ package enum InterruptedRequest {
         form.hidden.map(\.name).filter { !passwordFields.contains($0) }
     }
 
+    /// Returns whether a login's form carries an interrupted form submission.
     package static func isCarried(by form: Form) -> Bool { form.text("repeat") != nil }
 
     private struct SignIn {

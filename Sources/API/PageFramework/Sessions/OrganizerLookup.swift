@@ -40,7 +40,8 @@ package struct OrganizerLookup: Sendable {
         return stored
     }
 
-    /// Returns the display names of those users who have accepted or acted.
+    /// Returns the display names of the users who have consented to being named, by accepting or by acting. Other users
+    /// are left out.
     package func names(_ users: [NamedUser]) async throws -> [UserID: String] {
         let snapshot = try await platform.services.database.snapshot()
         var names: [UserID: String] = [:]

@@ -36,7 +36,8 @@ package struct Visitor: Sendable {
 /// - **The name** is shown only to its owner.
 ///
 /// Operator accounts have no session in the store. Their key is random and their token is reissued with every page, so
-/// it expires a few minutes after the last request. It carries the time of their login, which limits that.
+/// it expires a few minutes after the last request. The token carries the time of their login, which limits the
+/// renewals if staff logins are strict.
 ///
 /// The cookie is `HttpOnly` and `SameSite=Lax`, and a form is accepted only with a CSRF token derived from the key.
 package struct PageSessions: Sendable {
@@ -51,7 +52,7 @@ package struct PageSessions: Sendable {
 
     private static let cookieLifetimeSeconds = 30 * Int.secondsPerDay
     private static let maxNameLength = 40
-    /// The longest lifetime that browsers allow.
+    /// The lifetime of the device cookie, which is the longest that browsers allow.
     private static let deviceLifetimeSeconds = 400 * Int.secondsPerDay
     private static let maxDeviceTokens = 5
 

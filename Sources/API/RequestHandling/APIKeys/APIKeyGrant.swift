@@ -9,6 +9,7 @@ package final class APIKeyGrant: Hashable, Sendable {
     package let scopes: Set<APIKeyScope>
     /// The id of the namespace. Nil for other keys.
     package let namespace: UInt64?
+    /// The prefix of the store keys to which a namespace's API key is limited. Empty if it has no such limit.
     package let prefix: [UInt8]
     /// Nil unless it is an organization's key.
     let acting: ActingKey?

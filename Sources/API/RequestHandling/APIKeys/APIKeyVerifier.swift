@@ -10,7 +10,8 @@ import Synchronization
 /// no read and no digest. An organization's key depends on its creator's rights, which are read for each request.
 /// Unknown secrets cost a read each, so they are limited for each client address.
 final class APIKeyVerifier: Sendable {
-    /// Much shorter than the time for which the revocation log keeps an entry.
+    /// The interval at which a key's record is read again. It is much shorter than the time for which the revocation
+    /// log keeps an entry.
     private static let recheckSeconds: Int64 = 300
     private static let rejectionSeconds: Int64 = 60
     private static let maxRejections = 10_000

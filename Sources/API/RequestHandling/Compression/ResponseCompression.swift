@@ -15,14 +15,14 @@ import NIOCore
 package struct ResponseCompression: RouterMiddleware {
     package typealias Context = APIContext
 
-    /// A smaller body fits into one packet anyway.
+    /// The sizes of the bodies that are compressed. A smaller body fits into one packet anyway.
     private static let bodyBytes = 1_024...(4 << 20)
     private static let paddingBytes = 1...100
     private static let staticBodiesLimit = 256
     private static let textTypes = [
         "text/", "application/json", "application/problem+json", "application/manifest+json", "image/svg+xml",
     ]
-    /// Their tags are digests, which only validate caches.
+    /// Paths that are compressed although they have an `ETag`. Their tags are digests, which only validate caches.
     private static let documentPaths = ["/openapi.json", "/docs"]
 
     private let budget: MemoryBudget

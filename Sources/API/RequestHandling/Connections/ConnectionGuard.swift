@@ -31,6 +31,7 @@ package final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandl
 
     private var context: ChannelHandlerContext?
     private var isCounted = false
+    /// False if the connection is over the limit, and gets only a 503.
     private var isServed = true
     private var isResponding = false
     /// Whether the server is shutting down.

@@ -9,7 +9,8 @@ import NIOCore
 final class BodySpool: ResponseBodyWriter {
     /// A larger body is kept only while most of the budget stays free for other requests.
     private static let ordinaryBytes = 1 << 20
-    /// More than a page of keys or an attachment, which a client also gets if it has only closed its sending side.
+    /// The number of bytes between two checks whether the client has left. It exceeds a page of keys and an attachment,
+    /// which a client must also get if it has only closed its sending side.
     private static let bytesPerClientCheck = 16 << 20
 
     private struct Part {
@@ -22,6 +23,7 @@ final class BodySpool: ResponseBodyWriter {
     private var length = 0
     private var checkedLength = 0
     private var parts: [Part] = []
+    /// Whether ``parts`` holds the whole body so far. It becomes false once the body does not fit into memory.
     private var isKept = true
 
     private init(budget: MemoryBudget, hasClientLeft: @escaping @Sendable () async -> Bool) {

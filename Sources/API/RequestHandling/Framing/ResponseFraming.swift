@@ -1,7 +1,7 @@
 import HTTPTypes
 package import Hummingbird
 
-/// Gives every response a `Content-Length`, so that a client notices if it is cut off.
+/// Gives every response except a live stream a `Content-Length`, so that a client notices if it is cut off.
 ///
 /// Aborting a chunked response is not enough: some proxies, such as Caddy before 2.8, end it cleanly for their client.
 /// A body of unknown length is therefore produced before the head is sent, and its errors become error responses.
@@ -9,7 +9,8 @@ package import Hummingbird
 package struct ResponseFraming: RouterMiddleware {
     package typealias Context = APIContext
 
-    /// Clients of these streams rely on their records, and not on the end of the response.
+    /// The media types of live streams, which get no length. Their clients rely on their records, and not on the end of
+    /// the response.
     private static let liveTypes = ["text/event-stream", "application/jsonl"]
 
     private let budget: MemoryBudget

@@ -25,7 +25,7 @@ extension Operation {
         return try key(of: request, context, json: json)
     }
 
-    /// Inlined, it crashes the optimizer of Swift 6.3 ("While splitting coroutine").
+    /// If this function is inlined, it crashes the optimizer of Swift 6.3 ("While splitting coroutine").
     @inline(never)
     private func key(of request: Request, _ context: APIContext, json: JSONInput?) throws -> RequestKey? {
         try RequestValidator(self).key(request, context, json)

@@ -10,12 +10,12 @@ struct OperatorLogin: Hashable, Sendable, Codable {
 
     func age(at now: Int64) -> Duration { .seconds(now - time) }
 
-    /// Its name in the revocation log: the only session of a user with the same id.
+    /// The login's identity in the revocation log, where it poses as the only session of a user with the same id.
     var session: (id: SessionID, user: UserID) { (SessionID(id), UserID(id)) }
 }
 
 extension Sessions {
-    /// Returns the token for a browser's cookie. That of an operator begins an ``OperatorLogin``.
+    /// Returns the token for a browser's cookie. An operator's token begins an ``OperatorLogin``.
     package func browserToken(of session: Session) async throws -> String {
         guard session.refreshToken == nil, var caller = await tokens.caller(session.accessToken) else {
             return session.accessToken

@@ -4,7 +4,7 @@ import HTTPTypes
 package import Hummingbird
 
 /// Authenticates requests that have a token and passes the others through. For public routes that show more to some
-/// users. An invalid token is still rejected.
+/// users. An invalid token is still rejected, and a guest's token counts as no token.
 package struct OptionalAuthentication: RouterMiddleware {
     package typealias Context = APIContext
 
@@ -42,7 +42,8 @@ extension APIContext {
     /// The caller's user ID, or nil if there is none.
     package var optionalUser: UserID? { caller?.user }
 
-    /// Whether the caller may access all users' data. Like `Actor.isAdmin`, it makes a write an admin's write.
+    /// Whether the caller may access all users' data. As with `Actor.isAdmin`, reading it notes the use of the role, so
+    /// that the request's write is guarded and logged as an `AdminWrite`.
     package var isAdmin: Bool {
         guard hasAdminRole else { return false }
         AdminWrite.current?.noteUseOfRole()

@@ -15,7 +15,7 @@ extension RequestBodies {
     ///
     /// Memory is reserved as the bytes arrive. Otherwise a few clients could exhaust the budget by announcing bodies
     /// that they never send. A body grows beyond the size of other routes' bodies only within half of the budget, so
-    /// that files and mail cannot starve those routes.
+    /// that files and inbound emails cannot starve those routes.
     package func readLarge(_ request: Request, limitBytes: Int) async throws -> Large {
         let announced = request.headers[.contentLength].flatMap { Int($0) }
         if let announced, announced > limitBytes { throw Problem.bodyTooLarge(limitBytes: limitBytes) }

@@ -2,8 +2,8 @@ package import HTTPTypes
 package import Hummingbird
 package import Logging
 
-/// Counts, times and logs each request. Logs at `info` if it failed with a 5xx or took at least a second, otherwise at
-/// `debug`.
+/// Counts, times and logs each request. Logs at `info` if it failed with a 5xx or took at least a second (except a
+/// watch or a lock), otherwise at `debug`.
 package struct RequestObservation: RouterMiddleware {
     package typealias Context = APIContext
 
@@ -33,7 +33,7 @@ package struct RequestObservation: RouterMiddleware {
 
         package var level: Logger.Level { status >= 500 || (nanoseconds >= 1_000_000_000 && !mayWait) ? .info : .debug }
 
-        /// Watches and locks are slow on purpose.
+        /// Whether the route is a watch or a lock, which is slow on purpose.
         private var mayWait: Bool {
             ["/watch", "/{lock}", "/lock/lock"].contains { series.endpoint.route.hasSuffix($0) }
         }

@@ -1,7 +1,8 @@
 import DomainAccounts
 
+/// An email address. Surrounding whitespace is removed.
 package struct EmailRule: Rule {
-    /// Applied before the domain's rules. No valid address is longer.
+    /// The size limit that is checked before the domain's rules. No valid address is longer.
     private static let bytes = 0...4_096
 
     /// Returns whether an address may be the user's current one, which is exempt from the syntax of new addresses.

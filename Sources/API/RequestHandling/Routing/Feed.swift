@@ -6,7 +6,7 @@ import ServiceLifecycle
 
 /// A stream of server-sent events for one client, which a route returns with ``Reply/events(_:)``:
 ///
-///     Route(.get, "/v1/events/{event}/feed", "Streams gifts.", for: .optional, reply: .events(Self.gift)) {
+///     Route(.get("/v1/events/{event}/feed"), "Streams gifts.", for: .optional, reply: .events(Self.gift)) {
 ///         call in
 ///         let reader = try await gifts.reader(of: call.id("event"), after: call.lastEventID)   // may still throw a 404
 ///         return Feed { client in
@@ -116,6 +116,7 @@ package final class FeedClient: Sendable {
         (wakes, wake) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
+    /// Whether the client was dropped, because it read too slowly or the memory budget was exhausted.
     var isOverrun: Bool { state.withLockedValue { $0.isOverrun } }
 
     /// Sends an update of one event. See ``FeedUpdate/append(_:as:id:event:)``.
@@ -149,6 +150,7 @@ package final class FeedClient: Sendable {
         if let last { try await sleep(last + FeedUpdate.interval) }
     }
 
+    /// Sends an empty comment, which clients ignore, as a heartbeat.
     package func comment() { try? add(ByteBuffer(string: ":\n\n")) }
 
     /// Stops accepting events. Buffered events are still sent.

@@ -18,8 +18,11 @@ package struct Operation: Sendable {
     package var endsInWildcard = false
     package var rate = Rate.usual
     package var key = KeyRule.none
+    /// Whether the request must send the expected version in `If-Match`.
     package var hasVersion = false
+    /// Whether the route accepts `?at=` to read past state.
     package var acceptsTimestamp = false
+    /// Whether the response is one page of a list, so that the route takes `?limit=&cursor=`.
     package var isPage = false
     package var query: [ParameterDescription] = []
     /// Required headers, in addition to those that the other properties imply.

@@ -4,7 +4,7 @@ import HTTPTypes
 /// A documented kind of problem: its code, status and title. Each is declared once and listed by the routes that return
 /// it.
 ///
-/// A capability lists its own kinds in ``Capability/problems``, which supplies the title for a `DomainError`.
+/// A capability lists its own kinds in ``ProblemProvider/problems``, which supplies the title for a `DomainError`.
 package struct ProblemKind: Hashable, Sendable {
     /// A stable identifier, such as `event-closed`.
     package let code: String

@@ -106,7 +106,7 @@ struct RequestValidator: Sendable {
         case .optional: key = try IdempotencyKey.optional(request, context.user(), body)?.scoped(to: guest)
         case .required: key = try IdempotencyKey.required(request, context.user(), body).scoped(to: guest)
         }
-        // Up to `a32339c`, an optional body was never part of it.
+        // Earlier releases never included an optional body in the fingerprint.
         if mayBeEmpty { key?.legacyFingerprint = BodyDigest.of(nil) }
         return key
     }

@@ -2,7 +2,7 @@ import HTTPTypes
 import Hummingbird
 
 extension Route {
-    /// Creates a route that takes a raw body, such as a mail or a signed payload.
+    /// Creates a route that takes a raw body, such as an email or a signed payload.
     ///
     /// - Parameters:
     ///   - headers: Required headers, for the documentation. The route validates them itself.

@@ -1,4 +1,4 @@
-/// The route groups, one per access level.
+/// The scopes of middleware to which routes are added, one for each kind of ``Access``.
 package struct RouterGroups {
     package let nobody: RouteScope
     package let optional: RouteScope

@@ -95,6 +95,7 @@ package protocol ReadFromText: Sendable {
     static var formBytes: ClosedRange<Int> { get }
 }
 
+/// A string in the format of a ``ReadFromText`` type, such as a date. The name refers to that format, not to web forms.
 package struct FormRule<Value: ReadFromText>: Rule {
     package init() {}
 

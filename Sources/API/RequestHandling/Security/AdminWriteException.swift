@@ -2,17 +2,19 @@
 ///
 /// `docs/operating/staff-logins.md` lists the exceptions for operators.
 package enum AdminWriteException: Sendable {
-    /// It must work on full disks and without a quorum, so it is logged in the background, and its login is checked only
-    /// if the store can read the session.
+    /// A repair of the cluster must work on full disks and without a quorum, so it is logged in the background, and its
+    /// login is checked only if the store can read the session.
     case repair
-    /// It writes many keys, one request for each page. It is logged in the background, where repetitions share an entry.
+    /// A bulk write changes many keys, with one request for each page. It is logged in the background, where
+    /// repetitions share an entry.
     case bulk
-    /// Like ``bulk`` for a session. Operators' tokens and API keys are exempt.
+    /// A write to the key-value service is treated like ``bulk`` if a session sends it. Operators' tokens and API keys
+    /// are exempt.
     case applicationData
-    /// It needs no recent login, and is not logged.
+    /// The request needs no recent login, and is not logged.
     case exempt
 
-    /// By the router's path pattern.
+    /// The exceptions, by method and the router's path pattern.
     package static let all: [Endpoint: Self] = Dictionary(
         uniqueKeysWithValues: repairs.map { ($0, Self.repair) } + bulkWrites.map { ($0, Self.bulk) }
             + keyWrites.map { ($0, Self.applicationData) } + (backups + inspections).map { ($0, Self.exempt) }
@@ -42,7 +44,8 @@ package enum AdminWriteException: Sendable {
         .delete("\(namespace)/leases/{lease}"),
     ]
 
-    /// These refuse sessions. A backup reports its progress continuously, and a restore replaces the log.
+    /// The routes of backups and restores, which refuse sessions. A backup reports its progress continuously, and a
+    /// restore replaces the log.
     private static let backups: [Endpoint] = [
         .put("/v1/backup/latest"), .put("/v1/backup/follower"), .post("/v1/backup/drills"),
         .put("/v1/restore"), .put("/v1/restore/rows"), .put("/v1/restore/completion"),

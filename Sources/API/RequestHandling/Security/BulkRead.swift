@@ -12,6 +12,7 @@ package enum BulkRead: Sendable {
     /// Anybody who has an invitation's token can take its role.
     case invitationTokens
 
+    /// Whether the read is checked and logged even if staff logins are not strict.
     fileprivate var isLoggedOnEverySite: Bool { self == .query || self == .namespaceExport }
 
     var activity: ActivityAction {

@@ -57,7 +57,8 @@ package final class SecurityMonitor: Service {
         count(.init(action, in: .refusals, by: account.flatMap { UserID($0) }), client: client)
     }
 
-    /// Counts a login that was refused without a check. It costs the client nothing, so only the first has a line.
+    /// Counts a login that was refused without a check. It costs the client nothing, so only the first in each minute
+    /// is logged.
     func throttled(client: String) {
         guard count(.init(.loginThrottled, in: .refusals, by: nil), client: client) == 1 else { return }
         line(.notice, ActivityAction.loginThrottled.name, ["client": client])

@@ -6,7 +6,8 @@ package import Hummingbird
 import KVStore
 
 extension Sessions {
-    /// Runs a route or a form. If an admin writes to a strict site, it runs under an `AdminWrite`.
+    /// Runs a route or a form. If staff logins are strict, a write by an admin or by a key of the cluster or a
+    /// namespace runs under an `AdminWrite`.
     package func guardingAdminWrite<Value>(
         _ request: Request,
         _ context: APIContext,
@@ -49,7 +50,8 @@ extension Sessions {
         return AdminWrite(tally, login, database, mode: mode)
     }
 
-    /// Fills in ids, and the names of settings, teams, namespaces and jobs. Another parameter could be a secret.
+    /// Returns the path for the security log. It fills in ids, and the names of settings, teams, namespaces and jobs.
+    /// Another parameter could be a secret.
     private static func loggedPath(of endpoint: Endpoint, _ context: APIContext) -> String {
         let segments = endpoint.path.split(separator: "/").map { segment -> Substring in
             let name = String(segment.dropFirst().dropLast())
@@ -61,8 +63,8 @@ extension Sessions {
         return "/" + segments.joined(separator: "/")
     }
 
-    /// Refuses to let a session delete a waiting job. Any job may be a step towards the announcement of a sensitive
-    /// action, and a hold of effects keeps it waiting.
+    /// Refuses to let a session delete a waiting job if staff logins are strict. Any job may be a step towards the
+    /// announcement of a sensitive action, and a hold of effects keeps it waiting.
     package func requireMayDrop(_ job: JobID, _ context: APIContext) throws(Problem) {
         guard isStrict, job.due != nil, context.caller?.isSession == true else { return }
         throw .forbidden.detailed(

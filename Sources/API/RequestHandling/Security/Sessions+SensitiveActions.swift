@@ -4,6 +4,7 @@ import HTTPTypes
 package import Hummingbird
 
 extension Sessions {
+    /// Whether the strict rules of `security.staffLogins` are in force. See `SecurityPolicy.hasStrictStaffLogins`.
     var isStrict: Bool { users?.accounts.hasStrictStaffLogins == true }
 
     /// Runs a page or a route with the caller's ``ActingLogin``, and then reports its sensitive actions.

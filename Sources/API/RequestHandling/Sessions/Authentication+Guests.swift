@@ -34,7 +34,8 @@ extension Authentication {
         return Caller(pass)
     }
 
-    /// Returns the guest user of an account if the request addresses one of their records, and otherwise the account.
+    /// Returns the account acting as one of its guest users if the request addresses a record of that guest user, and
+    /// otherwise the account itself.
     func owner(for account: Caller, _ request: Request, _ context: APIContext) async throws -> Caller {
         guard account.session != nil, let user = account.user, let database,
             let access = guestAccess(request, context), access != .creating, access != .address,
@@ -66,6 +67,7 @@ package protocol GuestObjectProvider: Capability {
 extension GuestAccess {
     private static let provider = Assembly.parts(as: (any GuestObjectProvider.Type).self).first
 
+    /// Returns whether the route accepts this kind of pass.
     fileprivate func admits(_ pass: GuestPass) -> Bool {
         switch self {
         case .creating: pass.scope == .visit
@@ -75,6 +77,7 @@ extension GuestAccess {
         }
     }
 
+    /// Returns whether the pass gives access to the object or outcome in the request's path.
     fileprivate func reaches(_ pass: GuestPass, _ context: APIContext, _ snapshot: Snapshot) async throws -> Bool {
         switch self {
         case .creating, .address: return true

@@ -4,7 +4,8 @@ import HTTPTypes
 package import Hummingbird
 import KVStore
 
-/// Requires a valid bearer token (RFC 6750) and sets the caller in the context.
+/// Requires a valid bearer token (RFC 6750) and sets the caller in the context. The token is an access token, an API
+/// key or a guest's token.
 package struct Authentication: RouterMiddleware {
     package typealias Context = APIContext
 

@@ -4,12 +4,14 @@ package import DomainCore
 
 /// The authenticated caller, as identified by a token.
 package struct Caller: Hashable, Sendable {
-    /// The ID of a user or an operator account.
+    /// The ID of a user or an operator account, or a name that begins with `guest:`, `key:` or `keys:`. The rate limit
+    /// counts by it.
     package let id: String
-    /// `id` as a user ID. Nil for an operator account whose ID is not a valid user ID.
+    /// The user as whom the request runs, which may be a guest user or the creator of an organization's key. Nil for
+    /// other API keys, and for an operator account whose ID is not a valid user ID.
     package private(set) var user: UserID?
     package private(set) var roles: Roles
-    /// The token's session. Nil for an operator account.
+    /// The token's session. Nil for an operator account, a guest user and an API key.
     package var session: SessionID?
     /// The epoch of the user's credentials, or of the operator account, when the token was issued.
     package var epoch: UInt64
@@ -33,8 +35,8 @@ package struct Caller: Hashable, Sendable {
         self = Caller(id: "guest:\(pass.mark.visit)", roles: .donor).acting(with: pass)
     }
 
-    /// Creates the caller for an API key. A namespace's key is no user. An organization's key is its creator without
-    /// their roles, and shares one rate limit with their other keys.
+    /// Creates the caller for an API key. A key of a namespace or the cluster has no user. An organization's key is its
+    /// creator without their roles, and shares one rate limit with their other keys.
     init(_ key: APIKey) {
         self.init(id: key.organization == nil ? "key:\(key.id)" : "keys:\(key.creator)", roles: [])
         if key.organization != nil { user = key.creator }

@@ -7,7 +7,7 @@ package enum GuestAccess: Hashable, Sendable {
     case creating
     /// Addresses the object whose id is the path's first parameter. For every token that opens it.
     case object(GuestObject.Kind)
-    /// Like `object`, but only for a token that came by mail.
+    /// Like `object`, but only for a token that came by email.
     case confirmedObject(GuestObject.Kind)
     /// Addresses all records of the guest user. For the token of a sign-in link.
     case address

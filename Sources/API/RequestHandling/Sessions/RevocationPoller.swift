@@ -12,11 +12,12 @@ public import ServiceLifecycle
 public final class RevocationPoller: Service {
     /// A token's revocation status.
     enum Verdict {
+        /// The token is valid.
         case holds
         case revoked
         /// Neither the log nor the user's record could be read recently.
         case unknown
-        /// The same, because a majority of the disks is full.
+        /// The status is unknown because a majority of the disks is full.
         case diskFull
     }
 

@@ -139,7 +139,7 @@ extension Sessions {
         return try await verify(password, of: user, Attempt(source: source, client: source.username), address)
     }
 
-    /// Checks the password of a user whom a mailed link has identified. The link may have reached a stranger.
+    /// Checks the password of a user whom an emailed link has identified. The link may have reached a stranger.
     package func verifyPassword(_ password: String, ofLinked user: UserID, address: String) async throws {
         let source = LoginBackoff.Source(username: "id \(user)", address: address, scope: "link ")
         let attempt = Attempt(source: source, client: ClientNetwork.name(of: address))

@@ -82,6 +82,7 @@ public final class Sessions: Sendable {
     /// The lifetime of a new access token.
     package var lifetimeSeconds: Int64 { overrides.withLockedValue { $0.lifetimeSeconds } ?? initialLifetimeSeconds }
 
+    /// Adopts the cluster's settings for the lifetime of tokens and for common passwords.
     package func apply(_ settings: ClusterSettings) {
         let lifetime = settings[ifSet: .tokenSeconds].map { Int64($0) }
         overrides.withLockedValue { $0 = (lifetime, settings[ifSet: .commonPasswords].map { $0 == "refuse" }) }

@@ -31,7 +31,8 @@ package final class VerifiedToken: Sendable {
 /// Caches verified tokens until they expire. If it is full of unexpired tokens it is cleared, which costs each caller
 /// one verification.
 final class VerifiedTokens: Sendable {
-    /// Each phone that reports positions uses its token every few seconds. An entry takes about 600 bytes.
+    /// The number of cached tokens. Each phone that reports positions uses its token every few seconds. An entry takes
+    /// about 600 bytes.
     private static let limit = 50_000
 
     /// Keyed by ``cacheKey(_:)``. On a collision the latest token wins.

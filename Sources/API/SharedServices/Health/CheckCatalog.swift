@@ -15,7 +15,7 @@ package enum CheckCatalog {
         package let title: String
         package let checks: [String]
         package let scope: Scope
-        /// Whether a warning is an incident too. A later failure is then a new one.
+        /// Whether a warning is an incident too. A later failure is then a new incident.
         package var includesWarnings = false
         /// How many grace periods the problem must last.
         package var gracePeriods = 1
@@ -78,17 +78,17 @@ package enum CheckCatalog {
         "ready-site", "namespaces",
     ]
 
-    /// Checks of the operator's choices, and of procedures that the operator has begun.
+    /// Checks of the operator's choices, and of procedures that the operator has begun. They never become incidents.
     package static let advice = [
         "client-addresses", "common-passwords", "feature-level", "listing", "metrics", "namespace-waiting",
         "pooling", "ready-membership", "ready-restore", "second-factor", "site-owner", "test-money", "time-zones",
     ]
 
     /// Checks of settings that an upgrade does not turn on. Earlier releases of `galactl doctor --strict` fail on every
-    /// warning among a response's `checks`, so theirs are in its `advice`.
+    /// warning among a response's `checks`, so the warnings of these checks are in the response's `advice`.
     package static let newSettings = ["incidents", "operator-login", "staff-logins"]
 
-    /// Returns nil unless the result is an incident if it lasts.
+    /// Returns the rule under which a check's result becomes an incident if it lasts, or nil if it never does.
     package static func rule(for check: SetupCheck) -> Rule? {
         guard check.status != .ok, let rule = rules.first(where: { $0.checks.contains(check.name) }) else { return nil }
         return check.status == .failed || rule.includesWarnings ? rule : nil
@@ -106,5 +106,5 @@ extension CheckCatalog.Rule {
     }
 }
 
-/// A route group whose checks call a provider, and therefore run only on request.
+/// A route group whose checks call an external service, such as the payment gateway, and therefore run only on request.
 package protocol ProbesProvider {}

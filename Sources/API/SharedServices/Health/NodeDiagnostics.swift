@@ -2,9 +2,9 @@ package import APIRequestHandling
 
 /// A ``ClusterInspector`` that also checks the node's certificates and connections, for `galactl doctor`.
 ///
-/// These are no readiness checks: a node that fails one may still serve well, until it needs a new connection.
+/// These are not readiness checks: a node that fails one may still serve well, until it needs a new connection.
 package protocol NodeDiagnostics: Sendable {
-    /// Does not use the store, because the findings may explain why it has no leader.
+    /// Runs the checks. It does not use the store, because the findings may explain why the store has no leader.
     func diagnostics() async -> [SetupCheck]
 }
 

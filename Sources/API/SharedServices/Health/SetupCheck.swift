@@ -13,7 +13,7 @@ package struct SetupCheck: Hashable, Sendable {
     package let status: Status
     /// The finding and, unless it is ok, the remedy.
     package let detail: String
-    /// Tells the incidents of one check apart, such as `node 2`.
+    /// Distinguishes the incidents of one check, such as `node 2`.
     package private(set) var subject: String?
 
     package init(_ name: String, _ status: Status, _ detail: String) {

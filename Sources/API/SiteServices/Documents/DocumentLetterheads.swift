@@ -4,13 +4,13 @@ import Synchronization
 
 /// Prepares letterheads for printing. A recently used logo or signature is neither read nor decoded again.
 package final class DocumentLetterheads: Sendable {
-    /// Each takes up to 256 KiB.
+    /// The number of cached logos and signatures. Each takes up to 256 KiB.
     private static let logoLimit = 32
 
     private let database: Database
     private let unnamed: String
     private let site: String
-    /// The least recently used comes first. A version never changes, so no entry becomes stale.
+    /// The cached images, least recently used first. A version never changes, so no entry becomes stale.
     private let logos = Mutex<[(version: Version, logo: DocumentLogo)]>([])
 
     private enum Version: Hashable {

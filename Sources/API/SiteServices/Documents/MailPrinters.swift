@@ -1,7 +1,7 @@
 package import PDF
 import Synchronization
 
-/// A capability whose mails carry documents. See ``MailDocument``.
+/// A capability whose emails carry documents. See ``MailDocument``.
 package protocol MailDocumentProvider: Capability {
     /// Returns a printer for each of the capability's kinds of documents.
     static func mailPrinters(_ platform: Platform) -> [String: MailPrinter]

@@ -3,7 +3,7 @@ package enum IBAN {
     package enum Reading: Hashable {
         /// A valid IBAN, in capitals and groups of four.
         case valid(String)
-        /// The text is meant as an IBAN but is none. The sentence describes the error.
+        /// The text is meant as an IBAN but is not valid. The sentence describes the error.
         case invalid(String)
         /// Some other description of an account. Many countries do not use IBANs.
         case other

@@ -57,7 +57,7 @@ package struct PictureConverter: Sendable {
         }
     }
 
-    /// Names a file by its content.
+    /// Returns a digest that names a file by its content.
     package static func digest(_ file: [UInt8]) -> UInt64 {
         file.withUnsafeBytes { SHA256Digest.of($0) }.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
     }
@@ -80,7 +80,8 @@ package struct PictureConverter: Sendable {
         }
     }
 
-    /// libvips chooses its decoder by the signature, so this also keeps the input away from all other decoders.
+    /// Accepts only JPEG, PNG and WebP files within the size limit. libvips chooses its decoder by the signature, so
+    /// this also keeps the input away from all other decoders.
     @inline(never) static func checkSignature(_ upload: ArraySlice<UInt8>) throws {
         guard upload.count <= bytesLimit else { throw PictureRefusal.tooManyBytes }
         if upload.starts(with: [0xFF, 0xD8, 0xFF]) || upload.starts(with: [0x89] + "PNG\r\n\u{1A}\n".utf8) { return }
@@ -96,7 +97,8 @@ package struct PictureConverter: Sendable {
         return header
     }
 
-    /// Decodes no pixels. The output is like `4000x3000 uchar, 3 bands, srgb, jpegload_source`.
+    /// Reads a picture's size without decoding its pixels. The output of `vipsheader` is like
+    /// `4000x3000 uchar, 3 bands, srgb, jpegload_source`.
     private func header(_ picture: ArraySlice<UInt8>) async throws -> Header {
         let text = String(decoding: try await run(["vipsheader", "stdin"], picture), as: UTF8.self)
         let words = text.split(separator: " ")

@@ -3,6 +3,7 @@ import HTTPTypes
 package import Hummingbird
 
 extension Response {
+    /// Creates a response with the PNG file of a logo.
     package init(logo png: [UInt8], cacheControl: String, _ budget: MemoryBudget) throws {
         self.init(
             status: .ok,
