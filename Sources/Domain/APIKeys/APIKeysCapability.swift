@@ -8,8 +8,9 @@ import KVStore
 /// ``APIKeyScope`` of a key allows a set of routes. The ``APIKeySecret`` is returned once, when the key is created, and
 /// the store keeps only its digest. Revoking a key deletes its record and writes a `Revocation` for all nodes.
 ///
-/// An organization's key acts for its creator. It stops working if the creator is blocked or erased, leaves the
-/// organization or resets their password. The other keys belong to their programs, and outlive their creators' rights.
+/// An organization's key acts for its creator. It stops working if the creator is blocked or erased, or leaves
+/// the organization. Under strict staff logins, a reset of their password ends it too. The other keys belong to their
+/// programs, and outlive their creators' rights.
 ///
 /// Keys are checked before any route runs, so the web layer creates ``APIKeys`` itself and nothing is registered here.
 package enum APIKeysCapability: Capability {

@@ -88,9 +88,10 @@ import Testing
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder.standardized.path) {
             let parts = path.split(separator: "/")
             // APIRequestHandling embeds its own files, which are not for pages.
-            guard parts.count == 4, parts[0] != "Kit", ["Assets", "Templates", "Translations"].contains(parts[2])
+            guard parts[0] != "RequestHandling", let kind = parts.dropLast().last,
+                ["Assets", "Templates", "Translations"].contains(kind)
             else { continue }
-            let name = "\(parts[2])/\(parts[3])"
+            let name = parts.suffix(2).joined(separator: "/")
             found.insert(name)
             expectEqual(BuiltInFiles.all[name], (try String(contentsOf: folder.appending(path: path), encoding: .utf8)))
         }
