@@ -81,13 +81,15 @@ struct BookPages: PlatformPageGroup {
 
     @Sendable private func showClosing(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
-        let lastClosed = try await ListCursor(visit.books.closedMonths).collect(limit: 1).items.first?.lastDay
+        let lastClosing = try await ListCursor(visit.books.closedMonths).collect(limit: 1).items.first
+        let lastClosed = lastClosing?.lastDay
         let typed = call.prefilledForm(["month"]).text("month").flatMap { TypedMonth($0) }
         let lastDay = (typed?.firstDay ?? visit.today.adding(-1, .month)).lastOfMonth
         let firstDay = min(lastClosed?.adding(days: 1) ?? CalendarDate(daysSince1970: 0), lastDay.start(of: .month))
         let remainders = try await platform.giftImports.remainders(
             of: call.id("organization"),
             days: firstDay...lastDay,
+            lastClosing: lastClosing?.closedAt,
             for: call.user()
         )
         let view = ClosingView(

@@ -37,6 +37,8 @@ struct BankRemaindersView: Sendable {
     }
 
     let missing: [Warning]
+    /// False if the only warnings are about accounts that may have had no payment.
+    let advisesUpload: Bool
     let undecided: List?
     let unexplained: List?
     let outdated: List?
@@ -44,6 +46,7 @@ struct BankRemaindersView: Sendable {
 
     init(_ remainders: BankRemainders) {
         missing = remainders.gaps.map(Self.warning) + remainders.unreadable.map(Self.warning)
+        advisesUpload = remainders.gaps.contains { $0.quietSince == nil } || !remainders.unreadable.isEmpty
         undecided = List(remainders.lines) { Self.item($0, link: "/bank") }
         unexplained = List(remainders.movements) { entry in
             Item(
@@ -59,11 +62,15 @@ struct BankRemaindersView: Sendable {
 
     private static func warning(_ gap: StatementGap) -> Warning {
         let account = gap.accountCount > 1 ? " for one of your \(gap.accountCount) accounts" : ""
+        let quiet = gap.quietSince.map {
+            "One of your \(gap.accountCount) accounts in \(gap.currency.code) has no line since \(DonorsText.day($0))."
+        }
+        let when = quiet == nil ? "on these days" : "since then on no decided line"
         let sentences = [
-            "No statement in \(gap.currency.code) covers \(gap.days.periodText)\(account).",
+            quiet ?? "No statement in \(gap.currency.code) covers \(gap.days.periodText)\(account).",
             gap.balancesDiffer ? "The balances before and after differ, so lines are missing." : nil,
             gap.movementCount == 0
-                ? nil : "Your books have \(DonorsText.count(gap.movementCount, "payment")) on these days.",
+                ? nil : "Your books have \(DonorsText.count(gap.movementCount, "payment")) \(when).",
         ]
         return Warning(text: sentences.compactMap(\.self).joined(separator: " "))
     }

@@ -16,8 +16,8 @@ struct AccountStatements {
 
     var statements: [GiftImport] { files.map(\.statement) }
     var lines: [LineDecision] { files.flatMap(\.lines) }
-    /// Whether a line on the account's last day leaves a balance of zero.
-    var isEmptied: Bool { files.contains { $0.days.upperBound == days.upperBound && $0.closingBalances.contains(0) } }
+    /// Whether the account's last day ends with a balance of zero.
+    var isEmptied: Bool { files.contains { $0.days.upperBound == days.upperBound && $0.endsWithZero } }
 
     /// - Parameter files: At least one.
     private init(_ files: [StatementFile]) {
@@ -28,8 +28,14 @@ struct AccountStatements {
     }
 
     /// Divides the statements of one currency among their accounts. The accounts are ordered by their first days.
-    static func accounts(of statements: [GiftImport], _ snapshot: Snapshot) async throws -> [AccountStatements] {
-        let lines = try await snapshot.lines(in: statements, limit: GiftImports.maxComparedLines)
+    ///
+    /// - Parameter maxLines: If the files have more lines in all, only the beginning and the end of each is read.
+    static func accounts(
+        of statements: [GiftImport],
+        maxLines: Int,
+        _ snapshot: Snapshot
+    ) async throws -> [AccountStatements] {
+        let lines = try await snapshot.lines(in: statements, limit: maxLines)
         var series: [AccountStatements] = []
         for file in zip(statements, lines).compactMap({ StatementFile($0, lines: $1) }) {
             let firstLinked = series.partition { $0.files.contains(where: file.isLinked) }
@@ -59,7 +65,7 @@ private struct StatementFile {
     let statement: GiftImport
     let days: ClosedRange<CalendarDate>
     let lines: [LineDecision]
-    let closingBalances: Set<Int64>
+    private let closingBalances: Set<Int64>
     private let openingBalances: Set<Int64>
 
     init?(_ statement: GiftImport, lines: [LineDecision]) {
@@ -69,6 +75,12 @@ private struct StatementFile {
         self.lines = lines
         closingBalances = lines.balances(after: days.upperBound)
         openingBalances = lines.balances(before: days.lowerBound)
+    }
+
+    /// Whether more lines of the last day lead to a balance of zero than start from it.
+    var endsWithZero: Bool {
+        let last = lines.filter { $0.date == days.upperBound }
+        return last.count { $0.balances.contains(0) } > last.count { $0.balances.contains($0.money.amount) }
     }
 
     func isLinked(to other: StatementFile) -> Bool {
@@ -92,7 +104,9 @@ private struct StatementFile {
     private func hasMost(of wanted: [LineDecision]) -> Bool {
         let byMoney = Dictionary(grouping: lines, by: \.money)
         let found = wanted.count { line in
-            byMoney[line.money, default: []].contains { own in
+            // The line may be in a part of this file that has not been read.
+            if line.appearances.contains(where: { $0.upload == statement.id }) { return true }
+            return byMoney[line.money, default: []].contains { own in
                 (own.balances.isEmpty || line.balances.isEmpty)
                     && abs(own.date.daysSince1970 - line.date.daysSince1970) <= MoneyMatcher.maxDays
             }

@@ -5,25 +5,27 @@ package import KVStore
 extension ImportsCapability: DonorMentionEraser {
     private static let linesPerErasure = 20
 
-    /// Removes the bank's text from each line that names a donor, or that accounts for one of their gifts. Idempotent.
+    /// Removes the bank's text from each line that names a donor, accounts for one of their gifts, or remembers them as
+    /// its payer, and ends that memory. Idempotent.
     ///
     /// No index leads from a donor to such lines, so this reads all of the organization's lines.
     package static func eraseMentions(of donor: DonorRecord, in database: Database) async throws {
         guard database.level >= .bankLines else { return }
         let organization = donor.organization
-        let keys = try await database.snapshot().linesWithText(about: donor).map {
-            DecisionKeys.decision($0, of: organization)
-        }
-        for start in stride(from: 0, to: keys.count, by: linesPerErasure) {
-            let batch = Array(keys[start...].prefix(linesPerErasure))
+        let mentions = try await database.snapshot().mentions(of: donor)
+        for start in stride(from: 0, to: mentions.count, by: linesPerErasure) {
+            let batch = Array(mentions[start...].prefix(linesPerErasure))
             _ = try await database.transact { txn in
                 txn.allowDiskReserve()
-                for key in batch {
-                    guard var line = try await txn.record(LineDecision.self, at: key)?.record, line.text != nil else {
-                        continue
+                for mention in batch {
+                    let key = DecisionKeys.decision(mention.line, of: organization)
+                    guard let old = try await txn.record(LineDecision.self, at: key)?.record else { continue }
+                    var line = old
+                    if line.text != nil { line.text = .erased }
+                    if let memory = mention.memory, line.formerAnswer == memory {
+                        line.formerAnswer = nil
+                        line.isRemembered = false
                     }
-                    let old = line
-                    line.text = .erased
                     try await txn.save(line, replacing: old)
                 }
                 // The other writers of lines detect conflicts through the contact book.
@@ -33,16 +35,29 @@ extension ImportsCapability: DonorMentionEraser {
     }
 }
 
+private struct Mention {
+    let line: LineID
+    /// The line's ``LineDecision/formerAnswer``, if that names the donor.
+    let memory: RememberedAnswer?
+}
+
 extension Snapshot {
-    fileprivate func linesWithText(about donor: DonorRecord) async throws -> [LineID] {
+    fileprivate func mentions(of donor: DonorRecord) async throws -> [Mention] {
         let search = NameSearch(donor.details)
-        var found: [LineID] = []
+        var found: [Mention] = []
         try await all(LineDecision.self, under: DecisionKeys.all(of: donor.organization)).forEachPage { page in
-            let lines = page.map(\.record).filter { $0.text != nil && $0.text != .erased }
+            let hasText = { (line: LineDecision) in line.text != nil && line.text != .erased }
+            let lines = page.map(\.record).filter { hasText($0) || $0.formerAnswer != nil }
             let ids = lines.flatMap(\.claims).filter { $0.kind == .offlineGift }.map { OfflineGiftID($0.id) }
             let gifts = try await offlineGifts(withIDs: ids, of: donor.organization).compactMap(\.self)
             let own = Set(gifts.filter { $0.contact == donor.id }.map { MoneyReference($0.id) })
-            found += lines.filter { search.matches($0.text) || !own.isDisjoint(with: $0.claims) }.map(\.id)
+            for line in lines {
+                if line.formerAnswer?.donor == donor.id {
+                    found.append(Mention(line: line.id, memory: line.formerAnswer))
+                } else if hasText(line), search.matches(line.text) || !own.isDisjoint(with: line.claims) {
+                    found.append(Mention(line: line.id, memory: nil))
+                }
+            }
         }
         return found
     }

@@ -11,6 +11,7 @@ package struct BankRemainders: Sendable {
     /// The decided lines whose money has since been removed from the books, or reduced.
     package fileprivate(set) var outdated: [LineDecision] = []
     /// The outgoing lines that were left out, although they may refund a payment that was made under another name.
+    /// Empty unless a period is compared.
     package fileprivate(set) var possibleRefunds: [LineDecision] = []
     package fileprivate(set) var gaps: [StatementGap] = []
     /// The statements with unreadable rows, unless another statement without errors covers all of their days.
@@ -22,16 +23,21 @@ extension GiftImports {
     static let maxComparedLines = 20_000
     /// Without a period, the remainders go back this far from the latest line.
     private static let maxRemainingDays = 731
-    /// An account that has had no statement for this long is no longer expected to have one.
+    /// An account that has had no statement for this long is no longer expected to have one, if another account
+    /// in its currency has a more recent statement.
     private static let maxDaysWithoutStatement = 366
 
     /// Compares the statements with the books.
     ///
-    /// - Parameter period: The days to compare, or nil for the days from the first statement to the last. If the period
-    ///   begins in 1970, no statement is expected before the first statement, except in the period's last month.
+    /// - Parameters:
+    ///   - period: The days to compare, or nil for the days from the first statement to the last. If the period begins
+    ///     in 1970, no statement is expected before the first statement, except in the period's last month.
+    ///   - lastClosing: The time at which the days before the period were closed. The possible refunds go back to the
+    ///     earliest line that has been decided since, because that closing could not list them.
     package func remainders(
         of organization: OrganizationID,
         days period: ClosedRange<CalendarDate>? = nil,
+        lastClosing: Instant? = nil,
         for user: UserID
     ) async throws -> BankRemainders {
         let snapshot = try await context.snapshot(for: user, of: organization)
@@ -42,11 +48,23 @@ extension GiftImports {
             .collect(limit: Self.maxComparedLines) { period?.contains($0.record.date) ?? true }.items.map(\.record)
         guard let all = statements.days, period?.lowerBound.daysSince1970 ?? 0 >= 0 else { return result }
         let days = Self.comparedDays(of: period, statementDays: all)
-        let decided = try await snapshot.lines(on: days, limit: Self.maxComparedLines, of: organization).reversed()
+        var firstDay = days.lowerBound
+        if let lastClosing {
+            let earliest = CalendarDate(daysSince1970: max(0, firstDay.daysSince1970 - Self.maxRemainingDays))
+            firstDay =
+                try await snapshot.firstDay(
+                    in: earliest...firstDay,
+                    decidedSince: lastClosing,
+                    limit: Self.maxComparedLines,
+                    of: organization
+                ) ?? firstDay
+        }
+        let readDays = firstDay...days.upperBound
+        let decided = try await snapshot.lines(on: readDays, limit: Self.maxComparedLines, of: organization).reversed()
             .filter { !$0.parts.isEmpty && !$0.appearances.isEmpty }
         let book = try await BankBook(
             of: organization,
-            near: [days.lowerBound, days.upperBound],
+            near: [firstDay, days.upperBound],
             amounts: decided.map(\.money.amount),
             snapshot,
             context
@@ -54,10 +72,15 @@ extension GiftImports {
         result.outdated = decided.filter { line in
             book.covered[line.id, default: 0] + line.parts.filter { $0.action == .ignore }.amount != line.money.amount
         }
-        result.possibleRefunds = RefundableMoney(book, undecided: result.lines).possibleRefunds(among: decided)
+        if period != nil {
+            let undecided = try await snapshot.all(LineDecision.openByDay, under: DecisionKeys.open(of: organization))
+                .collect(limit: Self.maxComparedLines).items.map(\.record)
+            result.possibleRefunds = RefundableMoney(book, undecided: undecided).possibleRefunds(among: decided)
+        }
         let read = statements.filter { $0.status == .done && $0.statementDays != nil }
         for (_, group) in Dictionary(grouping: read, by: \.currency.code).sorted(by: { $0.key < $1.key }) {
-            let accounts = try await AccountStatements.accounts(of: Self.statements(group, near: days), snapshot)
+            let near = Self.statements(group, near: days)
+            let accounts = try await AccountStatements.accounts(of: near, maxLines: Self.maxComparedLines, snapshot)
             result.add(accounts, on: days, isWholePeriod: period != nil, book)
         }
         result.movements.sort { $0.date < $1.date }
@@ -102,13 +125,15 @@ extension BankRemainders {
         movements += unexplained.filter { movement in coverages.contains { $0.contains(movement.date) } }
         for (index, account) in accounts.enumerated() {
             // A further account may have been opened with its first line, and an emptied one may have been closed.
-            let isClosed = account.isEmptied && accounts.contains { $0.days.upperBound > account.days.upperBound }
+            let endsEarly = accounts.contains { $0.days.upperBound > account.days.upperBound }
+            let isClosed = endsEarly && account.isEmptied
             let first = isWholePeriod && index == 0 ? days.lowerBound : max(days.lowerBound, account.days.lowerBound)
             let last = isWholePeriod && !isClosed ? days.upperBound : min(days.upperBound, account.days.upperBound)
             guard first <= last else { continue }
             for var gap in coverages[index].gaps(in: first...last) {
                 gap.movementCount = unexplained.count { gap.days.contains($0.date) }
                 gap.accountCount = accounts.count
+                if endsEarly, gap.days.lowerBound > account.days.upperBound { gap.quietSince = account.days.upperBound }
                 gaps.append(gap)
             }
             addUnreadable(of: account.statements, on: days)

@@ -11,6 +11,9 @@ package struct StatementGap: Sendable {
     package internal(set) var movementCount = 0
     /// The number of accounts in the currency. The gap is in one of those accounts.
     package internal(set) var accountCount = 1
+    /// The day of the account's last line, if the gap follows that line and another account has later lines. Such an
+    /// account may have had no payment since, so there may be nothing to upload.
+    package internal(set) var quietSince: CalendarDate?
 }
 
 /// The days that the statements of one account cover, in whatever order they were uploaded.

@@ -18,6 +18,7 @@ struct StatementReader {
     private let payerIndex: Int?
     private let textIndexes: [Int]
     private let statusIndexes: [Int]
+    private let typeIndexes: [Int]
 
     init(_ layout: ImportLayout, in currency: Currency, at now: Instant) {
         reader = ImportRowReader(layout, in: currency, at: now)
@@ -28,6 +29,7 @@ struct StatementReader {
         statusIndexes = layout.headers.indices.filter {
             HeaderHint(layout.headers[$0]) == .filter(.status) || layout.headers[$0].searchWords == ["info"]
         }
+        typeIndexes = layout.headers.indices.filter { HeaderHint(layout.headers[$0]) == .filter(.type) }
     }
 
     /// Returns nil for a row that has moved no money: a balance, or a pending or declined payment.
@@ -77,7 +79,12 @@ struct StatementReader {
         let hasNameParts = payerIndex == nil && reader.layout.columns[.lastName] != nil
         let payer = hasNameParts ? payment.entry.donor?.name : payer(in: cells)
         if payer != payment.entry.donor?.name { payment.entry.donor = payer.map { ContactDetails(name: $0) } }
-        let rest = values(at: textIndexes, cells).filter { $0 != payer }.joined(separator: " · ")
+        // Only an expense gets its type, because the digests of remembered payers depend on the text of incoming money.
+        let expenseType = typeIndexes.first { index in
+            payment.isNegative && index < cells.count && LineFacts.isExpenseType(cells[index])
+        }
+        let indexes = textIndexes + (expenseType.map { [$0] } ?? [])
+        let rest = values(at: indexes, cells).filter { $0 != payer }.joined(separator: " · ")
         payment.description = rest.isEmpty ? nil : String(rest.unicodeScalars.prefix(Self.maxTextScalars))
         return (payment, content)
     }

@@ -86,6 +86,7 @@ extension GiftImports {
             return batch.decisions.append(decision)
         }
         if new.kind == .gift, old.kind == .gift, let gift, let donor {
+            try await planMemory(of: &decision, &batch, snapshot)
             batch.reassigned = (gift.id, donor)
             return batch.decisions.append(decision)
         }
@@ -153,7 +154,7 @@ extension GiftImports {
         batch.decisions.append(decision)
     }
 
-    /// Preserves what staff asked to remember or forget with a line, before the line's decision is taken back.
+    /// Preserves what staff asked to remember or forget with a line, before the line's decision is changed.
     private func planMemory(of line: inout LineDecision, _ batch: inout ImportBatch, _ snapshot: Snapshot) async throws
     {
         guard context.database.level >= .bankProof else {

@@ -24,6 +24,12 @@ enum DecisionKeys {
 
     static func booked(by organization: OrganizationID) -> DomainKey { prefix(8, organization) }
 
+    static func booked(on days: ClosedRange<CalendarDate>, by organization: OrganizationID) -> KeyRange {
+        let last = booked(by: organization).appendingNewestFirst(UInt64(days.upperBound.daysSince1970))
+        let first = booked(by: organization).appendingNewestFirst(UInt64(days.lowerBound.daysSince1970))
+        return KeyRange(last.bytes, first.range.upper)
+    }
+
     static func open(of organization: OrganizationID) -> DomainKey { prefix(10, organization) }
 
     static func memory(of standingOrder: UInt64, _ organization: OrganizationID) -> DomainKey {
@@ -144,12 +150,11 @@ extension Snapshot {
         limit: Int,
         of organization: OrganizationID
     ) async throws -> [LineDecision] {
-        let booked = DecisionKeys.booked(by: organization)
         let open = DecisionKeys.open(of: organization)
         let first = UInt64(days.lowerBound.daysSince1970)
         let last = UInt64(days.upperBound.daysSince1970)
         let ranges = [
-            KeyRange(booked.appendingNewestFirst(last).bytes, booked.appendingNewestFirst(first).range.upper),
+            DecisionKeys.booked(on: days, by: organization),
             KeyRange(open.appending(first).bytes, open.appending(last).range.upper),
         ]
         let ids = try await firstKeys(in: ranges, limit: limit).joined().map { LineID(endOf: $0) }
@@ -157,11 +162,51 @@ extension Snapshot {
         return ids.compactMap { found[$0] }
     }
 
-    /// Returns the first lines of each of one organization's imports, whatever their decisions are.
+    /// Returns the earliest of some days that has a line which was decided at or after an instant.
+    ///
+    /// The time of a decision is the version of the line's entry in the index of booked lines. Unlike the line's record,
+    /// that entry is not written again when a later file repeats the line.
+    ///
+    /// - Parameter limit: The most entries to read, latest day first.
+    func firstDay(
+        in days: ClosedRange<CalendarDate>,
+        decidedSince instant: Instant,
+        limit: Int,
+        of organization: OrganizationID
+    ) async throws -> CalendarDate? {
+        let range = DecisionKeys.booked(on: days, by: organization)
+        var earliest: LineID?
+        var next: [UInt8]? = range.lower
+        var count = 0
+        while count < limit, let from = next {
+            let page = try await scan(KeyRange(from, range.upper), limit: limit - count)
+            if let found = page.entries.last(where: { $0.entry.version.instant >= instant }) {
+                earliest = LineID(endOf: found.key)
+            }
+            count += page.entries.count
+            next = page.next
+        }
+        guard let earliest else { return nil }
+        return try await record(LineDecision.self, at: DecisionKeys.decision(earliest, of: organization))?.record.date
+    }
+
+    /// Returns the lines of each of one organization's imports, whatever their decisions are.
+    ///
+    /// - Parameter limit: The most lines to read in all. If the files have more lines, each file gets an equal share of
+    ///   at least eight lines, half from its beginning and half from its end.
     func lines(in uploads: [GiftImport], limit: Int) async throws -> [[LineDecision]] {
         guard let organization = uploads.first?.organization else { return [] }
-        let lists = uploads.map { DecisionKeys.lines(in: $0.id, of: organization) }
-        return try await decisions(under: lists, limit: limit, of: organization)
+        let fits = uploads.map(\.position.line).reduce(0, +) <= limit
+        let half = fits ? limit : max(4, limit / uploads.count / 2)
+        let ranges = uploads.flatMap { upload -> [KeyRange] in
+            let list = DecisionKeys.lines(in: upload.id, of: organization)
+            let tail = list.appending(UInt64(max(0, upload.position.line + 1 - half))).bytes
+            return [KeyRange(list.bytes, tail), KeyRange(tail, list.range.upper)]
+        }
+        let ends = try await firstKeys(in: ranges, limit: half).map { keys in keys.map { LineID(endOf: $0) } }
+        var seen: Set<LineID> = []
+        let found = try await decisions(ends.joined().filter { seen.insert($0).inserted }, of: organization)
+        return uploads.indices.map { index in (ends[2 * index] + ends[2 * index + 1]).compactMap { found[$0] } }
     }
 
     /// Returns the decisions that account for each item. An item has about one decision for each of its movements and

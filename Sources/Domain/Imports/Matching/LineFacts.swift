@@ -27,13 +27,16 @@ struct LineFacts {
         "bounce nsf return reversal rtd unpd retoure ruckscheck storno"
     )
     /// Words that mark card purchases, direct debits, standing orders and bank charges. Refunds are not paid in these
-    /// ways.
+    /// ways. The word `fee` counts only in a pair, because a refund may be that of a fee for a dinner.
     private static let expenseWords = ImportVocabulary.set(
         """
         card pos visa mastercard contactless purchase dd directdebit standingorder charge charges kartenzahlung \
-        lastschrift dauerauftrag entgelt carte prelevement tarjeta
+        lastschrift basislastschrift folgelastschrift dauerauftrag entgelt carte prelevement tarjeta monthlyfee \
+        accountfee bankfee servicefee maintenancefee transactionfee overdraftfee wirefee
         """
     )
+    /// Banks' codes for such expenses. Some are also names or common words, so a code counts only as a whole cell.
+    private static let expenseCodes = ImportVocabulary.set("deb vis so sto dd ddr chg fee fees")
     private static let maxWordsOfName = 8
 
     let entry: OfflineGiftEntry
@@ -99,8 +102,17 @@ struct LineFacts {
     }
 
     var mentionsExpense: Bool {
-        let all = words
-        return (all + zip(all, all.dropFirst()).map { $0 + $1 }).contains(where: Self.expenseWords.contains)
+        let lastCell = description?.split(separator: " · ").last ?? ""
+        return Self.hasExpenseWord(words) || Self.isExpenseType(String(lastCell))
+    }
+
+    /// Returns whether a cell of a bank's column of types, such as `DEB` or `Card payment`, marks an expense.
+    static func isExpenseType(_ cell: String) -> Bool {
+        expenseCodes.contains(cell.searchWords.joined()) || hasExpenseWord(cell.searchWords)
+    }
+
+    private static func hasExpenseWord(_ words: [String]) -> Bool {
+        (words + zip(words, words.dropFirst()).map { $0 + $1 }).contains(where: expenseWords.contains)
     }
 
     /// The payer and the purpose, because a payer may have a standing order for each cause. Stored digests depend on

@@ -6,6 +6,7 @@ import TestAssertions
 import Testing
 
 @testable import APITestSupport
+@testable import DomainImports
 
 /// Statements that are missing, late or repeated, and gifts that a spreadsheet has brought.
 @Suite struct BankCoverageTests {
@@ -41,18 +42,39 @@ import Testing
         }
     }
 
-    /// The second account's file of December ends with this balance, and it has none for January.
-    @Test(arguments: [("900.00", true), ("", true), ("0.00", false)])
-    func oneAccountHidesNoMissingStatementOfAnother(balance: String, isMissing: Bool) async throws {
-        let second = ["2030-12-05,Ben Birch,,70.00,,", "2030-12-20,Town Hall,,,80.00,\(balance)"]
+    /// The second account's file of December ends with these lines, and it has none for January.
+    @Test(arguments: [
+        (["Town Hall,,,80.00,900.00"], true), (["Town Hall,,,80.00,"], true), (["Town Hall,,,80.00,0.00"], false),
+        (["Town Hall,,,80.00,0.00", "Mia Roy,,15.00,,15.00"], true),
+    ])
+    func oneAccountHidesNoMissingStatementOfAnother(lastLines: [String], isMissing: Bool) async throws {
+        let second = ["2030-12-05,Ben Birch,,70.00,,"] + lastLines.map { "2030-12-20," + $0 }
         try await TreasurerScene.run { scene in
             for file in [Self.december, second, Self.january, Self.february] {
                 _ = try await scene.bankTable(with: file)
             }
-            let warning = "covers 21 December 2030 to 31 January 2031 for one of your 2 accounts"
-            try await expectEqual(scene.closingPage(of: "2031-01").contains(warning), isMissing)
+            let page = try await scene.closingPage(of: "2031-01")
+            let warning = "One of your 2 accounts in USD has no line since 20 December 2030"
+            expectEqual(page.contains(warning), isMissing)
+            expect(!page.contains("No statement") && !page.contains("Upload one"))
+            try await scene.closingPage(of: "2031-02").expect(has: "28 February 2031 for one of your 2 accounts")
             _ = try await scene.bankTable(with: second + ["2031-02-10,Ben Birch,,70.00,,"])
-            try await expect(!scene.closingPage(of: "2031-01").contains("January 2031 for one"))
+            try await expect(!scene.closingPage(of: "2031-01").contains("has no line"))
+        }
+    }
+
+    @Test func filesWithTooManyLinesAreJoinedByTheirEnds() async throws {
+        let january = (1...20).map { "2031-01-\($0 + 9),Chess Club,,1.00,,\(105 + $0).00" }
+        try await TreasurerScene.run { scene in
+            for file in [Self.december, january, Array(january[4...15]), ["2031-02-20,Chess Club,,1.00,,126.00"]] {
+                _ = try await scene.bankTable(with: file)
+            }
+            let snapshot = try await Database(scene.server.backend).snapshot()
+            let statements = try await snapshot.statements(of: require(OrganizationID(scene.organization)))
+            let accounts = try await AccountStatements.accounts(of: statements, maxLines: 32, snapshot)
+            try requireComparison(accounts.count, ==, 1)
+            expectComparison(accounts[0].lines.count, <=, 32)
+            expectEmpty(StatementCoverage(accounts[0]).gaps(in: accounts[0].days))
         }
     }
 

@@ -41,13 +41,15 @@ import Testing
         }
     }
 
-    @Test func aDonorsDeletionRemovesTheTextOfTheirGiftUnderAnotherName() async throws {
+    @Test(arguments: [false, true])
+    func aDonorsDeletionRemovesTheTextOfTheirGiftUnderAnotherName(isReopened: Bool) async throws {
         try await TreasurerScene.run { scene in
             var table = try await scene.bankTable(with: ["2031-03-03,Shaw Roofing,JOB 7,50.00,,50.00"])
             try await table.remember(donors: "Ada Alder")
             let donor = try require(try await scene.items("/gifts").first?["donor"]["id"].string)
-            try await scene.json(.delete, scene.uri + "/contacts/\(donor)")
             let id = try require(try await scene.items("/imports").first?["id"].string)
+            if isReopened { try await scene.json(.put, "/v1/imports/\(id)/decisions/2", #"{"decision": "open"}"#) }
+            try await scene.json(.delete, scene.uri + "/contacts/\(donor)")
             try await table.browser.open(table.path + "/statements/\(id)").text.expect(has: Self.erased, lacks: "Shaw")
         }
     }

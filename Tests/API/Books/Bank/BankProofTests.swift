@@ -20,7 +20,7 @@ import Testing
         }
     }
 
-    @Test(arguments: ["void", "open", "ignored"])
+    @Test(arguments: ["void", "open", "ignored", "another donor"])
     func takingBackTheRememberedLineKeepsTheMemory(change: String) async throws {
         let line = "2031-01-03,Ada Alder,ROOF,25.00,,125.00"
         try await TreasurerScene.run { scene in
@@ -29,6 +29,12 @@ import Testing
             if change == "void" {
                 let gift = try require(try await scene.items("/gifts").first?["id"].string)
                 try await scene.void(gift)
+            } else if change == "another donor" {
+                let id = try require(try await scene.items("/imports").first?["id"].string)
+                try await scene.json(.put, "/v1/imports/\(id)/decisions/2", #"{"decision": "gift", "name": "Mia Roy"}"#)
+                // Within half a year of Mia's gift, the row would ask, because two donors share its text and amount.
+                table = try await scene.bankTable(with: ["2030-03-03,Ada Alder,ROOF,25.00,,"])
+                return expectEqual(table.proposals, ["gift Ada Alder"])
             } else {
                 let id = try require(try await scene.items("/imports").first?["id"].string)
                 try await scene.json(.put, "/v1/imports/\(id)/decisions/2", #"{"decision": "open"}"#)
@@ -176,6 +182,7 @@ import Testing
         let lines = [
             "2031-01-02,Early Ltd,,,20.00,", "2031-01-10,Alan Alder,,,30.00,", "2031-01-11,Large Ltd,,,100.01,",
             "2031-01-12,Tesco,CARD 1234,,20.00,", "2031-01-13,City Power,Direct debit,,20.00,",
+            "2031-01-14,,Monthly fee,,5.00,",
         ]
         try await TreasurerScene.run { scene in
             if !isRecordedLate { try await scene.cheque(10_000, on: "2031-01-05", method: method) }
@@ -187,6 +194,45 @@ import Testing
                 try await scene.cheque(10_000, on: "2031-01-05", method: method)
             }
             try await scene.closingPage(of: "2031-01").expect(has: "possibly a refund: 1", "Alan Alder")
+        }
+    }
+
+    @Test(arguments: [false, true]) func theNextClosingListsARefundThatWasLeftOutLate(isUploadedLate: Bool) async throws
+    {
+        let lines = ["2030-12-10,Alan Alder,,,30.00,", "2030-12-11,Large Ltd,,,200.00,"]
+        try await TreasurerScene.run { scene in
+            try await scene.cheque(10_000, on: "2030-12-05")
+            if !isUploadedLate { _ = try await scene.bankTable(with: lines) }
+            try await scene.close("2030-12")
+            var table = try await scene.bankTable(with: isUploadedLate ? lines : [])
+            try await table.confirm()
+            try await scene.closingPage(of: "2031-01").expect(has: "possibly a refund: 1", "Alan Alder")
+
+            try await scene.advance(to: "2031-03-10T16:00:00Z")
+            try await scene.close("2031-01")
+            _ = try await scene.bankTable(with: lines + ["2031-02-11,Large Ltd,,,200.00,"])
+            try await expect(!scene.closingPage(of: "2031-02").contains("possibly a refund"))
+        }
+    }
+
+    @Test(arguments: [("COUNTER CREDIT", true), ("SHAW T ROOF", false)])
+    func aGiftWhoseLineNamesNobodyMayBeRefundedByAnyTransfer(text: String, isListed: Bool) async throws {
+        let file = """
+            Date,Transaction Type,Description,Amount
+            2031-01-05,DEP,\(text),100.00
+            2031-01-10,FPO,DEB ALDER DINNER FEE,-30.00
+            2031-01-11,DEB,TESCO 1234,-20.00
+            2031-01-12,DD,BRITISH GAS,-20.00
+            2031-01-13,SO,TOWN HALL,-20.00
+            """
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable()
+            try await table.upload(file, to: scene.event)
+            try await table.decideFirst(as: "A new gift")
+            try require(table.rows.isEmpty)
+            let page = try await scene.closingPage(of: "2031-01")
+            expectEqual(page.contains("possibly a refund"), isListed)
+            if isListed { page.expect(has: "possibly a refund: 1", "DEB ALDER") }
         }
     }
 

@@ -95,7 +95,7 @@ struct BankSample: CustomTestStringConvertible {
                 "14 December 2026 | 5000 | Ada Alder Spende End-to-End-Ref.: NOTPROVIDED | matched",
                 "15 December 2026 | 2000 | Ben Birch Spende End-to-End-Ref.: NOTPROVIDED | Ben Birch",
                 "16 December 2026 | 9700 | Stripe Technology Europe Ltd STRIPE A1B2 End-to-End-Ref.: NOTPROVIDED",
-                "17 December 2026 | -3000 | Stadtwerke Strom End-to-End-Ref.: NOTPROVIDED",
+                "17 December 2026 | -3000 | Stadtwerke Strom End-to-End-Ref.: NOTPROVIDED · Lastschrift",
             ]
         ),
         BankSample(
@@ -106,7 +106,7 @@ struct BankSample: CustomTestStringConvertible {
                 "14 December 2026 | 5000 | Ada Alder · Spende | matched",
                 "15 December 2026 | 2000 | Ben Birch · Spende | Ben Birch",
                 "16 December 2026 | 9700 | Stripe Technology Europe Ltd · STRIPE A1B2 | Stripe Technology Europe Ltd",
-                "17 December 2026 | -3000 | Stadtwerke · Strom",
+                "17 December 2026 | -3000 | Stadtwerke · Strom · Basislastschrift",
             ]
         ),
         BankSample(
@@ -121,7 +121,7 @@ struct BankSample: CustomTestStringConvertible {
                 "15 November 2025 | 20000 | Cora Zeder · Spende | Cora Zeder",
                 "17 November 2025 | 15000 | Chor Musterstadt · Rechnung 44 Saal | Chor Musterstadt",
                 "18 November 2025 | -20000 | Cora Zeder · Spende doppelt erhalten | undecided",
-                "19 November 2025 | -8990 | Stadtwerke · Abschlag Strom",
+                "19 November 2025 | -8990 | Stadtwerke · Abschlag Strom · FOLGELASTSCHRIFT",
                 "20 November 2025 | 41280 | Stripe Payments Europe Ltd · STRIPE X7K2 | Stripe Payments Europe Ltd",
             ]
         ),
@@ -144,7 +144,7 @@ struct BankSample: CustomTestStringConvertible {
             rows: [
                 "13 November 2025 | 5000 | Payment from Ada Alder | matched",
                 "14 November 2025 | 2500 | From Ben Birch | Ben Birch",
-                "15 November 2025 | -4000 | Sample Print Shop",
+                "15 November 2025 | -4000 | Sample Print Shop · CARD_PAYMENT",
                 "16 November 2025 | 1500 | Sample Print Shop",
                 "18 November 2025 | 9000 | Exchanged to EUR",
             ]
