@@ -208,6 +208,8 @@ extension Transaction {
         guard editor.request.status == .matched else { return }
         if editor.request.details.place == nil {
             try await editor.cancel()
+            // The order has left the promo code reserved for a search that will not happen.
+            try await returnPromo(editor.request.billing.promo, of: request.rawValue)
         } else {
             try editor.searchAgain(without: user)
             try await editor.giveUpIfBarred()
