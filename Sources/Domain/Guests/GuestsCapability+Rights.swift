@@ -2,7 +2,7 @@ package import DomainAccounts
 package import DomainCore
 
 extension GuestsCapability: RightsProvider {
-    /// A pass opens only the guest's own records, and acts for nobody.
+    /// A guest's token opens only the guest's own records, so it depends on nobody's role.
     package static let grants: [Grant] = []
 
     package static let unconditionalJobs: [JobKind] = [UnusedGuestCheck.kind]

@@ -27,8 +27,8 @@ package enum LedgerRecord {
 }
 
 extension Transfer {
-    /// The user under whose keys the record that the transfer refers to is stored. If the transfer names no user, this
-    /// is user 0, which never exists.
+    /// The user whose keys hold the transfer's referenced record, such as a payment. If the transfer names no user,
+    /// this is user 0, which never exists.
     package var referenceOwner: UserID {
         switch (debit, credit) {
         case (.wallet(let user), _), (_, .wallet(let user)): user

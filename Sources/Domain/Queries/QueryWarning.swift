@@ -3,7 +3,9 @@ package import DomainCore
 /// A reason why a valid query probably does not select what its author means. It accompanies the result.
 package struct QueryWarning: Hashable, Sendable {
     package enum Code: String, Hashable, Sendable, CaseIterable {
+        /// The query compares a column with a value that the column never has, such as a misspelled status.
         case impossibleValue = "impossible-value"
+        /// The query compares a time with a date, which means 00:00 and not the whole day.
         case dateIsMidnight = "date-is-midnight"
         case periodIgnored = "period-ignored"
     }
@@ -17,7 +19,7 @@ package struct QueryWarning: Hashable, Sendable {
 }
 
 extension QueryPlan {
-    /// Returns the bounds that the query refers to. The others do not restrict its rows.
+    /// Returns the bounds that the query refers to. A bound that it does not mention becomes nil.
     package func usedBounds(from: Instant?, to: Instant?) -> (from: Instant?, to: Instant?) {
         (usesFrom ? from : nil, usesTo ? to : nil)
     }

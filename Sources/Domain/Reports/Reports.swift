@@ -48,10 +48,11 @@ package final class Reports: Sendable {
         }
     }
 
-    /// Queues a report.
+    /// Queues a report. Only under `security.staffLogins: strict` is the request checked and logged as sensitive.
     ///
     /// - Throws: `QueryError`; ``DomainError`` `invalid`, `forbidden` or `upgrade-not-finished`; or
-    ///   ``TransactionError``. The refusals `too-many-reports` and `storage-quota-exceeded` are recorded under the key.
+    ///   ``TransactionError``. The conflicts `too-many-reports` and `storage-quota-exceeded` are not thrown if there is
+    ///   an idempotency key, but stored as its result.
     package func request(
         _ draft: Draft,
         by user: UserID,

@@ -3,7 +3,9 @@ import APISiteServices
 import HTTPTypes
 import Hummingbird
 
-/// The pages that emails link to for resetting a password and for unsubscribing.
+/// The pages that emails link to for resetting a password and for unsubscribing. They need no login.
+///
+/// An unsubscribe token names a topic, and either a user or an email address that has no account.
 struct MailLinkRoutes: SimpleRouteGroup {
     static let title = "Links in mails"
     static let about = """

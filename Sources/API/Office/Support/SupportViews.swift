@@ -80,7 +80,7 @@ extension JSONInput {
 }
 
 extension Form {
-    /// Reads the fields of the partial `support-contact`.
+    /// Reads the fields of the partial `support-contact`. A username needs `@` in front.
     mutating func supportContact() -> SupportContact {
         SupportContact(
             required("requester", "Requester", SupportSchemas.contact),

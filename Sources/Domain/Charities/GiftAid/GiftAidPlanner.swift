@@ -148,6 +148,7 @@ struct GiftAidPlanner {
 }
 
 extension GiftAidDeclaration {
+    /// Returns why a gift must be held. A gift from the declarant's relative, or from a couple, counts as `couple`.
     fileprivate func doubt(about gift: ReceivedGift, from donor: Donor?) -> TaxDetails.Doubt? {
         details.giftAidDoubt ?? (giver(of: gift, from: donor) == .other ? .couple : nil)
     }

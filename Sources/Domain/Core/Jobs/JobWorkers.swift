@@ -1,6 +1,6 @@
 import KVStore
 
-/// Runs the jobs of the homes whose partitions this node leads.
+/// Runs the jobs of the homes whose partitions this node leads. A ``Home`` is a range of keys with its own job queue.
 ///
 /// Leadership only distributes the work and is not needed for safety: if two nodes work on one home, the second commit
 /// on a job is refused. If a node dies, its jobs stay in the store and the next leader finds them.
@@ -26,12 +26,14 @@ public actor JobWorkers {
     /// The shared commits of each kind of call that has them.
     let sharedCommits: [UInt8: SharedCommits]
     private var homes: Set<Home> = []
+    /// The parts of split homes that have their own job queue: see ``UsedSlices``.
     private var slices: [Home] = []
     /// Nil while a read is under way.
     private var passesUntilSliceRead: Int? = 0
     /// The health of each worker, by its first home.
     private var states: [Home: HomeState] = [:]
-    /// The takeover of each home. It outlives a worker whose partition has only split or merged.
+    /// When this node began to lead each home. Jobs that were already due then may have crashed the previous leader, so
+    /// they run with caution: see ``Takeover``. An entry outlives a worker whose partition has only split or merged.
     private var takeovers: [Home: Takeover] = [:]
     private var permits: [UInt8: CallPermits] = [:]
     /// Whether the permit of ``acquireLastAttemptPermit()`` is taken.
@@ -55,6 +57,7 @@ public actor JobWorkers {
         self.handlers = handlers
         self.dependencies = dependencies
         self.effects = EffectsGate(effects, mustHold: holdsEffects)
+        // Without a pacer, which slows background work under load, jobs never wait, not even to share a commit.
         var shared: [UInt8: SharedCommits] = [:]
         for kind in handlers.kinds.map(\.rawValue) where services.pacer != nil && handlers.sharesCommits(kind) {
             guard case .call(let call) = handlers[kind]?.work else { continue }
@@ -73,6 +76,7 @@ public actor JobWorkers {
     public func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask {
+                // `isOpen` also stores the hold that was requested at startup.
                 while await self.effects.mustHold, await !self.effects.isOpen(self.services.now) {
                     do { try await self.dependencies.sleep(Self.interval) } catch { return }
                 }
@@ -176,7 +180,7 @@ public actor JobWorkers {
     func releasePermits(_ count: Int, of kind: UInt8) { permits[kind]?.release(count) }
 
     /// Tries to acquire the node's single permit for the last attempt of a job whose earlier attempts all lost their
-    /// node.
+    /// node. Such attempts run one at a time, so that a job is not blamed for another job's crash.
     func acquireLastAttemptPermit() -> Bool {
         defer { hasLastTry = true }
         return !hasLastTry

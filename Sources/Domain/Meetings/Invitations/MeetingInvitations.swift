@@ -18,7 +18,7 @@ enum MeetingInvitations {
 
     /// Must come before the parts that delete the index of a user's invitations.
     static let personalData: [PersonalDataPart] = [
-        // Without the secret: a token alone is enough to request an export.
+        // The feed's secret is left out, because an access token alone is enough to request an export.
         .export("calendarFeed", at: CalendarFeed.key(of:)) { (feed: CalendarFeed) in
             ["createdAt": .init(feed.createdAt)]
         },

@@ -1,6 +1,6 @@
 import DomainCore
 
-/// The sessions that this node is creating, or has created and not yet stored.
+/// The gateway's checkout sessions that this node is creating, or has created and not yet stored.
 ///
 /// A claim to create a session expires by the clock. On an overloaded node, the claim can expire while its holder is
 /// still at work. This actor then prevents a second creation, which would add to the overload.

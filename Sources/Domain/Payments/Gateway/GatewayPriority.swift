@@ -1,4 +1,6 @@
-/// The order in which calls are sent while the gateway's rate is used up, most urgent first.
+/// The urgency of a call that waits for this node's limit on requests to the payment gateway, most urgent first.
+///
+/// `RequestPacer` prefers urgent calls, but gives each priority a share of the requests, so that none starves.
 package enum GatewayPriority: Int, CaseIterable, Sendable {
     /// A payer waits to begin a payment.
     case checkout

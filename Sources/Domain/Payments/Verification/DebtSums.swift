@@ -5,8 +5,9 @@ import KVStore
 /// Checks debts and the overlap of refunds and chargebacks:
 ///
 /// - Every wallet and event below zero is in the list of debtors.
-/// - Each settlement has its transfers, and no more is reversible than was written off.
-/// - A payment's withheld and reclaimed amounts equal the sums of their transfers.
+/// - Each settlement has its transfers, and a debtor's reversible amount equals the write-offs less their reversals.
+/// - A payment's withheld and reclaimed amounts (see ``Repayment``) equal the sums of their transfers.
+/// - The payments and refunds that an external refund or a ``PayoutFlag`` names exist.
 ///
 /// These records are rare, so the sums are kept until the end of the scan.
 struct DebtSums: GlobalVerificationRule {

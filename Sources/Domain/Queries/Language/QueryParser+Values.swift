@@ -1,3 +1,4 @@
+/// Parses expressions. Syntax that needs feature level 4 before a query can be stored sets ``isExtended``.
 extension QueryParser {
     /// Parses a value anywhere but on the right of a comparison. A literal in such a position sets ``isExtended``.
     mutating func reference() throws(QueryError) -> QuerySyntax.Value {

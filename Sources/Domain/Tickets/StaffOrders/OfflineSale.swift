@@ -72,7 +72,7 @@ package struct OfflineSale: Record, Hashable {
 
     /// Validates an entry and creates its payment.
     ///
-    /// - Parameter held: A sale, or a hold at its full price.
+    /// - Parameter held: The order: a reservation that is sold, or one that is still held and costs its full price.
     init(
         _ entry: Entry,
         id: ReservationID,
@@ -180,7 +180,8 @@ extension OfflineSale: TableRecord {
 
 extension OfflineRefund {
     /// Returns a refund of the only kind that exists below feature level 6. Until staff classify it, the refunded
-    /// amount is not due again and does not lower the price.
+    /// amount is not due again and does not lower the price. `isByHand` says that staff recorded the refund, and not an
+    /// import.
     package static func unclassified(_ amount: Int64, on date: CalendarDate) -> OfflineRefund {
         var refund = OfflineRefund(date: date, amount: amount, recordedAt: Instant(milliseconds: 0))
         refund.isByHand = true
