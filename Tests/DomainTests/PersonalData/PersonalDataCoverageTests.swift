@@ -7,8 +7,9 @@ import Testing
     private static let parts = Capabilities.complete.flatMap { $0.personalData } + CorePersonalData.parts
 
     @Test func everyCapabilityExportsSomething() {
-        // Queries store nothing.
-        for capability in Capabilities.complete where capability != QueriesCapability.self {
+        // Queries store nothing. Imports hold an organization's files, and Donors exports the gifts that they bring.
+        for capability in Capabilities.complete
+        where capability != QueriesCapability.self && capability != ImportsCapability.self {
             let parts = capability.personalData
             expect(parts.contains { if case .section = $0 { true } else { false } }, "\(capability) exports nothing")
         }
