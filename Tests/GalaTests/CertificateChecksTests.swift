@@ -34,7 +34,7 @@ import Testing
     }
 
     /// Returns the checks that are not ok.
-    private func findings(afterDays days: Double) throws -> [String] {
+    private func findings(afterDays days: Double) throws -> [Problem] {
         let files = #""certificate": "\#(directory)/own/node-1.pem", "key": "\#(directory)/own/node-1.key""#
         let file = """
             {"cluster": {"id": "local"}, "data": {"directory": "data"},
@@ -44,21 +44,33 @@ import Testing
         let configuration = try Configuration(Settings(file: Array(file.utf8), environment: [:], commandLine: [:]))
         let checks = CertificateChecks(configuration: configuration, now: Self.start + days * Self.day).all
         expectEqual(checks.prefix(3).map(\.name), ["node-certificate", "node-authority", "http-certificate"])
-        return checks.filter { $0.status != .ok }.map { "\($0.name) \($0.status.rawValue)" }
+        return checks.filter { $0.status != .ok }.map { Problem(check: $0.name, status: $0.status.rawValue) }
     }
 
     @Test func anExpiryIsAWarningThirtyDaysBeforeAndThenAFailure() throws {
         try expectEqual(findings(afterDays: 69.9), [])
         for days in [70, 99.9] {
-            try expectEqual(findings(afterDays: days), ["node-certificate warning", "http-certificate warning"])
+            try expectEqual(
+                findings(afterDays: days),
+                [
+                    Problem(check: "node-certificate", status: "warning"),
+                    Problem(check: "http-certificate", status: "warning"),
+                ]
+            )
         }
-        try expectEqual(findings(afterDays: 100), ["node-certificate failed", "http-certificate failed"])
-        expect(try findings(afterDays: 371).contains("node-authority warning"))
-        expect(try findings(afterDays: 400).contains("node-authority failed"))
+        try expectEqual(
+            findings(afterDays: 100),
+            [
+                Problem(check: "node-certificate", status: "failed"),
+                Problem(check: "http-certificate", status: "failed"),
+            ]
+        )
+        expect(try findings(afterDays: 371).contains(Problem(check: "node-authority", status: "warning")))
+        expect(try findings(afterDays: 400).contains(Problem(check: "node-authority", status: "failed")))
     }
 
     @Test func aCertificateThatIsNotValidYetFails() throws {
-        expect(try findings(afterDays: -2).contains("node-certificate failed"))
+        expect(try findings(afterDays: -2).contains(Problem(check: "node-certificate", status: "failed")))
     }
 
     @Test func onlyTheAuthorityThatSignedTheCertificateCounts() throws {
@@ -66,16 +78,27 @@ import Testing
         try issue(in: "new", authorityDays: 4_000, nodeDays: 100)
         try write(["old/ca.pem", "own/ca.pem", "new/ca.pem"], to: "own/ca.pem")
         try expectEqual(findings(afterDays: 10), [])
-        expect(try findings(afterDays: 400).contains("node-authority failed"))
+        expect(try findings(afterDays: 400).contains(Problem(check: "node-authority", status: "failed")))
         try write(["new/ca.pem"], to: "own/ca.pem")
-        try expectEqual(findings(afterDays: 10), ["node-authority failed"])
+        try expectEqual(findings(afterDays: 10), [Problem(check: "node-authority", status: "failed")])
     }
 
     @Test func filesThatTheNodeCannotLoadFail() throws {
         try issue(in: "other", authorityDays: 400, nodeDays: 100)
         try write(["other/node-1.key"], to: "own/node-1.key")
-        try expectEqual(findings(afterDays: 0), ["certificate-files failed", "certificate-files failed"])
+        try expectEqual(
+            findings(afterDays: 0),
+            [
+                Problem(check: "certificate-files", status: "failed"),
+                Problem(check: "certificate-files", status: "failed"),
+            ]
+        )
         try write([], to: "own/node-1.pem")
-        expect(try findings(afterDays: 0).contains("node-certificate failed"))
+        expect(try findings(afterDays: 0).contains(Problem(check: "node-certificate", status: "failed")))
     }
+}
+
+private struct Problem: Equatable {
+    let check: String
+    let status: String
 }

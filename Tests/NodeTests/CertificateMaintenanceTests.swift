@@ -69,8 +69,9 @@ import Testing
         try FileManager.default.removeItem(atPath: directory.path + "/ca.key")
         for _ in 1...2 { _ = try maintenance().trustNewAuthority() }
         for node in nodes { try node.verify() }
-        let listed = try CertificateSummary.list(in: directory.path).map { "\($0.file) \($0.state)" }
-        expectEqual(listed, ["ca.pem good", "ca.pem good", "node-1.pem good", "2/node.pem good"])
+        let listed = try CertificateSummary.list(in: directory.path)
+        expectEqual(listed.map(\.file), ["ca.pem", "ca.pem", "node-1.pem", "2/node.pem"])
+        expectAll(listed) { $0.state == .good }
         expectThrows(MaintenanceError.self) { try maintenance().retireOldAuthority() }
         for count in [2, 0] { try expectEqual(maintenance().issueFromNewAuthority().count, count) }
         for _ in 1...2 { _ = try maintenance().retireOldAuthority() }

@@ -99,13 +99,8 @@ import Testing
         try Data("nothing".utf8).write(to: URL(filePath: path + "/node-7.pem"))
 
         let found = try CertificateSummary.list(in: path, now: now)
-        expectEqual(
-            found.map { "\($0.file) \($0.state)" },
-            [
-                "ca.pem good", "node-1.pem good", "node-2.pem ending", "node-3.pem expired", "node-4.pem early",
-                "node-5.pem foreign", "node-6.pem keyless", "node-7.pem unreadable",
-            ]
-        )
+        expectEqual(found.map(\.file), ["ca.pem"] + (1...7).map { "node-\($0).pem" })
+        expectEqual(found.map(\.state), [.good, .good, .ending, .expired, .early, .foreign, .keyless, .unreadable])
         expectEqual(found.map { $0.daysLeft(now: now) }, [2_750, 825, 25, -5, 826, 825, 825, nil])
         expectEqual(found[1].names, ["node-1", "localhost", "127.0.0.1", "10.0.0.7", "fd00::7"])
         expectEmpty(found[7].names)

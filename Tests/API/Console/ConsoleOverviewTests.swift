@@ -107,7 +107,8 @@ import Testing
             AdminQueue("Endless", "/") { _ in Page(items: [1], places: [[1]], next: [1]) },
             AdminQueue("Unreadable", "/") { _ -> Page<Int> in throw TransactionError.noLeader },
         ])
-        expectEqual(rows.map { "\($0.text): \($0.size)" }, ["Endless: More than 20", "Unreadable: Unknown"])
+        expectEqual(rows.map(\.text), ["Endless", "Unreadable"])
+        expectEqual(rows.map(\.size), ["More than 20", "Unknown"])
     }
 
     @Test func slowChecksContinueAndRunOnceInFiveMinutes() async throws {

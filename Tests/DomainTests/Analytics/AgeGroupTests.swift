@@ -3,8 +3,13 @@ import TestAssertions
 import Testing
 
 @Suite struct AgeGroupTests {
-    private func published(_ counts: [AgeGroup: Int], minimum: Int = 10) -> [String] {
-        AgeGroup.publish(counts, minimum: minimum).map { "\($0.group.rawValue): \($0.people)" }
+    private struct Shown: Equatable {
+        let group: String
+        let people: Int
+    }
+
+    private func published(_ counts: [AgeGroup: Int], minimum: Int = 10) -> [Shown] {
+        AgeGroup.publish(counts, minimum: minimum).map { Shown(group: $0.group.rawValue, people: $0.people) }
     }
 
     @Test func aGroupBeginsOnTheBirthday() throws {
@@ -18,17 +23,23 @@ import Testing
     }
 
     @Test func smallGroupsAreCombinedAndAllNumbersRoundedDown() {
-        expectEqual(published([.from18: 24, .from30: 10]), ["18-29: 20", "30-44: 10"])
-        expectEqual(published([.minors: 6, .from18: 24, .unknown: 5]), ["18-29: 20", "other: 10"])
+        expectEqual(
+            published([.from18: 24, .from30: 10]),
+            [Shown(group: "18-29", people: 20), Shown(group: "30-44", people: 10)]
+        )
+        expectEqual(
+            published([.minors: 6, .from18: 24, .unknown: 5]),
+            [Shown(group: "18-29", people: 20), Shown(group: "other", people: 10)]
+        )
         expectEqual(
             published([.minors: 1, .from18: 24, .from30: 12, .from60: 31]),
-            ["18-29: 20", "60+: 30", "other: 10"]
+            [Shown(group: "18-29", people: 20), Shown(group: "60+", people: 30), Shown(group: "other", people: 10)]
         )
-        expectEqual(published([.minors: 1, .from18: 24]), ["other: 25"])
-        expectEqual(published([.from18: 9]), ["other: 5"])
+        expectEqual(published([.minors: 1, .from18: 24]), [Shown(group: "other", people: 25)])
+        expectEqual(published([.from18: 9]), [Shown(group: "other", people: 5)])
         expectEqual(published([.from18: 4]), [])
         expectEqual(published([:]), [])
-        expectEqual(published([.from18: 9], minimum: 5), ["18-29: 5"])
+        expectEqual(published([.from18: 9], minimum: 5), [Shown(group: "18-29", people: 5)])
     }
 
     @Test func subtractingTheShownGroupsRevealsNoSmallOne() {

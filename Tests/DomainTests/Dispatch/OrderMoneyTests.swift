@@ -206,12 +206,8 @@ import Testing
             for _ in 0..<2 { try await world.maker.confirmCash(world.unpaid().id) }
             try await world.maker.refund(require(try await world.invoices().first).order)
             let invoices = try await world.invoices()
-            expectEqual(
-                invoices.map { "\($0.number) \($0.kindName)" },
-                [
-                    "2026-000001 invoice", "2027-000001 invoice", "2027-000002 credit-note",
-                ]
-            )
+            expectEqual(invoices.map { "\($0.number)" }, ["2026-000001", "2027-000001", "2027-000002"])
+            expectEqual(invoices.map(\.kindName), ["invoice", "invoice", "credit-note"])
         }
     }
 

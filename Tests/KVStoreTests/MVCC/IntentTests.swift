@@ -187,7 +187,8 @@ import Testing
         let reopened = try open(fixture.engine)
         for machine in [machine, reopened] {
             let intents = machine.intents
-            expectEqual(intents.intents(on: bytes("n")).map { "\($0.holder.id) \($0.floor)" }, ["4 8", "5 7"])
+            expectEqual(intents.intents(on: bytes("n")).map(\.holder.id.rawValue), [4, 5])
+            expectEqual(intents.intents(on: bytes("n")).map(\.floor), [Timestamp(8), Timestamp(7)])
             expectEqual(intents.intents(on: bytes("n")).map { $0.addition?.delta }, [-1, 1])
             expectEqual(intents.conflict(on: bytes("n"), .shared, except: nil)?.id, TransactionID(4))
             expectEqual(intents.conflict(on: bytes("n"), .shared, except: TransactionID(4))?.id, TransactionID(5))
@@ -196,10 +197,8 @@ import Testing
             expectEqual(intents.conflict(on: bytes("e"), .additive, except: nil)?.id, TransactionID(6))
             expectEqual(intents.conflict(in: KeyRange(bytes("a"), bytes("z")), except: nil)?.key, bytes("b"))
             let changing = intents.intents(changing: KeyRange(bytes("c"), bytes("z")))
-            expectEqual(
-                changing.map { "\(String(decoding: $0.key, as: UTF8.self)) \($0.holder.id)" },
-                ["n 4", "n 5", "x 6"]
-            )
+            expectEqual(changing.map(\.key), [bytes("n"), bytes("n"), bytes("x")])
+            expectEqual(changing.map(\.holder.id.rawValue), [4, 5, 6])
             expectEqual(intents.holders(expiredBefore: Timestamp(30)).map(\.id.rawValue), [6, 4])
             expectEqual(intents.anchor(of: TransactionID(5)), bytes("b"))
             expectNil(intents.anchor(of: TransactionID(7)))

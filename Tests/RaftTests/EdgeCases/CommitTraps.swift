@@ -109,11 +109,12 @@ import Testing
         expectEqual(leader.core.status.committed, LogIndex(1))
         leader.sent.removeAll()
         leader.tick()
-        let commits = leader.takeSent().compactMap { envelope -> String? in
+        let commits = leader.takeSent().compactMap { envelope -> (to: NodeID, index: LogIndex)? in
             guard case .heartbeat(let heartbeat) = envelope.message else { return nil }
-            return "\(envelope.to) \(heartbeat.commit)"
+            return (envelope.to, heartbeat.commit)
         }
-        expectEqual(commits, ["2 1", "3 0"])
+        expectEqual(commits.map(\.to), [NodeID(2), NodeID(3)])
+        expectEqual(commits.map(\.index), [LogIndex(1), LogIndex(0)])
     }
 
     @Test func aWriteThatEndsLateDoesNotVouchForEntriesThatHaveBeenReplaced() {

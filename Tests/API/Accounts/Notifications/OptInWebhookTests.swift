@@ -31,7 +31,7 @@ import Testing
                 let path = "/v1/organizations/\(site.olga.id)/webhooks"
                 _ = try await site.make(path, #"{"url": "https://example.org/defaults"}"#, as: site.olga)
                 try await script(scene)
-                let others = try await scene.received(at: "defaults", "id")
+                let others = try await scene.bodies(at: "defaults").map { $0["type"].string ?? "" }
                 expectAll(others) { $0.hasPrefix("donation.received") || $0.hasPrefix("event.") }
             }
         }
@@ -41,11 +41,14 @@ import Testing
             _ = try await site.make("/v1/organizations/\(user.id)/webhooks", body, as: user)
         }
 
-        /// Runs the jobs, and returns the type and some members of each new request.
-        func received(at name: String = "named", _ members: String...) async throws -> [String] {
-            try await bodies(at: name).map { body in
-                let values = members.map { body["data"][$0].string ?? "\(body["data"][$0].int ?? -1)" }
-                return ([body["type"].string ?? ""] + values).joined(separator: " ")
+        /// Runs the jobs, and returns the new requests.
+        func received(at name: String = "named") async throws -> [StatusChange] {
+            try await bodies(at: name).map {
+                StatusChange(
+                    type: $0["type"].string,
+                    status: $0["data"]["status"].string,
+                    amount: $0["data"]["amount"].int
+                )
             }
         }
 
@@ -64,6 +67,12 @@ import Testing
             let tag = try await site.client.send(.get, path, as: site.dora).headers[.eTag]
             try await expectEqual(site.client.send(.patch, path, as: site.dora, ifMatch: tag, body: body).status, 200)
         }
+    }
+
+    private struct StatusChange: Equatable {
+        let type: String?
+        let status: String?
+        let amount: Int?
     }
 
     private struct GiftSums: Equatable {
@@ -128,10 +137,15 @@ import Testing
                 200
             )
             let statuses = ["requested", "approved", "paid"]
-            try await expectEqual(scene.received("status", "id"), statuses.map { "payout.\($0) \($0) \(paid)" })
+            let bodies = try await scene.bodies()
+            expectEqual(bodies.map { $0["type"].string ?? "" }, statuses.map { "payout." + $0 })
+            expectEqual(bodies.map { $0["data"]["status"].string ?? "" }, statuses)
+            expectAll(bodies) { $0["data"]["id"].string == paid }
             let cancelled = try await site.make(path, order, as: site.olga)
             try await expectEqual(site.post("/v1/payouts/\(cancelled)/cancel", as: site.olga).status, 200)
-            try await expectEqual(scene.received("status"), ["payout.requested requested", "payout.stopped cancelled"])
+            let later = try await scene.received()
+            expectEqual(later.map(\.type), ["payout.requested", "payout.stopped"])
+            expectEqual(later.map(\.status), ["requested", "cancelled"])
         }
     }
 
@@ -151,10 +165,19 @@ import Testing
             try await scene.patch(path, "{\(shares(600))}")
             try await scene.patch(path, #"{"status": "paused"}"#)
             try await expectEqual(site.client.send(.delete, path, as: site.dora).status, 204)
-            let own = ["started active 500", "updated active 600", "updated paused 600", "ended ended 600"]
-            try await expectEqual(scene.received("status", "amount"), own.map { "recurring_gift." + $0 })
-            let theirs = ["started active 700", "updated paused 700", "ended ended 700"]
-            try await expectEqual(scene.received(at: "otto", "status", "amount"), theirs.map { "recurring_gift." + $0 })
+            let own = [
+                StatusChange(type: "recurring_gift.started", status: "active", amount: 500),
+                StatusChange(type: "recurring_gift.updated", status: "active", amount: 600),
+                StatusChange(type: "recurring_gift.updated", status: "paused", amount: 600),
+                StatusChange(type: "recurring_gift.ended", status: "ended", amount: 600),
+            ]
+            try await expectEqual(scene.received(), own)
+            let theirs = [
+                StatusChange(type: "recurring_gift.started", status: "active", amount: 700),
+                StatusChange(type: "recurring_gift.updated", status: "paused", amount: 700),
+                StatusChange(type: "recurring_gift.ended", status: "ended", amount: 700),
+            ]
+            try await expectEqual(scene.received(at: "otto"), theirs)
         }
     }
 

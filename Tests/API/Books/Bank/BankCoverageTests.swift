@@ -134,7 +134,10 @@ import Testing
             expectEqual(rows.map { $0.html.lowercased().contains("another statement has") }, [true, false])
             expectEqual(rows.first?.decision, balance.isEmpty ? "" : "ignored")
             try await table.confirm()
-            try await expectEqual(scene.validGifts(), ["Ada Alder 4000", "Ada Alder 4000"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Ada Alder", amount: 4_000), NetGift(donor: "Ada Alder", amount: 4_000)]
+            )
         }
     }
 
@@ -157,7 +160,12 @@ import Testing
             try await table.confirm()
             try await table.confirm()
             expect(table.rows.isEmpty && table.unexplained.isEmpty && table.outdated.isEmpty)
-            try await expectEqual(scene.validGifts(), Array(repeating: "Ada Alder 4000", count: 3) + ["Ben Birch 4000"])
+            try await expectEqual(
+                scene.validGifts(),
+                Array(repeating: NetGift(donor: "Ada Alder", amount: 4_000), count: 3) + [
+                    NetGift(donor: "Ben Birch", amount: 4_000)
+                ]
+            )
         }
     }
 

@@ -98,8 +98,8 @@ import Testing
             var table = try await scene.bankTable()
             try await table.upload(file, to: scene.event, layout: ["dateOrder": "day-month-year", "description": "2"])
             try await table.upload(file + "04/02/2031,CREDIT,BIRCH B,20.00\n", to: scene.event)
-            let shown = table.rows.map { "\($0.day) \($0.text)" }
-            expectEqual(shown, ["1 February 2031 SHAW T", "3 February 2031 ALDER A ROOF", "4 February 2031 BIRCH B"])
+            expectEqual(table.rows.map(\.day), ["1 February 2031", "3 February 2031", "4 February 2031"])
+            expectEqual(table.rows.map(\.text), ["SHAW T", "ALDER A ROOF", "BIRCH B"])
         }
     }
 

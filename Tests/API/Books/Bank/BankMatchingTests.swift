@@ -98,7 +98,7 @@ import Testing
                 try await table.decideFirst(as: decision)
                 expectEqual(table.page.status, status)
             }
-            try await expectEqual(scene.validGifts(), ["Ada Alder 4000"])
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Ada Alder", amount: 4_000)])
         }
     }
 

@@ -30,7 +30,10 @@ import Testing
             table.page.text.expect(has: "New gifts $50.00", "Decide later $60.00", "you asked to remember this payer")
             try await table.confirm()
             expectEqual(table.rows.map(\.text), ["Tom Shaw"])
-            try await expectEqual(scene.validGifts(), ["Ada Alder 5000", "Ada Alder 5000"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Ada Alder", amount: 5_000)]
+            )
         }
     }
 
@@ -44,7 +47,10 @@ import Testing
             try await table.reload()
             table.set("decision", of: try require(table.rows.first), to: "gift")
             try await table.confirm()
-            try await expectEqual(scene.validGifts(), ["Ada Alder 5000", "County Council 500000"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "County Council", amount: 500_000)]
+            )
         }
     }
 
@@ -83,7 +89,7 @@ import Testing
             try await table.confirm()
             expectEqual(table.page.status, 422)
             expectEqual(table.rows.map { [$0.decision, $0.donor] }, [["gift", "nobody@example.org"]])
-            try await expectEqual(scene.validGifts(), ["Ada Alder 5000"])
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Ada Alder", amount: 5_000)])
         }
     }
 
@@ -98,7 +104,7 @@ import Testing
                 try await table.confirm()
                 expectEqual(table.page.text.contains("decided this line differently"), isRefused)
             }
-            try await expectEqual(scene.validGifts(), ["Ada Alder 5000"])
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Ada Alder", amount: 5_000)])
         }
     }
 
@@ -126,7 +132,7 @@ import Testing
             try await expectNil(browser.send(stale, ["update": "on"]).form().fields["line-3"])
             _ = try await browser.send(page.form())
             try await scene.runJobs()
-            try await expectEqual(scene.validGifts(), ["Ada Alder 5000"])
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Ada Alder", amount: 5_000)])
         }
     }
 }

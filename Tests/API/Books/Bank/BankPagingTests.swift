@@ -35,7 +35,13 @@ import Testing
             try await table.confirm()
             table.page.text.expect(has: "Confirmed: 50 lines")
             expectEqual(table.rows.map(\.text), ["Tom Shaw", "Ben Birch"])
-            try await expectEqual(scene.validGifts(), ["Ada Alder 4000", "Mia Roy 500", "Tom Shaw 6000"])
+            try await expectEqual(
+                scene.validGifts(),
+                [
+                    NetGift(donor: "Ada Alder", amount: 4_000), NetGift(donor: "Mia Roy", amount: 500),
+                    NetGift(donor: "Tom Shaw", amount: 6_000),
+                ]
+            )
         }
     }
 

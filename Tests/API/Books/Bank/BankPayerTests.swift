@@ -13,7 +13,10 @@ import Testing
             let rows = ["2031-02-03,A ALDER \(ada),50.00,50.00", "2031-02-04,A ALDER \(alan),20.00,70.00"]
             let donors = #""donors": [{"line": 2, "name": "Ada Alder"}, {"line": 3, "name": "Alan Alder"}]"#
             try await scene.confirmStatement(scene.previewStatement(rows, header: Self.header), donors)
-            try await expectEqual(scene.validGifts(), ["Ada Alder 5000", "Alan Alder 2000"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Alan Alder", amount: 2_000)]
+            )
             let next = try await scene.previewStatement(["2031-03-03,A ALDER \(ada),50.00,120.00"], header: Self.header)
             let donor = try await scene.json(.get, next + "/rows")["items"].elements.first?["donor"]["name"].string
             expectEqual(donor, ada == "D0047" ? "Ada Alder" : nil)

@@ -16,7 +16,7 @@ import Testing
             table = try await scene.bankTable(with: ["2031-01-20,Ada Alder,ROOF,25.00,,"])
             try await table.decideFirst(as: "Not for")
             table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,ROOF,25.00,,"])
-            expectEqual(table.proposals, ["gift Ada Alder"])
+            expectEqual(table.proposals, [RowProposal(decision: "gift", donor: "Ada Alder")])
         }
     }
 
@@ -34,7 +34,7 @@ import Testing
                 try await scene.json(.put, "/v1/imports/\(id)/decisions/2", #"{"decision": "gift", "name": "Mia Roy"}"#)
                 // Within half a year of Mia's gift, the row would ask, because two donors share its text and amount.
                 table = try await scene.bankTable(with: ["2030-03-03,Ada Alder,ROOF,25.00,,"])
-                return expectEqual(table.proposals, ["gift Ada Alder"])
+                return expectEqual(table.proposals, [RowProposal(decision: "gift", donor: "Ada Alder")])
             } else {
                 let id = try require(try await scene.items("/imports").first?["id"].string)
                 try await scene.json(.put, "/v1/imports/\(id)/decisions/2", #"{"decision": "open"}"#)
@@ -42,7 +42,7 @@ import Testing
                 if change == "ignored" { try await table.decideFirst(as: "Not for") }
             }
             table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,ROOF,25.00,,"])
-            expectEqual(table.proposals.last, "gift Ada Alder")
+            expectEqual(table.proposals.last, RowProposal(decision: "gift", donor: "Ada Alder"))
         }
     }
 
@@ -54,7 +54,13 @@ import Testing
             var table = try await scene.bankTable(with: month(1, 10, 30, 20, 20))
             try await table.remember(donors: "John Smith", "Jane Smith", "John Smith", "Jane Smith")
             table = try await scene.bankTable(with: month(2, 10, 30, 20, 5_000))
-            expectEqual(table.proposals, ["gift John Smith", "gift Jane Smith", "", ""])
+            expectEqual(
+                table.proposals,
+                [
+                    RowProposal(decision: "gift", donor: "John Smith"),
+                    RowProposal(decision: "gift", donor: "Jane Smith"), .empty, .empty,
+                ]
+            )
             expectContains(table.rows[2].html, "Several donors")
         }
     }
@@ -69,15 +75,21 @@ import Testing
             try await table.remember(donors: "John Smith", "Jane Smith")
             scene.server.backend.level = .newest
             table = try await scene.bankTable(with: month(2))
-            expectEqual(table.proposals, ["", "gift Jane Smith"])
+            expectEqual(table.proposals, [.empty, RowProposal(decision: "gift", donor: "Jane Smith")])
             try await table.remember(donors: "John Smith")
             table = try await scene.bankTable(with: month(3))
-            expectEqual(table.proposals, ["gift John Smith", "gift Jane Smith"])
+            expectEqual(
+                table.proposals,
+                [
+                    RowProposal(decision: "gift", donor: "John Smith"),
+                    RowProposal(decision: "gift", donor: "Jane Smith"),
+                ]
+            )
 
             table.set("forget", of: table.rows[1], to: "on")
             try await table.confirm()
             table = try await scene.bankTable(with: month(3).map { $0.replacing("-03,", with: "-09,") })
-            expectEqual(table.proposals, ["gift John Smith", ""])
+            expectEqual(table.proposals, [RowProposal(decision: "gift", donor: "John Smith"), .empty])
         }
     }
 
@@ -92,7 +104,7 @@ import Testing
             try await table.remember(donors: "Ada Alder")
             let lines = ["047", "012"].map { #"2031-02-03,"ALDER A , ROOF \#($0) , FP 03/02/31 1147",25.00"# }
             try await table.upload(header + lines.joined(separator: "\n"), to: scene.event)
-            expectEqual(table.proposals, ["gift Ada Alder", ""])
+            expectEqual(table.proposals, [RowProposal(decision: "gift", donor: "Ada Alder"), .empty])
         }
     }
 
@@ -101,7 +113,7 @@ import Testing
             let gift = try await scene.cheque(10_000, on: "2030-12-20", method: method)
             if method == "cheque" { _ = try await scene.deposit([gift], on: "2030-12-21") }
             let table = try await scene.bankTable(with: ["2031-03-03,Margaret Okafor,FETE FLOAT,,100.00,"])
-            expectEqual(table.proposals, [""])
+            expectEqual(table.proposals, [.empty])
             expect(table.rows[0].options.contains { $0.text.hasPrefix("Refund of") })
         }
     }
@@ -123,7 +135,10 @@ import Testing
             expectEqual(table.rows[0].donor, "")
             expectPrefix(table.rows[1].options[1].text, "Pays a promise")
             try await table.decideFirst(as: "A new gift from John Smith")
-            try await expectEqual(scene.validGifts(), ["John Smith 4000", "John Smith 500"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "John Smith", amount: 500), NetGift(donor: "John Smith", amount: 4_000)]
+            )
         }
     }
 

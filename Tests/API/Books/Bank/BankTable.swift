@@ -34,8 +34,7 @@ struct BankTable {
         show(page)
     }
 
-    /// Each row's preselected decision, followed by the donor that is filled in.
-    var proposals: [String] { rows.map { [$0.decision, $0.donor].filter { !$0.isEmpty }.joined(separator: " ") } }
+    var proposals: [RowProposal] { rows.map { RowProposal(decision: $0.decision, donor: $0.donor) } }
 
     /// The remainders, each as its title, day and amount.
     var unexplained: [String] { remainders("unexplained") }
@@ -195,4 +194,12 @@ extension TreasurerScene {
     func closingPage(of month: String) async throws -> String {
         try await browser().open("/organizations/\(organization)/books/close?month=\(month)").text
     }
+}
+
+/// The decision that is preselected in a row of the page Bank, and the donor that is filled in.
+struct RowProposal: Equatable {
+    static let empty = RowProposal(decision: "", donor: "")
+
+    let decision: String
+    let donor: String
 }

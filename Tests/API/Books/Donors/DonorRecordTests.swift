@@ -16,7 +16,10 @@ import Testing
             try await expectEqual(world.cheque(1, "john smith"), leeds)
             let york = try await world.cheque(20, "John Smith", address: "9 Low Rd, York")
             try await expectEqual(world.cheque(2, "John Smith", address: "1 high st Leeds"), leeds)
-            try await expectEqual(world.sums(), ["John Smith 20", "John Smith 503"])
+            try await expectEqual(
+                world.sums(),
+                [DonorSum(name: "John Smith", given: 20), DonorSum(name: "John Smith", given: 503)]
+            )
             try await expectEqual(world.items("/duplicate-donors").map { $0["other"]["id"].string }, [york])
             try await world.regroup("separate", leeds, york)
             try await expectEqual(world.items("/duplicate-donors"), [])
@@ -69,7 +72,7 @@ import Testing
             try await expectEqual(world.cheque(4, "Mrs Rot"), second)
             try await world.runJobs()
             for query in ["", "?prefix=true&q=rot", "?prefix=true&q=mrs"] {
-                try await expectEqual(world.sums(query), ["Amy Roth 1234"])
+                try await expectEqual(world.sums(query), [DonorSum(name: "Amy Roth", given: 1_234)])
             }
             try await expectEqual(world.get(world.root + "/donors/\(second)").json["donor"]["id"].string, user.id)
             try await expectEqual(world.get(world.root + "/contacts/\(second)").json["name"].string, "Mrs Rot")
@@ -82,10 +85,16 @@ import Testing
             expectNotContains(own, "Mrs Rot")
 
             for _ in 0..<2 { try await world.regroup("separate", user.id, first) }
-            try await expectEqual(world.sums(), ["Amy Roth 1000", "A. Roth 234"])
+            try await expectEqual(
+                world.sums(),
+                [DonorSum(name: "Amy Roth", given: 1_000), DonorSum(name: "A. Roth", given: 234)]
+            )
             try await expectEqual(world.oneByOne("/donors?prefix=true&q=roth&"), world.items("/donors"))
             _ = try await world.client.send(.delete, world.root + "/contacts/\(first)", as: world.tess)
-            try await expectEqual(world.sums(), ["Amy Roth 1000", "Mrs Rot 34"])
+            try await expectEqual(
+                world.sums(),
+                [DonorSum(name: "Amy Roth", given: 1_000), DonorSum(name: "Mrs Rot", given: 34)]
+            )
         }
     }
 
@@ -103,7 +112,7 @@ import Testing
             ).json
             expectEqual(profile["records"].array?.count, 2)
             expect(profile["consentAt"].string != nil)
-            try await expectEqual(world.sums(), ["Margaret 120"])
+            try await expectEqual(world.sums(), [DonorSum(name: "Margaret", given: 120)])
         }
     }
 
@@ -119,13 +128,16 @@ import Testing
                 try await world.post(world.root + "/gifts/\(gift)/move", #"{"donorId": "\#(donor)"}"#).status
             }
             try await expectEqual(move(online, to: firm), 204)
-            try await expectEqual(world.sums(), ["Acme 1200"])
+            try await expectEqual(world.sums(), [DonorSum(name: "Acme", given: 1_200)])
             try await expectEqual(move(cash, to: user.id), 204)
             try await expectEqual(world.get(world.root + "/offline-gifts/\(cash)").json["showName"], .bool(false))
             try await world.post("/v1/transactions/\(online)/refunds", #"{"amount": 400}"#, key: "r")
-            try await expectEqual(world.sums(), ["Acme 800", "Amy 30"])
+            try await expectEqual(world.sums(), [DonorSum(name: "Acme", given: 800), DonorSum(name: "Amy", given: 30)])
             try await expectEqual(move(online, to: user.id), 204)
-            try await expectEqual(world.sums(), ["Amy 630", "Acme 200"])
+            try await expectEqual(
+                world.sums(),
+                [DonorSum(name: "Amy", given: 630), DonorSum(name: "Acme", given: 200)]
+            )
 
             try await world.runJobs()
             try await expectEqual(move(anonymous, to: firm), 404)
@@ -144,7 +156,10 @@ import Testing
             try await world.runJobs()
             try await expectEqual(world.items("/donors").map { $0["donor"]["email"].string }, ["amelie@example.org"])
             try await world.cheque(70, "Eve", email: "eve@example.org")
-            try await expectEqual(world.sums(), ["Amy Roth 501", "Eve 70"])
+            try await expectEqual(
+                world.sums(),
+                [DonorSum(name: "Amy Roth", given: 501), DonorSum(name: "Eve", given: 70)]
+            )
         }
     }
 
@@ -155,13 +170,13 @@ import Testing
             try await world.runJobs()
             try await world.edit(user, #"{"name": "Amy Goldberg"}"#)
             try await world.runJobs()
-            try await expectEqual(world.sums("?prefix=true&q=berg"), ["Amy Goldberg 1000"])
+            try await expectEqual(world.sums("?prefix=true&q=berg"), [DonorSum(name: "Amy Goldberg", given: 1_000)])
             try await expectEqual(world.sums("?prefix=true&q=roth"), [])
 
             try await world.regroup("merge", user.id, world.cheque(20, "Acme"))
             try await expectEqual(world.client.send(.delete, "/v1/users/\(user.id)").status, 204)
             try await world.runJobs()
-            try await expectEqual(world.sums(), [" 1000", "Acme 20"])
+            try await expectEqual(world.sums(), [DonorSum(name: "", given: 1_000), DonorSum(name: "Acme", given: 20)])
             try await expectEqual(world.sums("?prefix=true&q=goldberg"), [])
             try await expectEqual(world.recordCount(), 1)
         }
@@ -176,7 +191,10 @@ import Testing
             try await world.runJobs()
             let merge = try await world.post(world.root + "/donors/\(contact)/merge", #"{"donorId": "\#(other)"}"#)
             expectEqual(merge.code, "upgrade-not-finished")
-            try await expectEqual(world.sums("?prefix=true&q=roth"), ["Amy Roth 90", "Amy Roth 500"])
+            try await expectEqual(
+                world.sums("?prefix=true&q=roth"),
+                [DonorSum(name: "Amy Roth", given: 90), DonorSum(name: "Amy Roth", given: 500)]
+            )
             expect(!world.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
             let before = try await world.get(world.root + "/contacts/\(contact)")
 
@@ -187,13 +205,16 @@ import Testing
             while try await !backfills.step() {
                 try await expectEqual(world.items("/donors").compactMap { $0["gifts"].int }.reduce(0, +), 4)
             }
-            try await expectEqual(world.sums(), ["Amy Roth 590", "Bo 8"])
+            try await expectEqual(
+                world.sums(),
+                [DonorSum(name: "Amy Roth", given: 590), DonorSum(name: "Bo", given: 8)]
+            )
             let after = try await world.get(world.root + "/contacts/\(contact)")
             expectEqual(after.json, before.json)
             expectEqual(after.headers[.eTag], before.headers[.eTag])
             _ = try await world.client.send(.delete, world.root + "/contacts/\(contact)", as: world.tess)
             try await expectEqual(world.get(world.root + "/contacts/\(contact)").status, 404)
-            try await expectEqual(world.sums("?prefix=true&q=roth"), ["Amy Roth 90"])
+            try await expectEqual(world.sums("?prefix=true&q=roth"), [DonorSum(name: "Amy Roth", given: 90)])
         }
     }
 
@@ -202,7 +223,7 @@ import Testing
             try await withThrowingDiscardingTaskGroup { group in
                 for _ in 0..<6 { group.addTask { try await world.cheque(10, "Bo") } }
             }
-            try await expectEqual(world.sums(), ["Bo 60"])
+            try await expectEqual(world.sums(), [DonorSum(name: "Bo", given: 60)])
         }
     }
 
@@ -245,7 +266,7 @@ import Testing
             expect(try await browser.open(root + "/duplicate-donors").html.contains(merge))
             expect(try await browser.open(root + "/donors/\(leeds)").text.contains("may be listed twice"))
             expect(try await send(merge, showing: "Same name", ["donorId": york]).contains("are merged"))
-            try await expectEqual(world.sums(), ["John Smith 520"])
+            try await expectEqual(world.sums(), [DonorSum(name: "John Smith", given: 520)])
             expect(try await send(merge, showing: "Undo", ["separate": york]).contains("separate donors"))
             _ = try await send("/contacts/\(york)", showing: "York", ["name": "Jon Smith", "address": "York"])
             let gift = try require(try await world.items("/gifts").last?["id"].string)
@@ -253,14 +274,24 @@ import Testing
             expectContains(moved, "is moved")
             let fields = ["event": world.event, "amount": "0.03", "method": "cash"]
             _ = try await send("/offline-gifts/new?contact=\(leeds)", showing: "Leeds", fields)
-            try await expectEqual(world.sums(), ["Jon Smith 520", "John Smith 3"])
+            try await expectEqual(
+                world.sums(),
+                [DonorSum(name: "Jon Smith", given: 520), DonorSum(name: "John Smith", given: 3)]
+            )
         }
     }
 }
 
+/// A row of the list of donors.
+struct DonorSum: Equatable {
+    let name: String
+    let given: Int
+}
+
 extension ReadJSON {
-    /// The name and the sum of a row of the list of donors.
-    var donorSum: String { "\(self["donor"]["name"].string ?? "") \(self["given"].array?.first?["amount"].int ?? 0)" }
+    var donorSum: DonorSum {
+        DonorSum(name: self["donor"]["name"].string ?? "", given: self["given"].array?.first?["amount"].int ?? 0)
+    }
 }
 
 extension DonorWorld {
@@ -299,7 +330,7 @@ extension DonorWorld {
         try requireComparison(response.status, ==, 200, "\(response.text)")
     }
 
-    fileprivate func sums(_ query: String = "") async throws -> [String] {
+    fileprivate func sums(_ query: String = "") async throws -> [DonorSum] {
         try await items("/donors" + query).map(\.donorSum)
     }
 

@@ -20,7 +20,10 @@ import Testing
                 try await scene.give(amount, as: name)
             }
             let derived = try await scene.donors()
-            expectEqual(derived.map(\.donorSum), ["Ann Lee 300", "Bob Lee 100"])
+            expectEqual(
+                derived.map(\.donorSum),
+                [DonorSum(name: "Ann Lee", given: 300), DonorSum(name: "Bob Lee", given: 100)]
+            )
             try await scene.backfill()
             try await expectEqual(scene.donors(), derived)
             try await expectEqual(scene.donors("?prefix=true&q=bob"), derived.suffix(1))
@@ -41,7 +44,13 @@ import Testing
                 try await scene.runJobs()
             }
             let donors = try await scene.donors()
-            expectEqual(donors.map(\.donorSum), ["Carl 750", "Vera 550", "Mallory 50"])
+            expectEqual(
+                donors.map(\.donorSum),
+                [
+                    DonorSum(name: "Carl", given: 750), DonorSum(name: "Vera", given: 550),
+                    DonorSum(name: "Mallory", given: 50),
+                ]
+            )
             expectEqual(donors.map { $0["donor"]["allowContact"] == .bool(true) }, [false, false, true])
             expectEqual(donors.map { $0["donor"]["address"].string != nil }, [false, false, true])
         }
@@ -55,7 +64,7 @@ import Testing
             try await scene.give(90, as: "Vera")
             try await scene.runJobs()
             if !isChequeFirst { try await scene.cheque(500, from: "Vera") }
-            try await expectEqual(scene.donors().map(\.donorSum), ["Vera 590"])
+            try await expectEqual(scene.donors().map(\.donorSum), [DonorSum(name: "Vera", given: 590)])
             try await expectEqual(scene.statements().map { $0.contains("5.90") }, [true])
         }
     }
@@ -74,7 +83,10 @@ import Testing
             try await scene.runJobs()
             _ = try await scene.make("/v1/donations", scene.gift(200), account.accessToken)
             try await scene.runJobs()
-            try await expectEqual(scene.donors("?prefix=true&q=new@example.org").map(\.donorSum), ["Vera 1350"])
+            try await expectEqual(
+                scene.donors("?prefix=true&q=new@example.org").map(\.donorSum),
+                [DonorSum(name: "Vera", given: 1_350)]
+            )
             try await expectEqual(scene.statements(to: "new@example.org").map { $0.contains("13.50") }, [true])
         }
     }

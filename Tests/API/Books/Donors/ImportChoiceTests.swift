@@ -18,8 +18,9 @@ import Testing
             let preview = try await world.upload(Self.file.utf8)
             let path = "/v1/imports/\(preview.json["id"].string ?? "")"
             let values = try require(preview.json["values"].array)
-            let lines = values.map { "\($0["value"].string ?? "") \($0["count"].int ?? 0) \($0["sum"].int ?? 0)" }
-            expectEqual(lines, ["Paid 2 3000", "Failed 1 4000", "Maksettu 1 8000"])
+            expectEqual(values.map { $0["value"].string }, ["Paid", "Failed", "Maksettu"])
+            expectEqual(values.map { $0["count"].int }, [2, 1, 1])
+            expectEqual(values.map { $0["sum"].int }, [3_000, 4_000, 8_000])
             expectEqual(values.map { $0["include"] }, [.bool(true), .bool(false), .null])
             expectEqual(preview.json["unusedColumns"].array?.map(\.int), [4])
             try await expectEqual(world.post(path + "/confirm").code, "import-has-questions")

@@ -33,7 +33,10 @@ import Testing
                 scene.undoStatement(first),
                 [KeptRow(amount: 100, reason: "import"), KeptRow(amount: 200, reason: "import")]
             )
-            try await expectEqual(scene.validGifts(), ["Ada 100", "Bo 200"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Ada", amount: 100), NetGift(donor: "Bo", amount: 200)]
+            )
             try await expectEqual(scene.undoStatement(second), [])
             try await expectEqual(scene.validGifts(), [])
         }
@@ -53,7 +56,10 @@ import Testing
             )
             try await scene.browser().open(scene.importPage(upload)).text.expect(has: "It is in a deposit.")
             try await Self.book(",Ada,1", ",Bo,2", ",Cy,3", in: scene)
-            try await expectEqual(scene.validGifts(), ["Ada 100", "Cy 300"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Ada", amount: 100), NetGift(donor: "Cy", amount: 300)]
+            )
             expect(try await contact.hasSuffix(Self.gift(of: "Cy", in: scene).donor))
         }
     }
@@ -77,7 +83,7 @@ import Testing
             let gift = try await Self.gift(of: "Ada", in: scene).id
             try await scene.create(scene.uri + "/offline-payments/\(gift)/correct", #"{"amount": 9000}"#)
             try await Self.book("T1,Ada,100.00", in: scene)
-            try await expectEqual(scene.validGifts(), ["Ada 9000"])
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Ada", amount: 9_000)])
         }
     }
 }

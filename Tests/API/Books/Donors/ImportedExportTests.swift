@@ -11,48 +11,95 @@ import Testing
         var answer: String?
         /// The unknown values that are gifts. Nil if the file must have no unknown value.
         var ticks: [String]?
-        /// Donor and net amount, by date.
-        let gifts: [String]
+        /// The gifts, in the order of their dates.
+        let gifts: [NetGift]
 
         var testDescription: String { file }
     }
 
     private static let samples = [
-        Sample(file: "paypal-activity.csv", gifts: ["Ada Alder 5000", "Ben Birch 1000", "Finn Fir 2500"]),
-        Sample(file: "stripe-payments.csv", gifts: ["Ada Alder 5000", "Ben Birch 4000", "Ida Ivy 100000"]),
-        Sample(file: "donorbox.csv", gifts: ["Ada Alder 5000", "Ben Birch 30000", "Sample Tools Ltd 100000"]),
-        Sample(file: "civicrm.csv", gifts: ["Ada Alder 5000", "Sample Tools Ltd 100000"]),
-        Sample(file: "zeffy.csv", gifts: ["Ada Alder 5000", "Ben Birch 4000", "Eva Elm 2000"]),
-        Sample(file: "zeffy.xlsx", gifts: ["Ada Alder 5000", "Ben Birch 4000", "Eva Elm 2000"]),
-        Sample(file: "justgiving.csv", currency: "GBP", gifts: ["Ada Alder 5000", "- 1000", "- 2000"]),
-        Sample(file: "eventbrite.csv", currency: "GBP", gifts: ["Ada Alder 5000"]),
-        Sample(file: "bank-us-unsigned.csv", gifts: ["- 5000"]),
+        Sample(
+            file: "paypal-activity.csv",
+            gifts: [
+                NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Ben Birch", amount: 1_000),
+                NetGift(donor: "Finn Fir", amount: 2_500),
+            ]
+        ),
+        Sample(
+            file: "stripe-payments.csv",
+            gifts: [
+                NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Ben Birch", amount: 4_000),
+                NetGift(donor: "Ida Ivy", amount: 100_000),
+            ]
+        ),
+        Sample(
+            file: "donorbox.csv",
+            gifts: [
+                NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Ben Birch", amount: 30_000),
+                NetGift(donor: "Sample Tools Ltd", amount: 100_000),
+            ]
+        ),
+        Sample(
+            file: "civicrm.csv",
+            gifts: [NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Sample Tools Ltd", amount: 100_000)]
+        ),
+        Sample(
+            file: "zeffy.csv",
+            gifts: [
+                NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Ben Birch", amount: 4_000),
+                NetGift(donor: "Eva Elm", amount: 2_000),
+            ]
+        ),
+        Sample(
+            file: "zeffy.xlsx",
+            gifts: [
+                NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Ben Birch", amount: 4_000),
+                NetGift(donor: "Eva Elm", amount: 2_000),
+            ]
+        ),
+        Sample(
+            file: "justgiving.csv",
+            currency: "GBP",
+            gifts: [
+                NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: nil, amount: 1_000),
+                NetGift(donor: nil, amount: 2_000),
+            ]
+        ),
+        Sample(file: "eventbrite.csv", currency: "GBP", gifts: [NetGift(donor: "Ada Alder", amount: 5_000)]),
+        Sample(file: "bank-us-unsigned.csv", gifts: [NetGift(donor: nil, amount: 5_000)]),
         Sample(
             file: "sparkasse.csv",
             currency: "EUR",
             answer: #"{"dateOrder": "day-month-year"}"#,
             ticks: ["GUTSCHR.", "Money that went out"],
-            gifts: ["Ada Erle 5000", "Jürgen Birke 125000"]
+            gifts: [NetGift(donor: "Ada Erle", amount: 5_000), NetGift(donor: "Jürgen Birke", amount: 125_000)]
         ),
         Sample(
             file: "helloasso.csv",
             currency: "EUR",
             ticks: ["Hors Ligne"],
-            gifts: ["Ada Aulne 5000", "Ben Bouleau 500", "Gia Ajonc 2000"]
+            gifts: [
+                NetGift(donor: "Ada Aulne", amount: 5_000), NetGift(donor: "Ben Bouleau", amount: 500),
+                NetGift(donor: "Gia Ajonc", amount: 2_000),
+            ]
         ),
         Sample(
             file: "ing-nl.csv",
             currency: "EUR",
             ticks: ["OV", "Overschrijving"],
-            gifts: ["A. Els 5000", "B. Berk 2500"]
+            gifts: [NetGift(donor: "A. Els", amount: 5_000), NetGift(donor: "B. Berk", amount: 2_500)]
         ),
-        Sample(file: "venmo.csv", ticks: [], gifts: ["Ada Alder 5000", "Ben Birch 100000"]),
+        Sample(
+            file: "venmo.csv",
+            ticks: [],
+            gifts: [NetGift(donor: "Ada Alder", amount: 5_000), NetGift(donor: "Ben Birch", amount: 100_000)]
+        ),
         Sample(
             file: "revolut.csv",
             currency: "EUR",
             answer: #"{"columns": {"date": 2, "note": 4, "amount": 5, "currency": 7}}"#,
             ticks: ["TOPUP", "TRANSFER"],
-            gifts: ["- 5000", "- 2500"]
+            gifts: [NetGift(donor: nil, amount: 5_000), NetGift(donor: nil, amount: 2_500)]
         ),
     ]
 
@@ -72,9 +119,7 @@ import Testing
                     preview = try await world.answerImport(preview, ticking: ticks)
                 }
                 try await expectEqual(world.finish(preview)["progress"]["updated"].int, 0)
-                let gifts = try await world.items("/gifts").reversed().map {
-                    "\($0["donor"]["name"].string ?? "-") \(($0["amount"].int ?? 0) - ($0["refunded"].int ?? 0))"
-                }
+                let gifts = try await world.items("/gifts").reversed().map(\.netGift)
                 expectEqual(gifts, sample.gifts)
                 try await expectEqual(world.offline(of: cause), preview.json["sum"]["amount"].int.map { Int64($0) })
             }

@@ -55,7 +55,10 @@ import Testing
             try await expectEqual(scene.items("/gifts").map { $0["method"].string }, ["transfer"])
             try await scene.expectNoEffect(of: scene.previewStatement(rows.reversed()))
             try await scene.confirmStatement(scene.previewStatement(rows), #""lines": [{"line": 3, "include": true}]"#)
-            try await expectEqual(scene.validGifts(), ["County Council 90000", "Tom Shaw 10000"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "County Council", amount: 90_000), NetGift(donor: "Tom Shaw", amount: 10_000)]
+            )
             try await scene.expectNoEffect(of: scene.previewStatement(rows.reversed()))
         }
     }
@@ -108,8 +111,8 @@ import Testing
             try await scene.confirmStatement(second, #""donors": [{"line": 3, "name": "Ben Birch"}]"#)
             try await expectEqual(
                 scene.validGifts(),
-                Array(repeating: "Ada Alder 5000", count: 4) + [
-                    "Ben Birch 700", "Ben Birch 700",
+                Array(repeating: NetGift(donor: "Ada Alder", amount: 5_000), count: 4) + [
+                    NetGift(donor: "Ben Birch", amount: 700), NetGift(donor: "Ben Birch", amount: 700),
                 ]
             )
             try await expectEqual(scene.items("/donors").count, 2)
@@ -134,7 +137,10 @@ import Testing
             try await expectEqual(scene.items("/gifts").first?["id"], gift)
             let next = try await scene.previewStatement(["2031-03-09,Tom Shaw,,100.00,,200.00"])
             try await scene.confirmStatement(next, #""answers": []"#)
-            try await expectEqual(scene.validGifts(), ["Mia Shaw 10000", "Mia Shaw 10000"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Mia Shaw", amount: 10_000), NetGift(donor: "Mia Shaw", amount: 10_000)]
+            )
         }
     }
 
@@ -156,7 +162,10 @@ import Testing
                 ]
             )
             try await scene.confirmStatement(upload, #""acceptProposals": true, "otherAnswers": {"refund": "deduct"}"#)
-            try await expectEqual(scene.validGifts(), ["Tom Shaw 4000", "Tom Shaw 9500"])
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Tom Shaw", amount: 4_000), NetGift(donor: "Tom Shaw", amount: 9_500)]
+            )
             try await scene.expectNoEffect(of: scene.previewStatement(rows.reversed()))
         }
     }

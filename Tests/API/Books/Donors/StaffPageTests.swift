@@ -36,8 +36,11 @@ import Testing
             // Neither an earlier suggestion nor an earlier answer outlives the name.
             _ = try await record(["name": "Ben Birch", "name-id": "\(grace) \(label)", "sameAs": grace])
             _ = try await record(["name": "Ben Birch"])
-            let donors = try await scene.items("/donors").map { "\($0["donor"]["name"].plain) \($0["gifts"].plain)" }
-            expectEqual(donors.sorted(), ["Ben Birch 2", "G Hopper 1", "Grace Hopper 2"])
+            let donors = try await scene.items("/donors").sorted {
+                $0["donor"]["name"].plain < $1["donor"]["name"].plain
+            }
+            expectEqual(donors.map { $0["donor"]["name"].string }, ["Ben Birch", "G Hopper", "Grace Hopper"])
+            expectEqual(donors.map { $0["gifts"].int }, [2, 1, 2])
         }
     }
 

@@ -60,7 +60,7 @@ import Testing
             try await table.confirm()
             try await scene.runJobs()
             try await expectEqual(Self.due(order, scene), [0, 0])
-            try await expectEqual(scene.validGifts(), ["Zoë Nair 400000"])
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Zoë Nair", amount: 400_000)])
             try await browser.open(scene.importPage(upload)).text.expect(has: "For invoices and promises: 2 payments")
 
             let again = try await scene.previewStatement(Self.rows, to: scene.cause("Another"))
@@ -109,7 +109,7 @@ import Testing
             )
             try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "pay"}]"#)
             try await expectEqual(Self.due(order, scene), [0, 400_000])
-            try await expectEqual(scene.validGifts(), ["Acme Ltd 10000"])
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Acme Ltd", amount: 10_000)])
         }
     }
 
@@ -170,7 +170,7 @@ import Testing
                 )
             }
             try await expectEqual(Self.due(order, scene), [0, 0])
-            try await expectEqual(scene.validGifts(), ["Zoë Nair 400000"])
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Zoë Nair", amount: 400_000)])
             for line in 3...4 { try await scene.json(.put, upload + "/decisions/\(line)", #"{"decision": "ignored"}"#) }
             try await expectEqual(Self.due(order, scene), [150_000, 400_000])
         }

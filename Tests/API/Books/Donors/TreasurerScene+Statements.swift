@@ -4,7 +4,6 @@ import Testing
 
 @testable import APITestSupport
 
-/// Imports of bank statements. An import is passed around as its path in the API.
 /// A question about a line of an imported file that staff have not answered.
 struct OpenQuestion: Equatable {
     let line: Int?
@@ -18,6 +17,19 @@ struct KeptRow: Equatable {
     let reason: String?
 }
 
+/// A gift's donor, and its amount after refunds.
+struct NetGift: Equatable {
+    let donor: String?
+    let amount: Int
+}
+
+extension ReadJSON {
+    var netGift: NetGift {
+        NetGift(donor: self["donor"]["name"].string, amount: (self["amount"].int ?? 0) - (self["refunded"].int ?? 0))
+    }
+}
+
+/// Imports of bank statements. An import is passed around as its path in the API.
 extension TreasurerScene {
     static let statementHeader = "Date,Name,Reference,Paid in,Paid out,Balance"
 
@@ -78,11 +90,11 @@ extension TreasurerScene {
             .sorted { $0.amount < $1.amount }
     }
 
-    /// Returns the donor and the net amount of each gift that is not void, sorted.
-    func validGifts() async throws -> [String] {
+    /// Returns the gifts that are not void, sorted by donor and then by amount.
+    func validGifts() async throws -> [NetGift] {
         try await items("/gifts").filter { $0["void"] != .bool(true) }
-            .map { "\($0["donor"]["name"].string ?? "-") \(($0["amount"].int ?? 0) - ($0["refunded"].int ?? 0))" }
-            .sorted()
+            .map(\.netGift)
+            .sorted { ($0.donor ?? "", $0.amount) < ($1.donor ?? "", $1.amount) }
     }
 
     @discardableResult

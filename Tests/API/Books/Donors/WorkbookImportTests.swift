@@ -19,10 +19,20 @@ import Testing
         zip: String = "01234"
     ) -> String { Book.row(name, amount, date, zip) }
 
-    private func rows(_ preview: APIResponse, _ world: DonorWorld) async throws -> [String]? {
-        try await world.get("/v1/imports/\(preview.json["id"].string ?? "")/rows").json["items"].array?.map { row in
-            (["name", "date", "address"].compactMap { row[$0].string } + ["\(row["amount"].int ?? 0)"]).joined(
-                separator: " "
+    private struct PreviewRow: Equatable {
+        var name: String?
+        var date: String?
+        var address: String?
+        let amount: Int
+    }
+
+    private func rows(_ preview: APIResponse, _ world: DonorWorld) async throws -> [PreviewRow]? {
+        try await world.get("/v1/imports/\(preview.json["id"].string ?? "")/rows").json["items"].array?.map {
+            PreviewRow(
+                name: $0["name"].string,
+                date: $0["date"].string,
+                address: $0["address"].string,
+                amount: $0["amount"].int ?? 0
             )
         }
     }
@@ -52,7 +62,11 @@ import Testing
             for (index, variant) in variants.enumerated() {
                 let preview = try await world.upload(variant.bytes)
                 expectEqual(preview.json["rows"].int, 1, "\(index): \(preview.text)")
-                try await expectEqual(rows(preview, world), ["Zoë & Al 2024-12-31 01234 125010"], "\(index)")
+                try await expectEqual(
+                    rows(preview, world),
+                    [PreviewRow(name: "Zoë & Al", date: "2024-12-31", address: "01234", amount: 125_010)],
+                    "\(index)"
+                )
             }
         }
     }
@@ -72,8 +86,10 @@ import Testing
         try await DonorWorld.run { world in
             let preview = try await world.upload(book.bytes)
             let expected = [
-                "Roth, Zoë 2024-12-31 01234 125010", "Roth, Zoë 2024-12-31 01234 2000", "Bo 2024-12-31 3000", "0",
-                "2024-12-29 4000",
+                PreviewRow(name: "Roth, Zoë", date: "2024-12-31", address: "01234", amount: 125_010),
+                PreviewRow(name: "Roth, Zoë", date: "2024-12-31", address: "01234", amount: 2_000),
+                PreviewRow(name: "Bo", date: "2024-12-31", amount: 3_000), PreviewRow(amount: 0),
+                PreviewRow(date: "2024-12-29", amount: 4_000),
             ]
             try await expectEqual(rows(preview, world), expected)
             expectEqual(preview.json["errors"].array?.map { $0["line"].int }, [5])
@@ -96,7 +112,10 @@ import Testing
             expectEqual(refused.status, 422)
             expectContains(refused.text, "“Gifts”, “More”")
             let chosen = try await world.upload(book.bytes, to: world.event + "&sheet=more")
-            try await expectEqual(rows(chosen, world), ["Bo 2024-12-31 01234 125010"])
+            try await expectEqual(
+                rows(chosen, world),
+                [PreviewRow(name: "Bo", date: "2024-12-31", address: "01234", amount: 125_010)]
+            )
         }
     }
 

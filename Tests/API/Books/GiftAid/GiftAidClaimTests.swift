@@ -33,7 +33,7 @@ import Testing
             let root = "/organizations/\(world.organization)/gift-aid"
             try await browser.open(root + "/next-claim").text.expect(has: "Held back")
             try await world.put("/gift-aid/declarations/\(id)/details", GiftAidScene.home("Mrs Ann"))
-            try await expectEqual(scene.claim(), ["Ann 700"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Ann", amount: 700)])
         }
     }
 
@@ -60,7 +60,10 @@ import Testing
             try await world.give(800, as: berta)
             try await scene.cheque(600, from: #"{"name": "Undeclared"}"#)
             try await scene.declare(scene.cheque(20_000).donor)
-            try await expectEqual(scene.claim(), ["Grace 20000", "Berta 1001"])
+            try await expectEqual(
+                scene.claim(),
+                [ClaimedLine(name: "Grace", amount: 20_000), ClaimedLine(name: "Berta", amount: 1_001)]
+            )
             let file = try await world.get(scene.uri + "/claims/1/schedule.csv").text
             expectEqual(
                 file.split(separator: "\r\n").dropFirst(),
@@ -73,7 +76,7 @@ import Testing
             expectEqual(totals["earliestDate"].string, "2026-03-01")
             try await expectEqual(world.post(scene.uri + "/claims", "{}").code, "nothing-to-claim")
             try await scene.cheque(300, on: "2025-01-01")
-            try await expectEqual(scene.claim(), ["Grace 300"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Grace", amount: 300)])
             try await world.get(world.uri + "/activity").text.expect(has: "gift-aid-claimed", "gift-aid-exported")
         }
     }
@@ -84,7 +87,10 @@ import Testing
             let cheque = try await scene.cheque(700)
             try await scene.declare(cheque.donor)
             try await scene.refund(1_000, of: donation)
-            try await expectEqual(scene.claim(), ["Grace 700", "Berta 9000"])
+            try await expectEqual(
+                scene.claim(),
+                [ClaimedLine(name: "Grace", amount: 700), ClaimedLine(name: "Berta", amount: 9_000)]
+            )
             let file = try await world.get(scene.uri + "/claims/1/schedule.csv").bytes
 
             try await scene.refund(2_001, of: donation)
@@ -92,7 +98,13 @@ import Testing
             try await expectEqual(world.post(scene.uri + "/claims", "{}").code, "nothing-to-claim")
             try await scene.cheque(100, on: "2026-05-01")
             let may = #"{"from": "2026-05-01", "to": "2026-05-31"}"#
-            try await expectEqual(scene.claim(may), ["Grace 100", "Grace 700 voided", "Berta 2001 returned"])
+            try await expectEqual(
+                scene.claim(may),
+                [
+                    ClaimedLine(name: "Grace", amount: 100), ClaimedLine(name: "Grace", amount: 700, reason: "voided"),
+                    ClaimedLine(name: "Berta", amount: 2_001, reason: "returned"),
+                ]
+            )
             try await expectEqual(world.get(scene.uri + "/claims/2").json["claim"]["overclaimedTax"].int, 676)
             try await expectEqual(scene.pending(), [])
             try await expectEqual(world.get(scene.uri + "/claims/1/schedule.csv").bytes, file)
@@ -110,10 +122,16 @@ import Testing
             let dispute = try require(scene.sandbox.dispute(charge, amount: 1_500, at: now))
             try await disputes.heard(ofDispute: dispute)
             try await scene.give(500, as: berta)
-            try await expectEqual(scene.claim(), ["Berta 500", "Berta 1500 returned"])
+            try await expectEqual(
+                scene.claim(),
+                [
+                    ClaimedLine(name: "Berta", amount: 500),
+                    ClaimedLine(name: "Berta", amount: 1_500, reason: "returned"),
+                ]
+            )
             scene.sandbox.win(dispute: dispute, at: now)
             try await disputes.heard(ofDispute: dispute)
-            try await expectEqual(scene.claim(), ["Berta 1500"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Berta", amount: 1_500)])
         }
     }
 
@@ -122,10 +140,13 @@ import Testing
             try await scene.declare(scene.cheque(100, on: "2022-06-09").donor)
             try await scene.cheque(200, on: "2022-06-10")
             try await scene.cheque(300, on: "2026-06-11")
-            try await expectEqual(scene.pending("?to=2027-01-01"), ["Grace 200"])
+            try await expectEqual(scene.pending("?to=2027-01-01"), [ClaimedLine(name: "Grace", amount: 200)])
             try await expectEqual(world.post(scene.uri + "/claims", #"{"from": "2021-06-10"}"#).status, 422)
             try await expectEqual(world.post(scene.uri + "/claims", #"{"to": "2020-01-01"}"#).status, 422)
-            try await expectEqual(scene.claim(#"{"from": "2022-04-06"}"#), ["Grace 100", "Grace 200"])
+            try await expectEqual(
+                scene.claim(#"{"from": "2022-04-06"}"#),
+                [ClaimedLine(name: "Grace", amount: 100), ClaimedLine(name: "Grace", amount: 200)]
+            )
             try await expectEqual(scene.pending(), [])
         }
     }
@@ -137,7 +158,7 @@ import Testing
             try await scene.claim()
             let path = "/gift-aid/exclusions/\(cheque.gift)"
             try await expectEqual(world.put(path, "").status, 204)
-            try await expectEqual(scene.pending(), ["Grace 700 excluded"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Grace", amount: 700, reason: "excluded")])
             try await world.get(scene.uri + "/exclusions").text.expect(has: cheque.gift)
             try await expectEqual(world.client.send(.delete, world.uri + path, as: world.owner).status, 204)
             try await expectEqual(scene.pending(), [])
@@ -154,7 +175,7 @@ import Testing
             try await expectEqual(world.post(scene.uri + "/claims/1/withdraw", "").code, "later-claim")
             for _ in 0..<2 { try await scene.post("/gift-aid/claims/2/withdraw") }
             try await expectEqual(world.get(scene.uri + "/claims/2/schedule.csv").code, "claim-withdrawn")
-            try await expectEqual(scene.claim(), ["Grace 800"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Grace", amount: 800)])
         }
     }
 
@@ -193,7 +214,7 @@ import Testing
             try await expectEqual(scene.pending(), [])
             try await expectEqual(scene.claim(#"{"includeImported": true}"#).count, 1_000)
             try await expectEqual(world.get(scene.uri + "/claims").json["items"].array?.first?["more"], .bool(true))
-            try await expectEqual(scene.claim(#"{"includeImported": true}"#), ["Grace 100"])
+            try await expectEqual(scene.claim(#"{"includeImported": true}"#), [ClaimedLine(name: "Grace", amount: 100)])
         }
     }
 
@@ -210,7 +231,12 @@ import Testing
             try await finish(first, "confirm")
             let before = try await world.get(world.uri + "/gifts").json["items"].array?.first
             try await scene.declare(require(before?["donor"]["id"].string))
-            if isClaimed { try await expectEqual(scene.claim(#"{"includeImported": true}"#), ["Grace 400"]) }
+            if isClaimed {
+                try await expectEqual(
+                    scene.claim(#"{"includeImported": true}"#),
+                    [ClaimedLine(name: "Grace", amount: 400)]
+                )
+            }
 
             try await finish(first, "undo")
             try await finish(world.create(uploads, file + "\n"), "confirm")
@@ -237,8 +263,8 @@ import Testing
             }
             let donors = try await world.get(world.uri + "/donors").json["items"]
             try await scene.declare(require(donors.array?.first?["donor"]["id"].string))
-            try await expectEqual(scene.pending(), ["Grace 200"])
-            try await expectEqual(scene.claim(#"{"includeImported": true}"#), ["Grace 200"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Grace", amount: 200)])
+            try await expectEqual(scene.claim(#"{"includeImported": true}"#), [ClaimedLine(name: "Grace", amount: 200)])
         }
     }
 

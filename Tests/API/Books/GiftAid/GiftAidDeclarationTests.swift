@@ -18,10 +18,19 @@ import Testing
             try await scene.give(300, as: berta)
             try await scene.declare(scene.cheque(700).donor, from: "2026-03-01", #", "to": "2026-03-01""#)
             for day in ["2026-02-28", "2026-03-02"] { try await scene.cheque(1, on: day) }
-            try await expectEqual(scene.claim(), ["Grace 700", "Berta 200"])
+            try await expectEqual(
+                scene.claim(),
+                [ClaimedLine(name: "Grace", amount: 700), ClaimedLine(name: "Berta", amount: 200)]
+            )
             try await scene.give(400, as: berta, scene.declaring("all"))
             try await scene.give(500, as: berta)
-            try await expectEqual(scene.claim(), ["Berta 100", "Berta 300", "Berta 400", "Berta 500"])
+            try await expectEqual(
+                scene.claim(),
+                [
+                    ClaimedLine(name: "Berta", amount: 100), ClaimedLine(name: "Berta", amount: 300),
+                    ClaimedLine(name: "Berta", amount: 400), ClaimedLine(name: "Berta", amount: 500),
+                ]
+            )
         }
     }
 
@@ -36,7 +45,7 @@ import Testing
                 .replacing("[", with: #"[{"eventId": "\#(cause)", "amount": 900}, "#)
             try await world.create("/v1/donations", gift, as: scene.confirmedUser())
             try await world.runJobs()
-            try await expectEqual(scene.pending(), ["Berta 500"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Berta", amount: 500)])
             try await expectEqual(world.get("/v1/organizations/\(other)/gift-aid/declarations").json["items"].array, [])
         }
     }
@@ -59,7 +68,10 @@ import Testing
             }
             try await world.advance(to: "2026-08-11T12:00:00Z")
             try await expectEqual(world.get(world.uri + "/gifts").json["items"].array?.count, 3)
-            try await expectEqual(scene.pending(), ["Berta 500", "Berta 500"])
+            try await expectEqual(
+                scene.pending(),
+                [ClaimedLine(name: "Berta", amount: 500), ClaimedLine(name: "Berta", amount: 500)]
+            )
         }
     }
 
@@ -76,7 +88,13 @@ import Testing
             expectEqual(all?.map { $0["status"].string }, ["cancelled", "cancelled"])
             try await scene.give(300, as: berta)
             try await scene.give(400, as: berta, scene.declaring("gift"))
-            try await expectEqual(scene.pending(), ["Berta 400", "Berta 200 undeclared"])
+            try await expectEqual(
+                scene.pending(),
+                [
+                    ClaimedLine(name: "Berta", amount: 400),
+                    ClaimedLine(name: "Berta", amount: 200, reason: "undeclared"),
+                ]
+            )
         }
     }
 
@@ -88,7 +106,7 @@ import Testing
                 #", "oral": true, "confirmedOn": "2026-05-01""#
             )
             try await scene.post("/gift-aid/declarations/\(id)/cancel", #"{"from": "2026-06-01"}"#)
-            try await expectEqual(scene.pending(), ["Grace 700"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Grace", amount: 700)])
             try await scene.post("/gift-aid/declarations/\(id)/cancel", #"{"from": "2026-05-31"}"#)
             try await expectEqual(scene.pending(), [])
         }
@@ -101,9 +119,15 @@ import Testing
             let changed = try await world.put("/gift-aid/declarations/\(id)/details", GiftAidScene.home("Gracie")).json
             expectEqual(changed["declaredDetails"]["firstName"].string, "Grace")
             try await scene.cheque(800)
-            try await expectEqual(scene.claim(), ["Gracie 800"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Gracie", amount: 800)])
             try await scene.post("/gift-aid/declarations/\(id)/void")
-            try await expectEqual(scene.pending(), ["Grace 700 undeclared", "Gracie 800 undeclared"])
+            try await expectEqual(
+                scene.pending(),
+                [
+                    ClaimedLine(name: "Grace", amount: 700, reason: "undeclared"),
+                    ClaimedLine(name: "Gracie", amount: 800, reason: "undeclared"),
+                ]
+            )
         }
     }
 
@@ -112,7 +136,10 @@ import Testing
             try await scene.give(100, asGuest: "Ann")
             try await scene.give(200, asGuest: "Bob", scene.declaring("gift", "Bob"))
             try await scene.give(300, asGuest: "Ann", scene.declaring("all", "Ann"))
-            try await expectEqual(scene.pending(), ["Bob 200", "Ann 300"])
+            try await expectEqual(
+                scene.pending(),
+                [ClaimedLine(name: "Bob", amount: 200), ClaimedLine(name: "Ann", amount: 300)]
+            )
             let reader = try await scene.confirmedUser("shared")
             try await expectEqual(world.get(GiftAidScene.own, as: reader).json["items"].array?.count, 2)
         }

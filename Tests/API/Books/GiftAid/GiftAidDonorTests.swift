@@ -18,10 +18,10 @@ import Testing
             let tom = try await scene.cheque(700, from: #"{"name": "Tom Lee-Roy"}"#).donor
             try await scene.declare(ann, "Ann")
             try await scene.regroup("merge", ann, tom)
-            try await expectEqual(scene.claim(), ["Ann 100"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Ann", amount: 100)])
             try await expectEqual(world.get(scene.uri + "/next-claim").json["held"][0]["doubt"].string, "couple")
             try await scene.declare(tom, "Tom")
-            try await expectEqual(scene.pending(), ["Tom 700"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Tom", amount: 700)])
         }
     }
 
@@ -32,7 +32,10 @@ import Testing
             try await scene.regroup("merge", ann, scene.cheque(700, from: #"{"name": "Nancy Hale"}"#).donor)
             try await world.browser(world.owner).open("/organizations/\(world.organization)/gift-aid/next-claim").text
                 .expect(has: "Gifts of Nancy Hale are claimed for Ann", lacks: "Gifts of Ann")
-            try await expectEqual(scene.claim().sorted(), ["Ann 100", "Ann 700"])
+            try await expectEqual(
+                scene.claim().sorted { $0.amount ?? 0 < $1.amount ?? 0 },
+                [ClaimedLine(name: "Ann", amount: 100), ClaimedLine(name: "Ann", amount: 700)]
+            )
         }
     }
 
@@ -64,11 +67,11 @@ import Testing
             let berta = try await scene.confirmedUser()
             try await scene.give(100, as: berta, scene.declaring("all"))
             let twin = try await scene.cheque(700, from: Self.bertaByCheque).donor
-            try await expectEqual(scene.claim(), ["Berta 100"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Berta", amount: 100)])
             try await scene.regroup("merge", twin, berta.id)
-            try await expectEqual(scene.claim(), ["Berta 700"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Berta", amount: 700)])
             try await scene.regroup("separate", twin, berta.id)
-            try await expectEqual(scene.pending(), ["Berta 700 undeclared"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Berta", amount: 700, reason: "undeclared")])
         }
     }
 
@@ -79,7 +82,10 @@ import Testing
             let paper = try await scene.declare(grace)
             try await scene.give(100, as: berta, scene.declaring("all"))
             try await scene.regroup("merge", berta.id, grace)
-            try await expectEqual(scene.pending(), ["Grace 700", "Berta 100"])
+            try await expectEqual(
+                scene.pending(),
+                [ClaimedLine(name: "Grace", amount: 700), ClaimedLine(name: "Berta", amount: 100)]
+            )
             try await expectEqual(world.get(scene.uri + "/declarations?donorId=\(grace)").json["items"].array?.count, 2)
             try await world.get(GiftAidScene.own, as: berta).text.expect(has: "Berta", lacks: "Grace")
             try await expectEqual(world.post("\(GiftAidScene.own)/\(paper)/cancel", "", as: berta).status, 404)
@@ -94,7 +100,7 @@ import Testing
             let id = try await scene.give(100, as: berta, scene.declaring("all"))
             try await expectEqual(world.post("\(GiftAidScene.own)/\(id)/cancel", "", as: berta).status, 200)
             try await scene.regroup("merge", grace, berta.id)
-            try await expectEqual(scene.pending(), ["Grace 700"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Grace", amount: 700)])
         }
     }
 
@@ -104,10 +110,10 @@ import Testing
             let grace = try await scene.cheque(700, on: "2026-06-10").donor
             let id = try await scene.give(100, as: berta, scene.declaring("all"))
             try await scene.regroup("merge", grace, berta.id)
-            try await expectEqual(scene.pending(), ["Berta 100"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Berta", amount: 100)])
             try await scene.declare(grace)
             try await expectEqual(world.post("\(GiftAidScene.own)/\(id)/cancel", "", as: berta).status, 200)
-            try await expectEqual(scene.pending(), ["Grace 700"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Grace", amount: 700)])
         }
     }
 
@@ -119,7 +125,10 @@ import Testing
             try await scene.declare(ida, "Ida")
             try await scene.claim()
             try await scene.post("/gifts/\(cheque.gift)/move", #"{"donorId": "\#(ida)"}"#)
-            try await expectEqual(scene.claim(), ["Ida 700", "Grace 700 undeclared"])
+            try await expectEqual(
+                scene.claim(),
+                [ClaimedLine(name: "Ida", amount: 700), ClaimedLine(name: "Grace", amount: 700, reason: "undeclared")]
+            )
             try await expectEqual(scene.pending(), [])
         }
     }
@@ -131,7 +140,7 @@ import Testing
             let grace = try await scene.cheque(700).donor
             try await scene.declare(grace)
             try await scene.regroup("merge", grace, acme)
-            try await expectEqual(scene.pending(), ["Grace 700"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Grace", amount: 700)])
         }
     }
 
@@ -140,16 +149,22 @@ import Testing
             let berta = try await scene.confirmedUser()
             let id = try await scene.give(1_000, as: berta, scene.declaring("all"))
             try await scene.regroup("merge", berta.id, scene.cheque(700, from: Self.bertaByCheque).donor)
-            try await expectEqual(scene.claim(), ["Berta 700", "Berta 1000"])
+            try await expectEqual(
+                scene.claim(),
+                [ClaimedLine(name: "Berta", amount: 700), ClaimedLine(name: "Berta", amount: 1_000)]
+            )
             try await scene.give(200, as: berta)
             let export = try await world.client.send(.get, "/v1/users/\(berta.id)/export").text
             export.expect(has: "giftAidDeclarations", "I am a UK taxpayer")
             let before = try await world.get(scene.uri + "/declarations/\(id)").text
             try await scene.erase(berta)
             try await expectEqual(world.get(scene.uri + "/declarations/\(id)").text, before)
-            try await expectEqual(scene.pending(), ["Berta 200"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Berta", amount: 200)])
             try await scene.refund(300, of: id)
-            try await expectEqual(scene.claim(), ["Berta 200", "Berta 300 returned"])
+            try await expectEqual(
+                scene.claim(),
+                [ClaimedLine(name: "Berta", amount: 200), ClaimedLine(name: "Berta", amount: 300, reason: "returned")]
+            )
         }
     }
 
@@ -160,11 +175,14 @@ import Testing
             let other = try await scene.cheque(700, from: #"{"name": "\#(name)"}"#).donor
             try await scene.declare(ann, "Ann")
             try await scene.regroup("merge", ann, other)
-            try await expectEqual(scene.claim().sorted(), ["Ann 100", "Ann 700"])
+            try await expectEqual(
+                scene.claim().sorted { $0.amount ?? 0 < $1.amount ?? 0 },
+                [ClaimedLine(name: "Ann", amount: 100), ClaimedLine(name: "Ann", amount: 700)]
+            )
             try await scene.regroup("separate", ann, other)
             for contact in [other, ann] {
                 try await scene.deleteContact(contact)
-                try await expectEqual(scene.pending(), ["Ann 700 undeclared"])
+                try await expectEqual(scene.pending(), [ClaimedLine(name: "Ann", amount: 700, reason: "undeclared")])
             }
         }
     }
@@ -174,10 +192,10 @@ import Testing
             let cheque = try await scene.cheque(700)
             let ida = try await scene.cheque(100, from: #"{"name": "Ida"}"#).donor
             try await scene.declare(cheque.donor)
-            try await expectEqual(scene.claim(), ["Grace 700"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Grace", amount: 700)])
             try await scene.post("/gifts/\(cheque.gift)/move", #"{"donorId": "\#(ida)"}"#)
             try await scene.deleteContact(ida)
-            try await expectEqual(scene.pending(), ["Grace 700 undeclared"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Grace", amount: 700, reason: "undeclared")])
         }
     }
 
@@ -190,10 +208,13 @@ import Testing
             let gifts = try await world.get(world.uri + "/gifts")
             let gift = try require(gifts.json["items"].array?.first?["id"].string, "\(gifts.text)")
             try await scene.post("/gifts/\(gift)/move", #"{"donorId": "\#(grace)"}"#)
-            try await expectEqual(scene.claim(), ["Grace 100", "Grace 700"])
+            try await expectEqual(
+                scene.claim(),
+                [ClaimedLine(name: "Grace", amount: 100), ClaimedLine(name: "Grace", amount: 700)]
+            )
             try await scene.post("/gifts/\(gift)/move", #"{"donorId": "\#(berta.id)"}"#)
             try await scene.erase(berta)
-            try await expectEqual(scene.pending(), ["Grace 700 undeclared"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Grace", amount: 700, reason: "undeclared")])
         }
     }
 
@@ -207,7 +228,7 @@ import Testing
             try await scene.claim()
             try await scene.regroup("separate", ann, other)
             try await scene.deleteContact(twin)
-            try await expectEqual(scene.pending(), ["Ann 700 undeclared"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Ann", amount: 700, reason: "undeclared")])
         }
     }
 
@@ -217,11 +238,11 @@ import Testing
             let donors = try await world.get(world.uri + "/donors").json["items"]
             try await scene.declare(require(donors.array?.first?["donor"]["id"].string), "Ann")
             try await scene.give(200, asGuest: "Bob")
-            try await expectEqual(scene.claim(), ["Ann 100"])
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Ann", amount: 100)])
             try await scene.give(300, asGuest: "Bob", scene.declaring("gift", "Bob"))
             try await scene.erase(scene.confirmedUser("shared"))
             try await world.get(world.uri + "/donors").text.expect(lacks: "Bob")
-            try await expectEqual(scene.pending(), ["Bob 300"])
+            try await expectEqual(scene.pending(), [ClaimedLine(name: "Bob", amount: 300)])
         }
     }
 }

@@ -43,7 +43,10 @@ import Testing
             try await browser.send(page.form(), ["anonymous": "on"]).text.expect(has: "Gift Aid shows your name")
             _ = try await browser.send(page.form(), Self.home)
             try await world.runJobs()
-            try await expectEqual(scene.pending(), ["Berta 500", "Berta 900"])
+            try await expectEqual(
+                scene.pending(),
+                [ClaimedLine(name: "Berta", amount: 500), ClaimedLine(name: "Berta", amount: 900)]
+            )
 
             try await browser.open("/me/statements").html.expect(has: "/me/gift-aid")
             page = try await browser.open("/me/gift-aid")

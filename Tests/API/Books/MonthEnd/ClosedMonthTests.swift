@@ -43,11 +43,34 @@ import Testing
 
             try await expectEqual(scene.everything(march), closed)
             let expected = [
-                "2031-04-01 2031-04-01 online 128.70", "2031-04-01 2031-04-01 undeposited 5.00",
-                "2031-04-01 2031-03-05 gifts undeposited 5.00 Walls",
-                "2031-04-01 2031-02-20 undeposited gifts 7.00 Walls",
-                "2031-04-03 2031-04-03 refunds online 10.00 Walls",
-                "2031-04-30 2031-04-30 online 118.70", "2031-04-30 2031-04-30 undeposited 7.00",
+                JournalRow(bookedOn: "2031-04-01", date: "2031-04-01", debit: "online", amount: "128.70"),
+                JournalRow(bookedOn: "2031-04-01", date: "2031-04-01", debit: "undeposited", amount: "5.00"),
+                JournalRow(
+                    bookedOn: "2031-04-01",
+                    date: "2031-03-05",
+                    debit: "gifts",
+                    credit: "undeposited",
+                    amount: "5.00",
+                    cause: "Walls"
+                ),
+                JournalRow(
+                    bookedOn: "2031-04-01",
+                    date: "2031-02-20",
+                    debit: "undeposited",
+                    credit: "gifts",
+                    amount: "7.00",
+                    cause: "Walls"
+                ),
+                JournalRow(
+                    bookedOn: "2031-04-03",
+                    date: "2031-04-03",
+                    debit: "refunds",
+                    credit: "online",
+                    amount: "10.00",
+                    cause: "Walls"
+                ),
+                JournalRow(bookedOn: "2031-04-30", date: "2031-04-30", debit: "online", amount: "118.70"),
+                JournalRow(bookedOn: "2031-04-30", date: "2031-04-30", debit: "undeposited", amount: "7.00"),
             ]
             try await expectEqual(
                 scene.rows(april, "Booked on", "Date", "Debit", "Credit", "Amount", "Cause"),
@@ -94,7 +117,10 @@ import Testing
             let closed = try await scene.everything(march)
             try await scene.give(2_000)
             try await expectEqual(scene.everything(march), closed)
-            expect(try await scene.rows(april, "Booked on", "Date", "Amount").contains("2031-04-01 2031-03-10 20.00"))
+            try await expectContains(
+                scene.rows(april, "Booked on", "Date", "Amount"),
+                JournalRow(bookedOn: "2031-04-01", date: "2031-03-10", amount: "20.00")
+            )
         }
     }
 

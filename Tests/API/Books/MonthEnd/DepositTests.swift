@@ -20,9 +20,11 @@ import Testing
             try await scene.void(gifts[0])
             let rows = try await scene.rows("from=2031-03-09", "Booked on", "Debit", "Credit", "Amount")
             let expected = [
-                "2031-03-09 undeposited 25.70", "2031-03-09 bank undeposited 25.00",
-                "2031-03-10 gifts undeposited 5.00",
-                "2031-03-10 undeposited bank 5.00", "2031-03-31 undeposited 0.70",
+                JournalRow(bookedOn: "2031-03-09", debit: "undeposited", amount: "25.70"),
+                JournalRow(bookedOn: "2031-03-09", debit: "bank", credit: "undeposited", amount: "25.00"),
+                JournalRow(bookedOn: "2031-03-10", debit: "gifts", credit: "undeposited", amount: "5.00"),
+                JournalRow(bookedOn: "2031-03-10", debit: "undeposited", credit: "bank", amount: "5.00"),
+                JournalRow(bookedOn: "2031-03-31", debit: "undeposited", amount: "0.70"),
             ]
             expectEqual(rows, expected)
         }
@@ -52,7 +54,13 @@ import Testing
             try await expectEqual(scene.deposit([gift], on: "2031-02-03").status, 201)
             try await expectEqual(scene.everything("from=2031-02-01"), closed)
             let rows = try await scene.rows(TreasurerScene.march, "Date", "Debit", "Credit").dropFirst().dropLast()
-            expectEqual(rows, ["2031-02-02 undeposited bank", "2031-02-03 bank undeposited"])
+            expectEqual(
+                rows,
+                [
+                    JournalRow(date: "2031-02-02", debit: "undeposited", credit: "bank"),
+                    JournalRow(date: "2031-02-03", debit: "bank", credit: "undeposited"),
+                ]
+            )
         }
     }
 

@@ -28,7 +28,10 @@ import Testing
 
             try await scene.refundOffline(100, of: old, on: "2022-07-01")
             try await scene.refundOffline(700, of: old, on: "2031-03-02")
-            try await expectEqual(scene.rows(march, "Kind", "Credit", "Amount"), ["refund bank 7.00"])
+            try await expectEqual(
+                scene.rows(march, "Kind", "Credit", "Amount"),
+                [JournalRow(kind: "refund", credit: "bank", amount: "7.00")]
+            )
             try await scene.expectSumsToMatchLines()
 
             try await scene.put("/books/first-day", "{}")

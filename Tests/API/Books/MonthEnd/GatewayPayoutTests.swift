@@ -36,7 +36,11 @@ import Testing
             expectEqual(theirs.json["net"].int, 5_919)
             expectEqual(payout.amount, 8_900)
             expectNotContains(own.text, "whole")
-            try await expectEqual(scene.rows(TreasurerScene.march, "Amount").last, "29.81", "the ledger divides alike")
+            try await expectEqual(
+                scene.rows(TreasurerScene.march, "Amount").last?.amount,
+                "29.81",
+                "the ledger divides alike"
+            )
             try await expectEqual(
                 scene.client.send(.get, "/v1/organizations/\(scene.dora.id)" + path, as: scene.dora).status,
                 404
@@ -122,9 +126,17 @@ import Testing
                     PaidLine(kind: "refund", gross: -455, fee: 0), PaidLine(kind: "refund", gross: -105, fee: 0),
                 ]
             )
-            let booked = ["tickets 45.50", "gift 10.50", "fee 0.46", "fee 0.10", "refund 4.55", "refund 1.05"]
+            let intent = scene.lastIntent
+            let booked = [
+                JournalRow(kind: "tickets", amount: "45.50", gatewayID: intent),
+                JournalRow(kind: "gift", amount: "10.50", gatewayID: intent),
+                JournalRow(kind: "fee", amount: "0.46", gatewayID: intent),
+                JournalRow(kind: "fee", amount: "0.10", gatewayID: intent),
+                JournalRow(kind: "refund", amount: "4.55", gatewayID: intent),
+                JournalRow(kind: "refund", amount: "1.05", gatewayID: intent),
+            ]
             let rows = try await scene.rows(TreasurerScene.march, "Kind", "Amount", "Gateway ID").dropFirst().dropLast()
-            expectEqual(rows.sorted(), booked.map { "\($0) \(scene.lastIntent)" }.sorted())
+            expectEqual(rows.sorted { $0.amount < $1.amount }, booked.sorted { $0.amount < $1.amount })
         }
     }
 
@@ -189,7 +201,8 @@ import Testing
             try await expectEqual(
                 scene.rows("payout=\(id)", "Kind", "Amount"),
                 [
-                    "opening balance 9.90", "gift 20.00", "fee 0.20", "closing balance 29.70",
+                    JournalRow(kind: "opening balance", amount: "9.90"), JournalRow(kind: "gift", amount: "20.00"),
+                    JournalRow(kind: "fee", amount: "0.20"), JournalRow(kind: "closing balance", amount: "29.70"),
                 ]
             )
         }
@@ -211,15 +224,22 @@ import Testing
             let path = "/v1/ledger/journal?from=2031-03-31&to=2031-03-31"
             let journal = try await scene.client.send(.get, path + "&timeZone=America/New_York")
             let entries = (journal.json["items"].array ?? []).filter { $0["transfer"]["kind"].string != "gateway-fee" }
-                .map { entry in
-                    [entry["transfer"]["value"], entry["eventName"], entry["gatewayId"], entry["bankReference"]]
-                        .compactMap(\.string).joined(separator: " ")
+                .map {
+                    SiteJournalRow(
+                        value: $0["transfer"]["value"].string ?? "",
+                        event: $0["eventName"].string,
+                        gatewayID: $0["gatewayId"].string,
+                        bankReference: $0["bankReference"].string
+                    )
                 }
             expectEqual(
-                entries.sorted(),
+                entries.sorted { ($0.value, $0.event ?? "") < ($1.value, $1.event ?? "") },
                 [
-                    "100.00 Roofs \(intent)", "204.93 \(payout.id)", "40.00 Roofs TR-1", "50.00 Roofs",
-                    "50.00 \(topUp)",
+                    SiteJournalRow(value: "100.00", event: "Roofs", gatewayID: intent),
+                    SiteJournalRow(value: "204.93", gatewayID: payout.id),
+                    SiteJournalRow(value: "40.00", event: "Roofs", bankReference: "TR-1"),
+                    SiteJournalRow(value: "50.00", gatewayID: topUp),
+                    SiteJournalRow(value: "50.00", event: "Roofs"),
                 ]
             )
             expectNotContains(journal.text, scene.lastIntent)
@@ -227,4 +247,11 @@ import Testing
             try await expectEqual(scene.client.send(.get, path + "&timeZone=Mars").code, "invalid")
         }
     }
+}
+
+private struct SiteJournalRow: Equatable {
+    let value: String
+    var event: String?
+    var gatewayID: String?
+    var bankReference: String?
 }

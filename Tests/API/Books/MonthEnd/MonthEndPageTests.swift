@@ -147,7 +147,9 @@ import Testing
                 "Opening balance $59.00 Gifts $20.00 Card fees −$0.20 Payouts −$50.00 Closing balance $28.80"
             )
             let expected = [
-                "opening balance 59.00", "gift 20.00", "fee 0.20", "payout 50.00 TR-2", "closing balance 28.80",
+                JournalRow(kind: "opening balance", amount: "59.00"), JournalRow(kind: "gift", amount: "20.00"),
+                JournalRow(kind: "fee", amount: "0.20"), JournalRow(kind: "payout", amount: "50.00", reference: "TR-2"),
+                JournalRow(kind: "closing balance", amount: "28.80"),
             ]
             try await expectEqual(scene.rows("payout=\(id)", "Kind", "Amount", "Reference"), expected)
             try await expectEqual(

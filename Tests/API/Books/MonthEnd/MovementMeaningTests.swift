@@ -74,14 +74,16 @@ import Testing
     @Test(arguments: [6, 7] as [FeatureLevel])
     func giftAidFollowsItsGiftsUnlessAnEarlierReleaseClaimedIt(level: FeatureLevel) async throws {
         try await GiftAidScene.run { scene, world in
-            func giftAid(_ month: String) async throws -> [String] {
+            func giftAid(_ month: String) async throws -> [GiftAidPosting] {
                 try await world.get(world.uri + "/books.csv?from=2026-\(month)-01").columns(
                     "Debit",
                     "Credit",
                     "Cause",
                     "Amount"
                 )
-                .filter { $0.contains("giftAid") }.map { "\($0[2]) \($0[0] == "giftAid" ? "-" : "")\($0[3])" }
+                .filter { $0.contains("giftAid") }.map {
+                    GiftAidPosting(cause: $0[2], amount: $0[3], isDebit: $0[0] == "giftAid")
+                }
             }
             let cause = #"{"name": "Oars", "currency": "GBP", "organizationId": "\#(world.organization)"}"#
             let oars = try await world.create("/v1/events", cause)
@@ -93,12 +95,34 @@ import Testing
             world.server.backend.level = .newest
             try await scene.post("/closed-months", #"{"month": "2026-06", "early": true}"#)
             try await expectEqual(world.put("/gift-aid/claims/1/payment", #"{"date": "2026-06-10"}"#).status, 200)
-            try await expectEqual(giftAid("06"), level == 6 ? [" 125.01"] : ["Boats 100.01", "Oars 25.00"])
+            try await expectEqual(
+                giftAid("06"),
+                level == 6
+                    ? [GiftAidPosting(cause: "", amount: "125.01")]
+                    : [
+                        GiftAidPosting(cause: "Boats", amount: "100.01"),
+                        GiftAidPosting(cause: "Oars", amount: "25.00"),
+                    ]
+            )
 
             try await scene.post("/offline-payments/\(gift)/correct", #"{"amount": 6002}"#)
             try await scene.cheque(8_000)
             try await scene.claim()
-            try await expectEqual(giftAid("07"), ["Boats 20.00", level == 6 ? " -10.00" : "Oars -10.00"])
+            try await expectEqual(
+                giftAid("07"),
+                [
+                    GiftAidPosting(cause: "Boats", amount: "20.00"),
+                    level == 6
+                        ? GiftAidPosting(cause: "", amount: "10.00", isDebit: true)
+                        : GiftAidPosting(cause: "Oars", amount: "10.00", isDebit: true),
+                ]
+            )
         }
     }
+}
+
+private struct GiftAidPosting: Equatable {
+    let cause: String
+    let amount: String
+    var isDebit = false
 }

@@ -35,7 +35,14 @@ import Testing
 
             try await expectEqual(scene.everything("from=2031-02-01"), closed)
             let rows = try await scene.rows(march, "Debit", "Amount", "Cause", "Refund of").dropFirst().dropLast()
-            expectEqual(rows, ["undeposited 100.00 Wells", "gifts 100.00 Roofs", "refunds 25.00 Wells gift"])
+            expectEqual(
+                rows,
+                [
+                    JournalRow(debit: "undeposited", amount: "100.00", cause: "Wells"),
+                    JournalRow(debit: "gifts", amount: "100.00", cause: "Roofs"),
+                    JournalRow(debit: "refunds", amount: "25.00", cause: "Wells", refundOf: "gift"),
+                ]
+            )
             let totals = try await scene.client.send(.get, "/v1/events/\(wells)/analytics", as: scene.tess).json
             expectEqual(totals["days"].array?.map { $0["offline"]["amount"].int }, [10_000, -2_500])
             try await expectEqual(scene.offlineDays(), [])
@@ -80,7 +87,10 @@ import Testing
             try await scene.reconcile()
             let page = try await scene.browser().open("/organizations/\(scene.organization)/books").text
             expectContains(page, "Refunds of gifts −$10.00 Refunds of tickets −$3.00")
-            try await expectEqual(scene.rows(march, "Refund of").filter { !$0.isEmpty }, ["gift", "tickets"])
+            try await expectEqual(
+                scene.rows(march, "Refund of").map(\.refundOf).filter { !$0.isEmpty },
+                ["gift", "tickets"]
+            )
             let expected = ["income:refunds": "10.00 USD", "income:refunds:tickets": "3.00 USD"]
             try await expectEqual(Hledger.balances(scene.journal(march), "refunds"), expected)
         }

@@ -30,8 +30,17 @@ import Testing
             ]
             try await expectEqual(Hledger.balances(treasurer.journal(march)), expected)
             let rows = try await treasurer.rows(march, "Debit", "Credit", "Amount", "Method", "Reference")
-            expectContains(rows, "online helpers 100.00 card 2031-000001")
-            expectNotContains(rows.joined(), "unassigned")
+            expectContains(
+                rows,
+                JournalRow(
+                    debit: "online",
+                    credit: "helpers",
+                    amount: "100.00",
+                    method: "card",
+                    reference: "2031-000001"
+                )
+            )
+            expectNotContains("\(rows)", "unassigned")
 
             let browser = try await scene.browser()
             let books = "/organizations/\(treasurer.organization)/books"
@@ -137,7 +146,10 @@ import Testing
                 try await expectEqual(treasurer.everything(march), closed)
                 try await expectEqual(scene.balances(april), reclassified)
                 try await expectEqual(scene.balances("from=2031-05-01"), may)
-                try await expectEqual(scene.tax(), ["2031-03 3000", "2031-05 2000"])
+                try await expectEqual(
+                    scene.tax(),
+                    [MonthlyTax(month: "2031-03", amount: 3_000), MonthlyTax(month: "2031-05", amount: 2_000)]
+                )
                 try await treasurer.reconcile()
                 // As on a node that repeats the scans.
                 _ = try await treasurer.services.database.transact { $0.delete(Backfill.orderMovements.stateKey) }
@@ -160,7 +172,10 @@ import Testing
             try await scene.refund(600, of: order)
             try await scene.chargeBack(1_200)
             expect(try await scene.balances().isEmpty)
-            try await expectEqual(scene.tax(), ["2031-03 4000", "2031-04 -300"])
+            try await expectEqual(
+                scene.tax(),
+                [MonthlyTax(month: "2031-03", amount: 4_000), MonthlyTax(month: "2031-04", amount: -300)]
+            )
             expect(try await treasurer.items("/order-tax?year=2030").isEmpty)
             let others = "/v1/organizations/\(scene.api.rita.id)/order-tax"
             expect(try await scene.api.list("month", others, as: scene.api.rita).isEmpty)
@@ -186,7 +201,10 @@ import Testing
             try await scene.sellForCash()
             try await charity.ownSite()
             let rows = try await charity.rows(march, "Kind", "Reference")
-            expectContains(rows, "tax 2031-000001 of seller " + scene.treasurer.organization)
+            expectContains(
+                rows,
+                JournalRow(kind: "tax", reference: "2031-000001 of seller " + scene.treasurer.organization)
+            )
         }
     }
 

@@ -92,11 +92,16 @@ struct SellerScene {
             .reduce(into: [:]) { $0[$1["account"].string ?? ""] = $1["closing"].int }
     }
 
-    func tax() async throws -> [String] {
-        try await treasurer.items("/order-tax").map { "\($0["month"].string ?? "") \($0["amount"].int ?? 0)" }
+    func tax() async throws -> [MonthlyTax] {
+        try await treasurer.items("/order-tax").map { MonthlyTax(month: $0["month"].string, amount: $0["amount"].int) }
     }
 
     func browser() async throws -> Browser {
         try await Browser(api.client.client, username: "mia", password: api.mia.password)
     }
+}
+
+struct MonthlyTax: Equatable {
+    let month: String?
+    let amount: Int?
 }

@@ -33,7 +33,10 @@ import Testing
             ]
             try await expectEqual(Hledger.balances(scene.journal(march)), expected)
             expectEqual(scene.sandbox.balance(usd, at: scene.now), 4_950)
-            expect(try await scene.rows(march, "Debit", "Amount", "Gateway ID").contains("bank 97.00 \(payout.id)"))
+            try await expectContains(
+                scene.rows(march, "Debit", "Amount", "Gateway ID"),
+                JournalRow(debit: "bank", amount: "97.00", gatewayID: payout.id)
+            )
             try await expectContains(
                 scene.accounts("payout=" + failed),
                 AccountSums(name: "online", opening: 0, debits: 16_000, credits: 11_050)
@@ -147,8 +150,16 @@ import Testing
             try await expectEqual(scene.everything(march), closed)
             let rows = try await scene.rows(april, "Booked on", "Debit", "Credit", "Amount", "Reference")
             expectEqual(
-                rows.filter { $0.contains("closed") },
-                ["2031-04-01 bank online 198.00 Adjustment for closed months"]
+                rows.filter { $0.reference.contains("closed") },
+                [
+                    JournalRow(
+                        bookedOn: "2031-04-01",
+                        debit: "bank",
+                        credit: "online",
+                        amount: "198.00",
+                        reference: "Adjustment for closed months"
+                    )
+                ]
             )
             let both = try await scene.journal(march) + scene.journal(april)
             try expectEqual(Hledger.balances(both, "assets"), ["assets:bank": "326.70 USD"])

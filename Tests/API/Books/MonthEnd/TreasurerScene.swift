@@ -200,12 +200,28 @@ struct TreasurerScene {
 
     // MARK: Reading
 
-    /// Returns some columns of each row of a period's export, joined by spaces. No cell may contain a comma.
-    func rows(_ query: String, _ columns: String...) async throws -> [String] {
+    /// Returns the rows of a period's export, with only the given columns filled in. No cell may contain a comma.
+    func rows(_ query: String, _ columns: String...) async throws -> [JournalRow] {
         let text = try await String(decoding: get("/books.csv?" + query).bytes.dropFirst(3), as: UTF8.self)
         let lines = text.split(separator: "\r\n").map { $0.split(separator: ",", omittingEmptySubsequences: false) }
         let indexes = try columns.map { try require(lines[0].firstIndex(of: $0[...])) }
-        return lines.dropFirst().map { cells in indexes.map { cells[$0] }.filter { !$0.isEmpty }.joined(separator: " ")
+        return lines.dropFirst().map { cells in
+            func cell(_ column: String) -> String {
+                columns.firstIndex(of: column).map { String(cells[indexes[$0]]) } ?? ""
+            }
+            return JournalRow(
+                bookedOn: cell("Booked on"),
+                date: cell("Date"),
+                kind: cell("Kind"),
+                debit: cell("Debit"),
+                credit: cell("Credit"),
+                amount: cell("Amount"),
+                cause: cell("Cause"),
+                method: cell("Method"),
+                reference: cell("Reference"),
+                gatewayID: cell("Gateway ID"),
+                refundOf: cell("Refund of")
+            )
         }
     }
 
@@ -228,4 +244,19 @@ struct PaidLine: Equatable {
     let kind: String?
     let gross: Int
     let fee: Int
+}
+
+/// A row of `books.csv`.
+struct JournalRow: Equatable {
+    var bookedOn = ""
+    var date = ""
+    var kind = ""
+    var debit = ""
+    var credit = ""
+    var amount = ""
+    var cause = ""
+    var method = ""
+    var reference = ""
+    var gatewayID = ""
+    var refundOf = ""
 }

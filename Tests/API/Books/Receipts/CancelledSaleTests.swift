@@ -19,9 +19,9 @@ import Testing
     func aChequeThatIsDueBackHasNoValidReceipt(country: String, cancelsEvent: Bool) async throws {
         try await PaymentScene.run(in: country) { scene in
             let order = try await scene.order(Self.table, Self.byCheque)
-            try await expectEqual(scene.deductions(), ["valid 180000"])
+            try await expectEqual(scene.deductions(), [Deduction(status: "valid", eligible: 180_000)])
             try await scene.post(cancelsEvent ? scene.event + "/cancel" : order + "/refunds", cancelsEvent ? "" : "{}")
-            try await expectEqual(scene.deductions(), ["cancelled 180000"])
+            try await expectEqual(scene.deductions(), [Deduction(status: "cancelled", eligible: 180_000)])
             let mails = try await scene.world.mails("receipt-cancelled", to: "vera")
             expectEqual(mails.map(\.attachedFiles.count), [1])
             try await scene.world.get(order + "/receipt").pdfText.lowercased().expect(has: "cancelled")
@@ -37,7 +37,10 @@ import Testing
             try await scene.world.runJobs()
             try await scene.post(order + "/refunds", "{}")
             let payments = try await scene.world.get(order + "/sale").json["offlinePayments"]
-            for (index, expected) in [["cancelled 180000"], ["replaced 180000", "valid 0"]].enumerated() {
+            for (index, expected) in [
+                [Deduction(status: "cancelled", eligible: 180_000)],
+                [Deduction(status: "replaced", eligible: 180_000), Deduction(status: "valid", eligible: 0)],
+            ].enumerated() {
                 let id = try require(payments[index]["id"].string)
                 try await scene.post(scene.event + "/offline-sales/\(id)/return", #"{"date": "2026-06-02"}"#)
                 try await expectEqual(scene.deductions(), expected)
@@ -70,7 +73,10 @@ import Testing
             try await scene.post(scene.event + "/cancel", "")
             for seconds in [0, 3_600] {
                 try await scene.world.runJobs(after: .seconds(seconds))
-                try await expectEqual(Set(scene.deductions()), ["replaced 180000", "valid 0"])
+                try await expectEqual(
+                    Set(scene.deductions()),
+                    [Deduction(status: "replaced", eligible: 180_000), Deduction(status: "valid", eligible: 0)]
+                )
             }
         }
     }
@@ -79,12 +85,12 @@ import Testing
         try await PaymentScene.run(in: "US") { scene in
             scene.world.server.backend.level = 8
             try await scene.buy(Self.table, PaymentScene.card, as: scene.user)
-            try await expectEqual(scene.deductions(), ["valid 180000"])
+            try await expectEqual(scene.deductions(), [Deduction(status: "valid", eligible: 180_000)])
             let id = try require(try await scene.world.get(scene.event + "/sales").json["items"][0]["id"].string)
             let tickets = try await scene.world.get("/v1/reservations/\(id)").json["tickets"].array ?? []
             let ids = tickets.compactMap { $0["id"].string }
             try await scene.post("/v1/reservations/\(id)/refunds", #"{"ticketIds": \#(ids), "amount": 0}"#)
-            try await expectEqual(scene.deductions(), ["valid 180000"])
+            try await expectEqual(scene.deductions(), [Deduction(status: "valid", eligible: 180_000)])
         }
     }
 
@@ -96,28 +102,39 @@ import Testing
             let charge = try require(scene.sandbox.charges().last)
             let dispute = try require(scene.sandbox.dispute(charge.id, amount: 100_00))
             try await disputes.heard(ofDispute: dispute)
-            try await expectEqual(scene.deductions(), ["replaced 180000", "valid 170000"])
+            try await expectEqual(
+                scene.deductions(),
+                [Deduction(status: "replaced", eligible: 180_000), Deduction(status: "valid", eligible: 170_000)]
+            )
             if cancelsEvent {
                 try await scene.post(scene.event + "/cancel", "")
-                try await expectEqual(scene.deductions().last, "cancelled 170000")
+                try await expectEqual(scene.deductions().last, Deduction(status: "cancelled", eligible: 170_000))
             }
             scene.sandbox.lose(dispute: dispute)
             try await disputes.heard(ofDispute: dispute)
-            let later = cancelsEvent ? ["replaced 170000", "valid 0"] : ["valid 170000"]
-            try await expectEqual(scene.deductions(), ["replaced 180000"] + later)
+            let later =
+                cancelsEvent
+                ? [Deduction(status: "replaced", eligible: 170_000), Deduction(status: "valid", eligible: 0)]
+                : [Deduction(status: "valid", eligible: 170_000)]
+            try await expectEqual(scene.deductions(), [Deduction(status: "replaced", eligible: 180_000)] + later)
         }
     }
 }
 
+private struct Deduction: Hashable {
+    let status: String?
+    let eligible: Int?
+}
+
 extension PaymentScene {
     /// Runs the jobs, and returns the status and the deductible part of each receipt for a table, oldest first.
-    fileprivate func deductions() async throws -> [String] {
-        var found: [String] = []
+    fileprivate func deductions() async throws -> [Deduction] {
+        var found: [Deduction] = []
         for entry in try await world.register("tickets") {
             let receipt = try await world.get(world.uri + "/receipts/" + entry.number).json
             let line = receipt["gifts"][0]
             guard line["amount"]["amount"].int == 2_400_00 else { continue }
-            found.append("\(receipt["status"].string ?? "") \(line["eligible"].int ?? -1)")
+            found.append(Deduction(status: receipt["status"].string, eligible: line["eligible"].int))
         }
         return found
     }

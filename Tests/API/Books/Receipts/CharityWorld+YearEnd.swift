@@ -24,9 +24,9 @@ extension CharityWorld {
         return Dictionary(uniqueKeysWithValues: counts.filter { $0.1 != 0 })
     }
 
-    func lacking() async throws -> [String]? {
+    func lacking() async throws -> [LackingDonor]? {
         try await get(uri + "/year-end/donors?year=2025").json["items"].array?.map {
-            "\($0["name"].string ?? ""): \($0["statement"].string ?? "")"
+            LackingDonor(name: $0["name"].string, statement: $0["statement"].string)
         }
     }
 
@@ -40,4 +40,9 @@ extension CharityWorld {
             200
         )
     }
+}
+
+struct LackingDonor: Equatable {
+    let name: String?
+    let statement: String?
 }

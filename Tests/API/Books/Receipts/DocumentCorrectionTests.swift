@@ -28,7 +28,13 @@ import Testing
             for gift in gifts { try await world.create(world.uri + "/offline-gifts/\(gift)/void", "") }
             let mailed = try await world.attachedTexts("receipt-cancelled", to: "grace")
             expectEqual(mailed.map { $0.contains("Cancelled on") }, [true, true])
-            try await expectEqual(world.corrections(), ["Otto Post to-post", "Otto Post to-post"])
+            try await expectEqual(
+                world.corrections(),
+                [
+                    CorrectionRow(name: "Otto Post", status: "to-post"),
+                    CorrectionRow(name: "Otto Post", status: "to-post"),
+                ]
+            )
 
             let browser = try await world.browser(world.owner)
             let home = "/organizations/\(world.organization)"
@@ -115,7 +121,7 @@ import Testing
                 204
             )
             try await world.refundCheque(gift)
-            try await expectEqual(world.corrections(), ["Grace Hopper to-post"])
+            try await expectEqual(world.corrections(), [CorrectionRow(name: "Grace Hopper", status: "to-post")])
             expectEmpty(try await world.mails("receipt-cancelled", to: "grace"))
         }
     }
@@ -193,7 +199,7 @@ import Testing
             }
             try await expectComparison(world.client.send(.delete, "/v1/users/\(zelda.id)").status, <, 300)
             try await scene.post(uri, #"{"amount": 2000}"#)
-            try await expectEqual(world.corrections(), ["Acme Ltd to-post"])
+            try await expectEqual(world.corrections(), [CorrectionRow(name: "Acme Ltd", status: "to-post")])
         }
     }
 
@@ -409,7 +415,13 @@ import Testing
                 }
             }
             try await world.upgrade()
-            try await expectEqual(world.corrections(), ["Berta Benz outdated", "Berta Benz outdated"])
+            try await expectEqual(
+                world.corrections(),
+                [
+                    CorrectionRow(name: "Berta Benz", status: "outdated"),
+                    CorrectionRow(name: "Berta Benz", status: "outdated"),
+                ]
+            )
             try await expectEqual(world.post(world.uri + "/document-corrections/INV-1/done", "{}").status, 204)
             let number = try require(try await world.listedNumbers().first)
             try await expectEqual(world.post(world.uri + "/document-corrections/\(number)/done", "{}").status, 409)
@@ -435,9 +447,21 @@ import Testing
             try await world.rewriteRegister { if $0.donor?.description == otto { $0.delivery = .post } }
             try await world.create(world.uri + "/offline-gifts/\(gift)/void", "")
             try await world.upgrade()
-            try await expectEqual(world.corrections(), ["Grace Hopper outdated", "Otto Post outdated"])
+            try await expectEqual(
+                world.corrections(),
+                [
+                    CorrectionRow(name: "Grace Hopper", status: "outdated"),
+                    CorrectionRow(name: "Otto Post", status: "outdated"),
+                ]
+            )
             try await world.sendCorrections()
-            try await expectEqual(world.corrections(), ["Grace Hopper to-post", "Otto Post to-post"])
+            try await expectEqual(
+                world.corrections(),
+                [
+                    CorrectionRow(name: "Grace Hopper", status: "to-post"),
+                    CorrectionRow(name: "Otto Post", status: "to-post"),
+                ]
+            )
             try await expectEqual(world.get(world.uri + "/receipts/R-3").json["name"].string, "Ben Birch")
             expectEmpty(try await world.mails("receipt-cancelled", to: "ben"))
         }
@@ -471,13 +495,18 @@ extension CharityWorld {
         try await create(uri + "/offline-gifts/\(gift)/refunds", #"{"amount": 50, "date": "2025-03-02"}"#)
     }
 
-    fileprivate func corrections(_ members: [String] = ["name", "status"]) async throws -> [String] {
+    private func correctionItems() async throws -> [ReadJSON] {
         try await runJobs(after: .seconds(1))
-        let items = try require(try await get(uri + "/document-corrections").json["items"].array)
-        return items.map { item in members.compactMap { item[$0].string }.joined(separator: " ") }
+        return try require(try await get(uri + "/document-corrections").json["items"].array)
     }
 
-    fileprivate func listedNumbers() async throws -> [String] { try await corrections(["number"]) }
+    fileprivate func corrections() async throws -> [CorrectionRow] {
+        try await correctionItems().map { CorrectionRow(name: $0["name"].string, status: $0["status"].string) }
+    }
+
+    fileprivate func listedNumbers() async throws -> [String] {
+        try await correctionItems().map { $0["number"].string ?? "" }
+    }
 
     fileprivate func sendCorrections() async throws {
         for number in try await listedNumbers() {
@@ -514,4 +543,9 @@ extension CharityWorld {
         expectEqual(sentMails.count, mails)
         expectEmpty(try await Verification(database).run().breaches)
     }
+}
+
+private struct CorrectionRow: Equatable {
+    let name: String?
+    let status: String?
 }

@@ -35,7 +35,7 @@ import Testing
 
             try await world.recordCheque(50)
             try await expectEqual(world.yearEnd("check"), ["donors": 3, "toMail": 1])
-            try await expectEqual(world.lacking(), ["Grace Hopper: outdated"])
+            try await expectEqual(world.lacking(), [LackingDonor(name: "Grace Hopper", statement: "outdated")])
             try await expectEqual(world.yearEnd("issue"), ["donors": 3, "mailed": 1])
             try await expectEqual(world.mails("yearly-statement", to: "berta").count, 1)
             expectEmpty(try await world.mails("receipt-cancelled", to: "grace"))

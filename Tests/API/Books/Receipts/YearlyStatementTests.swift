@@ -6,10 +6,14 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct YearlyStatementTests {
-    /// Returns `year: total` for each of a donor's statements.
-    private static func statements(of donor: TestUser, _ world: CharityWorld) async throws -> [String] {
+    private struct YearTotal: Equatable {
+        let year: Int?
+        let total: Int?
+    }
+
+    private static func statements(of donor: TestUser, _ world: CharityWorld) async throws -> [YearTotal] {
         let items = try await world.get("/v1/users/me/statements", as: donor).json["items"].array ?? []
-        return items.map { "\($0["year"].int ?? 0): \($0["totals"].array?.first?["amount"].int ?? 0)" }
+        return items.map { YearTotal(year: $0["year"].int, total: $0["totals"].array?.first?["amount"].int) }
     }
 
     @Test func aGiftBelongsToTheTaxYearOfItsLocalDate() async throws {
@@ -22,10 +26,13 @@ import Testing
             try await world.give(70, as: donor)
             let part = #"{"allocations": [{"eventId": "\#(world.event)", "amount": 200}]}"#
             try await world.create("/v1/donations/\(first)/refunds", part)
-            try await expectEqual(Self.statements(of: donor, world), ["2026: 70", "2025: 800"])
+            try await expectEqual(
+                Self.statements(of: donor, world),
+                [YearTotal(year: 2026, total: 70), YearTotal(year: 2025, total: 800)]
+            )
 
             try await world.put("/profile", #"{"timeZone": "Europe/London", "taxYearStart": "04-06"}"#)
-            try await expectEqual(Self.statements(of: donor, world), ["2025: 870"])
+            try await expectEqual(Self.statements(of: donor, world), [YearTotal(year: 2025, total: 870)])
             let pdf = try await world.get("/v1/users/me/statements/\(world.organization)", as: donor)
             expectPrefix(pdf.text, "%PDF-")
             expectContains(pdf.text, "Your gifts in 2025/26")

@@ -55,9 +55,9 @@ import Testing
     @Test func agesCountEachNamedPersonOnce() async throws {
         try await Site.test { site async throws in
             site.server.platform.registry[ClusterSettings.self].set(.analyticsMinimumGroup, to: 5)
-            func ages() async throws -> [String] {
+            func ages() async throws -> [ReadJSON] {
                 let found = try await site.client.send(.get, "/v1/events/\(site.event)/analytics", as: site.olga)
-                return (found.json["ages"].array ?? []).map { "\($0["group"].string ?? ""): \($0["people"].int ?? 0)" }
+                return found.json["ages"].array ?? []
             }
             for number in 0..<4 {
                 let user = try await site.client.user("guest\(number)")
@@ -66,7 +66,9 @@ import Testing
             try await expectEqual(site.give(more: #", "anonymous": true"#).status, 201)
             try await expectEqual(ages(), [])
             _ = try await site.give()
-            try await expectEqual(ages(), ["unknown: 5"])
+            let groups = try await ages()
+            expectEqual(groups.map { $0["group"].string }, ["unknown"])
+            expectEqual(groups.map { $0["people"].int }, [5])
             let page = try await site.browser(site.olga).open("/organize/\(site.event)/analytics")
             expectContains(page.text, "Not given 5")
         }

@@ -66,7 +66,7 @@ import Testing
             try await scene.must(.post, payments, Self.cheque(1))
             try await expectEqual(scene.send(.get, party.path + "/receipt").code, "not-paid")
             try await scene.must(.post, payments, Self.cheque(100_000))
-            try await expectEqual(scene.documents("receipts"), ["R-000001 valid"])
+            try await expectEqual(scene.documents("receipts"), [ListedDocument(number: "R-000001", status: "valid")])
             expect(try await scene.items(scene.event + "/sales?unpaid=true").isEmpty)
 
             let second = try require(
@@ -77,12 +77,27 @@ import Testing
                 scene.items(scene.event + "/sales?unpaid=true").map { $0["due"]["amount"].int },
                 [100_000]
             )
-            try await expectEqual(scene.documents("receipts"), ["R-000001 cancelled"])
+            try await expectEqual(
+                scene.documents("receipts"),
+                [ListedDocument(number: "R-000001", status: "cancelled")]
+            )
 
             try await scene.must(.post, payments, Self.cheque(89_999, more: #", "final": true"#))
             try await expectEqual(scene.get(party.path + "/sale")["price"]["amount"].int, 90_000)
-            try await expectEqual(scene.documents("receipts"), ["R-000002 valid", "R-000001 replaced"])
-            try await expectEqual(scene.documents("ticket-invoices"), ["INV-000002 valid", "INV-000001 replaced"])
+            try await expectEqual(
+                scene.documents("receipts"),
+                [
+                    ListedDocument(number: "R-000002", status: "valid"),
+                    ListedDocument(number: "R-000001", status: "replaced"),
+                ]
+            )
+            try await expectEqual(
+                scene.documents("ticket-invoices"),
+                [
+                    ListedDocument(number: "INV-000002", status: "valid"),
+                    ListedDocument(number: "INV-000001", status: "replaced"),
+                ]
+            )
             try await expectEqual(scene.balance("undeposited"), 90_000)
         }
     }
@@ -109,9 +124,12 @@ import Testing
             try expectEqual(DinnerScene.Party(paid).tickets, party.tickets)
             expectEqual(paid.json["total"]["amount"].int, 100_001)
             try await expectEqual(scene.send(.post, party.path + "/payment", Self.card, as: token).code, "already-paid")
-            try await expectEqual(scene.documents("receipts"), ["R-000001 valid"])
+            try await expectEqual(scene.documents("receipts"), [ListedDocument(number: "R-000001", status: "valid")])
             try await expectEqual(scene.must(.post, party.path + "/refunds", "{}").json["amount"].int, 100_001)
-            try await expectEqual(scene.documents("ticket-invoices"), ["INV-000001 cancelled"])
+            try await expectEqual(
+                scene.documents("ticket-invoices"),
+                [ListedDocument(number: "INV-000001", status: "cancelled")]
+            )
         }
     }
 
@@ -159,7 +177,13 @@ import Testing
             for company in ["Acne", "Acme", "Acme"] {
                 try await scene.must(.put, party.path + "/billing", #"{"company": "\#(company)"}"#, as: token)
             }
-            try await expectEqual(scene.documents("ticket-invoices"), ["INV-000002 valid", "INV-000001 replaced"])
+            try await expectEqual(
+                scene.documents("ticket-invoices"),
+                [
+                    ListedDocument(number: "INV-000002", status: "valid"),
+                    ListedDocument(number: "INV-000001", status: "replaced"),
+                ]
+            )
             try await scene.must(.get, party.path + "/invoice", as: token).pdfText
                 .expect(has: "INV-000002", "Acme", "120.00", "has been paid", "INV-000001")
             try await scene.must(.get, party.path + "/receipt", as: token).pdfText
@@ -224,10 +248,15 @@ import Testing
 
 extension DinnerScene {
     /// Returns the numbers and states of the organization's receipts or invoices, after their jobs have run.
-    fileprivate func documents(_ kind: String) async throws -> [String] {
+    fileprivate func documents(_ kind: String) async throws -> [ListedDocument] {
         try await base.runJobs()
         return try await items(organization + "/" + kind).map {
-            "\($0["number"].string ?? "") \($0["status"].string ?? "")"
+            ListedDocument(number: $0["number"].string, status: $0["status"].string)
         }
     }
+}
+
+private struct ListedDocument: Equatable {
+    let number: String?
+    let status: String?
 }

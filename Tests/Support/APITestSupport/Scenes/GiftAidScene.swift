@@ -141,21 +141,28 @@ struct GiftAidScene {
         try await world.create("/v1/donations/\(donation)/refunds", body)
     }
 
-    /// Returns the next claim's gifts as `Grace 700`, and then its adjustments as `Grace 700 voided`.
-    func pending(_ query: String = "") async throws -> [String] { try await lines(at: "/next-claim" + query) }
+    /// Returns the next claim's gifts, and then its adjustments.
+    func pending(_ query: String = "") async throws -> [ClaimedLine] { try await lines(at: "/next-claim" + query) }
 
     /// Makes a claim, and returns its lines likewise.
-    @discardableResult func claim(_ body: String = "{}") async throws -> [String] {
+    @discardableResult func claim(_ body: String = "{}") async throws -> [ClaimedLine] {
         try await lines(at: "/claims/" + world.create(uri + "/claims", body))
     }
 
-    private func lines(at path: String) async throws -> [String] {
+    private func lines(at path: String) async throws -> [ClaimedLine] {
         let found = try await world.get(uri + path)
         let json = found.json
         let text = found.text
         return try (require(json["gifts"].array, "\(text)") + require(json["adjustments"].array)).map { line in
-            [line["firstName"].string, line["amount"].int?.description, line["reason"].string].compactMap(\.self)
-                .joined(separator: " ")
+            ClaimedLine(name: line["firstName"].string, amount: line["amount"].int, reason: line["reason"].string)
         }
     }
+}
+
+/// A gift or an adjustment in a Gift Aid claim.
+/// The name is the donor's first name, and only an adjustment has a reason.
+struct ClaimedLine: Equatable {
+    let name: String?
+    let amount: Int?
+    var reason: String?
 }
