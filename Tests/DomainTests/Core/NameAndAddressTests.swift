@@ -3,14 +3,25 @@ import TestAssertions
 import Testing
 
 @Suite struct NameAndAddressTests {
+    struct Parts: Equatable {
+        var title = ""
+        var first = ""
+        var last = ""
+    }
+
     @Test(arguments: [
-        ("Prof. Dr. Anna van der Berg OBE", "Prof. Dr.|Anna|van der Berg OBE"), ("BERG, ANNA M", "|ANNA M|BERG"),
-        ("BIRCH B J", "|B J|BIRCH"), ("Sam Lee, Jr", "|Sam|Lee Jr"), ("Lady Moreno", "|Lady|Moreno"),
-        ("Mrs Rot", "Mrs||Rot"), ("Cher", "||Cher"), ("", "||"),
+        ("Prof. Dr. Anna van der Berg OBE", Parts(title: "Prof. Dr.", first: "Anna", last: "van der Berg OBE")),
+        ("BERG, ANNA M", Parts(first: "ANNA M", last: "BERG")),
+        ("BIRCH B J", Parts(first: "B J", last: "BIRCH")),
+        ("Sam Lee, Jr", Parts(first: "Sam", last: "Lee Jr")),
+        ("Lady Moreno", Parts(first: "Lady", last: "Moreno")),
+        ("Mrs Rot", Parts(title: "Mrs", last: "Rot")),
+        ("Cher", Parts(last: "Cher")),
+        ("", Parts()),
     ])
-    func aNameIsReadIntoItsParts(full: String, parts: String) {
+    func aNameIsReadIntoItsParts(full: String, parts: Parts) {
         let name = PersonName(full)
-        expectEqual([name.title, name.first, name.last].joined(separator: "|"), parts)
+        expectEqual(Parts(title: name.title, first: name.first, last: name.last), parts)
     }
 
     @Test func couplesAndCompaniesAreRecognized() {

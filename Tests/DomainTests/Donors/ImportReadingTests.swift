@@ -5,6 +5,15 @@ import Testing
 
 @testable import DomainImports
 
+/// What reading a file gives for one row, or a question about the whole file.
+enum ReadOutcome: Equatable {
+    /// The amount is in cents, after refunds.
+    case gift(name: String?, email: String? = nil, amount: Int64, date: String = "2025-03-04")
+    case error(line: Int)
+    case question(String)
+    case undecidedWithoutAQuestion
+}
+
 @Suite struct ImportReadingTests {
     private static let sample = """
         Name,Email,Amount,Date
@@ -12,12 +21,13 @@ import Testing
         Ada Lovelace,ada@example.org,12.50,2025-03-04
 
         """
-    private static let gifts = [
-        "Zoë O’Neil zoe@example.org 125000 2025-12-31", "Ada Lovelace ada@example.org 1250 2025-03-04",
+    private static let gifts: [ReadOutcome] = [
+        .gift(name: "Zoë O’Neil", email: "zoe@example.org", amount: 125_000, date: "2025-12-31"),
+        .gift(name: "Ada Lovelace", email: "ada@example.org", amount: 1_250, date: "2025-03-04"),
     ]
 
     /// Returns the gifts and errors, or else the questions. The bytes arrive in pieces of `size`.
-    static func read(_ file: some Sequence<UInt8>, size: Int = 7) async throws -> [String] {
+    static func read(_ file: some Sequence<UInt8>, size: Int = 7) async throws -> [ReadOutcome] {
         let raw = Array(file)
         let currency = try require(Currency("EUR"))
         let now = try require(Instant(rfc3339: "2027-01-15T00:00:00Z"))
@@ -37,16 +47,23 @@ import Testing
         let analysis = try await ImportAnalysis(layout, in: currency, at: now) { visit in
             try await visit(rows.filter { !$0.isBlank })
         }
-        guard analysis.preview.questions.isEmpty else { return analysis.preview.questions.map(\.topic.name) }
+        guard analysis.preview.questions.isEmpty else {
+            return analysis.preview.questions.map { .question($0.topic.name) }
+        }
         var classifier = RowClassifier(ImportRowReader(analysis.layout, in: currency, at: now), analysis.links)
-        return rows.compactMap { classifier.read($0) }.compactMap { row -> String? in
+        return rows.compactMap { classifier.read($0) }.compactMap { row -> ReadOutcome? in
             switch row.outcome {
             case .gift:
                 row.payment.map(\.entry).map {
-                    "\($0.donor?.name ?? "-") \($0.donor?.email ?? "-") \($0.amount - row.deducted) \($0.date)"
+                    .gift(
+                        name: $0.donor?.name,
+                        email: $0.donor?.email,
+                        amount: $0.amount - row.deducted,
+                        date: "\($0.date)"
+                    )
                 }
-            case .error(let error): "line \(error.line)"
-            case .undecided: "undecided without a question"
+            case .error(let error): .error(line: error.line)
+            case .undecided: .undecidedWithoutAQuestion
             case .leftOut: nil
             }
         }
@@ -64,7 +81,7 @@ import Testing
         let bytes = try "Name;Amount;Date\n\(name);5;2025-03-04\n".unicodeScalars.map { scalar in
             try require((0...UInt8.max).first { encoding.character($0) == scalar })
         }
-        try await expectEqual(Self.read(bytes), ["\(name) - 500 2025-03-04"])
+        try await expectEqual(Self.read(bytes), [.gift(name: name, amount: 500)])
     }
 
     @Test(arguments: [
@@ -72,7 +89,7 @@ import Testing
     ])
     func latin9IsRecognized(latin1Name: String, amount: String, name: String) async throws {
         let bytes = "Name;Amount;Date\n\(latin1Name);\(amount);2025-03-04\n".unicodeScalars.map { UInt8($0.value) }
-        try await expectEqual(Self.read(bytes), ["\(name) - 500 2025-03-04"])
+        try await expectEqual(Self.read(bytes), [.gift(name: name, amount: 500)])
     }
 
     @Test(arguments: [
@@ -82,17 +99,20 @@ import Testing
         "Day;Booking date;Name;Amount\nFriday;14.03.2025;Ada;5,00",
     ])
     func aGuessThatTheValuesContradictIsCorrected(file: String) async throws {
-        try await expectEqual(Self.read(file.utf8), ["Ada - 500 2025-03-14"])
+        try await expectEqual(Self.read(file.utf8), [.gift(name: "Ada", amount: 500, date: "2025-03-14")])
     }
 
     @Test(arguments: ["EUR", "978", "€"]) func theOwnCurrencyUnderValutaIsAccepted(currency: String) async throws {
         let file = "Datum;Valuta;Naam;Bedrag\n14.03.2025;\(currency);Ada;5"
-        try await expectEqual(Self.read(file.utf8), ["Ada - 500 2025-03-14"])
+        try await expectEqual(Self.read(file.utf8), [.gift(name: "Ada", amount: 500, date: "2025-03-14")])
     }
 
     @Test(arguments: ["USD", "840", "$", "036", "000", "840 €"])
     func anotherCurrencyUnderValutaIsAnError(currency: String) async throws {
-        try await expectEqual(Self.read("Datum;Valuta;Naam;Bedrag\n14.03.2025;\(currency);Ada;5".utf8), ["line 2"])
+        try await expectEqual(
+            Self.read("Datum;Valuta;Naam;Bedrag\n14.03.2025;\(currency);Ada;5".utf8),
+            [.error(line: 2)]
+        )
     }
 
     private static func changed(_ pairs: KeyValuePairs<String, String>) -> String {
@@ -134,7 +154,9 @@ import Testing
             (["2025-12-31": "31/12/2025,\nA,,1,12/31/2025", "2025-03-04": "03/04/2025"], "dateOrder"),
             (["1250.00": "1.250", "12.50": "12"], "decimalMark"), (["1250.00": "1.250"], "decimalMark"),
         ]
-        for (changes, question) in cases { try await expectEqual(Self.read(Self.changed(changes).utf8), [question]) }
+        for (changes, question) in cases {
+            try await expectEqual(Self.read(Self.changed(changes).utf8), [.question(question)])
+        }
     }
 
     @Test(arguments: [
@@ -144,7 +166,7 @@ import Testing
     ])
     func aBadRowSpoilsOnlyItself(row: String) async throws {
         let file = Self.changed(["Ada L": row + "\nAda L"])
-        try await expectEqual(Self.read(file.utf8), [Self.gifts[0], "line 3", Self.gifts[1]])
+        try await expectEqual(Self.read(file.utf8), [Self.gifts[0], .error(line: 3), Self.gifts[1]])
     }
 
     @Test func rowsDoNotDependOnHowTheFileIsDividedOrResumed() {
@@ -173,7 +195,7 @@ import Testing
             }
             let result = try? await Self.read(bytes)
             expectEqual(result, (try? await Self.read(bytes, size: 1_000)))
-            expect(result?.contains("undecided without a question") != true)
+            expect(result?.contains(.undecidedWithoutAQuestion) != true)
         }
     }
 }
