@@ -11,12 +11,12 @@ import Testing
 @testable import DomainCharities
 @testable import DomainCore
 
-/// Whoever holds a document that becomes wrong is mailed, or listed for the post.
+/// Each holder of a document that becomes wrong gets an email, or is listed for a letter.
 @Suite struct DocumentCorrectionTests {
-    private static let otto = #"{"name": "Otto Post", "address": "9 Lane\nUlm"}"#
+    static let otto = #"{"name": "Otto Post", "address": "9 Lane\nUlm"}"#
     private static let ben = #"{"name": "Ben Birch", "email": "ben@example.org"}"#
-    private static let table = PaymentPath.Payment(claim: .valueReceived, amount: 2_400_00)
-    private static let byInvoice = #""payment": "invoice", "email": "vera@example.org""#
+    static let table = PaymentPath.Payment(claim: .valueReceived, amount: 2_400_00)
+    static let byInvoice = #""payment": "invoice", "email": "vera@example.org""#
 
     @Test func aDonorsOnlyChequeBouncesAfterTheYearEnd() async throws {
         try await CharityWorld.runWithRegister { world in
@@ -147,7 +147,7 @@ import Testing
     }
 
     /// Mails a receipt for Ben's cheque while he is merged into Grace, and returns the step that separates them.
-    private static func recordWhileMerged(_ world: CharityWorld) async throws -> () async throws -> Void {
+    static func recordWhileMerged(_ world: CharityWorld) async throws -> () async throws -> Void {
         try await world.choose(country: "US")
         let grace = try await world.create(world.uri + "/contacts", CharityWorld.grace)
         let other = #"{"donorId": "\#(try await world.create(world.uri + "/contacts", ben))"}"#
@@ -351,201 +351,4 @@ import Testing
             try await expectEqual(browser.send(form, ["address": ""]).status, 422)
         }
     }
-
-    // MARK: Earlier releases
-
-    @Test(arguments: ["2025-12-15", "2026-01-02"]) func aReceiptThatHidesAnotherYearsPaymentIsListed(
-        day: String
-    ) async throws {
-        try await PaymentScene.run(in: "US") { scene in
-            let world = scene.world
-            world.server.backend.level = 5
-            let order = try await scene.order(Self.table, Self.byInvoice)
-            for (date, amount) in [(day, 2_000_00), ("2026-01-20", 400_00)] {
-                try await scene.post(
-                    order + "/offline-payment",
-                    #"{"method": "cheque", "date": "\#(date)", "amount": \#(amount)}"#
-                )
-            }
-            let issued = try await world.get(order + "/receipt").bytes
-            try await world.upgrade()
-            guard day < "2026" else {
-                try await expectEqual(world.corrections(), [])
-                try await expectEqual(world.get(order + "/receipt").bytes, issued)
-                return
-            }
-            try await world.sendCorrections()
-            try await world.attachedTexts("receipt-cancelled", to: "vera").joined().expect(
-                has: "2025",
-                "2,000.00",
-                "Replaces"
-            )
-            try await expectEqual(world.corrections(), [])
-        }
-    }
-
-    @Test func aReceiptShowsEachInstallmentWithItsDay() async throws {
-        try await PaymentScene.run(in: "US") { scene in
-            let order = try await scene.order(Self.table, Self.byInvoice)
-            for (date, amount) in [("2025-12-15", 2_000_00), ("2026-01-20", 400_00)] {
-                let body = #"{"method": "cheque", "date": "\#(date)", "amount": \#(amount)}"#
-                try await scene.post(order + "/offline-payment", body)
-            }
-            try await scene.world.get(order + "/receipt").pdfText.expect(
-                has: "15 December 2025, 2,000.00",
-                "20 January 2026, 400.00"
-            )
-        }
-    }
-
-    @Test func aValidReceiptForMoneyThatIsDueBackIsListed() async throws {
-        try await PaymentScene.run(in: "US") { scene in
-            let world = scene.world
-            let order = try await scene.order(
-                Self.table,
-                #""payment": "cheque", "date": "2026-06-01", "email": "vera@example.org""#
-            )
-            try await world.runJobs()
-            try await scene.post(order + "/refunds", "{}")
-            try await world.rewriteRegister { receipt in
-                if !receipt.isValid {
-                    receipt.cancelledAt = nil
-                    receipt.isRecalled = false
-                    receipt.lines[0].valueReceived = 0
-                }
-            }
-            try await world.upgrade()
-            try await expectEqual(
-                world.corrections(),
-                [
-                    CorrectionRow(name: "Berta Benz", status: "outdated"),
-                    CorrectionRow(name: "Berta Benz", status: "outdated"),
-                ]
-            )
-            try await expectEqual(world.post(world.uri + "/document-corrections/INV-1/done", "{}").status, 204)
-            let number = try require(try await world.listedNumbers().first)
-            try await expectEqual(world.post(world.uri + "/document-corrections/\(number)/done", "{}").status, 409)
-            let browser = try await world.browser(world.owner)
-            _ = try await browser.send(
-                browser.open("/organizations/\(world.organization)/document-corrections").form(),
-                [:]
-            )
-            expectContains(try await world.register(), RegisterRow(number: number, status: "cancelled", total: 240_000))
-            try await expectEqual(world.mails("receipt-cancelled", to: "vera").count, 2)
-            try await expectEqual(world.corrections(), [])
-        }
-    }
-
-    @Test func aReceiptInASeparatedDonorsNameAndASilentCancellationAreListed() async throws {
-        try await CharityWorld.runWithRegister { world in
-            world.server.backend.level = 5
-            let separate = try await Self.recordWhileMerged(world)
-            try await world.rewriteRegister { $0.addressee = nil }
-            try await separate()
-            let (gift, otto) = try await world.recordCheque(300, from: Self.otto)
-            try await world.runJobs()
-            try await world.rewriteRegister { if $0.donor?.description == otto { $0.delivery = .post } }
-            try await world.create(world.uri + "/offline-gifts/\(gift)/void", "")
-            try await world.upgrade()
-            try await expectEqual(
-                world.corrections(),
-                [
-                    CorrectionRow(name: "Grace Hopper", status: "outdated"),
-                    CorrectionRow(name: "Otto Post", status: "outdated"),
-                ]
-            )
-            try await world.sendCorrections()
-            try await expectEqual(
-                world.corrections(),
-                [
-                    CorrectionRow(name: "Grace Hopper", status: "to-post"),
-                    CorrectionRow(name: "Otto Post", status: "to-post"),
-                ]
-            )
-            try await expectEqual(world.get(world.uri + "/receipts/R-3").json["name"].string, "Ben Birch")
-            expectEmpty(try await world.mails("receipt-cancelled", to: "ben"))
-        }
-    }
-}
-
-extension CharityWorld {
-    fileprivate func deliverYear() async throws {
-        for task in ["issue", "confirm-post"] { _ = try await yearEnd(task) }
-    }
-
-    /// Returns the import's path.
-    fileprivate func importAndDeliver() async throws -> String {
-        let file = "name,email,amount,date\nBen Birch,ben@example.org,300,2025-03-01\n"
-        let path = "/v1/imports/" + (try await create(uri + "/imports?eventId=\(event)", file))
-        try await runJobs()
-        try await edit(path, #"{"certifiedElsewhere": false}"#)
-        try await runJobs()
-        try await requireComparison(post(path + "/confirm", "").status, <, 300)
-        try await deliverYear()
-        return path
-    }
-
-    /// Returns a member of each invoice, newest first.
-    fileprivate func invoices(_ member: String, after delay: Duration = .seconds(601)) async throws -> [String?]? {
-        try await runJobs(after: delay)
-        return try await get(uri + "/ticket-invoices").json["items"].array?.map { $0[member].string }
-    }
-
-    fileprivate func refundCheque(_ gift: String) async throws {
-        try await create(uri + "/offline-gifts/\(gift)/refunds", #"{"amount": 50, "date": "2025-03-02"}"#)
-    }
-
-    private func correctionItems() async throws -> [ReadJSON] {
-        try await runJobs(after: .seconds(1))
-        return try require(try await get(uri + "/document-corrections").json["items"].array)
-    }
-
-    fileprivate func corrections() async throws -> [CorrectionRow] {
-        try await correctionItems().map { CorrectionRow(name: $0["name"].string, status: $0["status"].string) }
-    }
-
-    fileprivate func listedNumbers() async throws -> [String] {
-        try await correctionItems().map { $0["number"].string ?? "" }
-    }
-
-    fileprivate func sendCorrections() async throws {
-        for number in try await listedNumbers() {
-            try await requireComparison(post(uri + "/document-corrections/\(number)/send", "").status, ==, 204)
-        }
-    }
-
-    /// Stores the documents as an earlier release would have.
-    fileprivate func rewriteRegister(_ change: (inout Receipt) -> Void) async throws {
-        try await runJobs()
-        let id = try require(OrganizationID(organization))
-        _ = try await server.platform.services.database.transact { txn in
-            for stored in try await txn.all(Receipt.self, under: ReceiptKeys.register(of: id)).collect() {
-                var receipt = stored.record
-                change(&receipt)
-                try await txn.save(receipt, replacing: stored.record)
-            }
-        }
-    }
-
-    /// Runs the backfill, which must change no document, mail nobody and leave the store consistent.
-    fileprivate func upgrade() async throws {
-        let documents = try await register()
-        let mails = sentMails.count
-        server.backend.level = .newest
-        let database = server.platform.services.database
-        // The scene has completed it on an empty store.
-        let backfill = OutdatedDocuments.receiptScan.backfill
-        _ = try await database.transact { txn in
-            for key in [backfill.stateKey, backfill.progressKey] { txn.delete(key) }
-        }
-        try await Backfills(database, capabilities: Capabilities.all).complete()
-        try await expectEqual(register(), documents)
-        expectEqual(sentMails.count, mails)
-        expectEmpty(try await Verification(database).run().breaches)
-    }
-}
-
-private struct CorrectionRow: Equatable {
-    let name: String?
-    let status: String?
 }
