@@ -9,6 +9,7 @@ import Testing
 @testable import API
 @testable import APISiteServices
 @testable import APITestSupport
+@testable import DomainDispatch
 
 extension DispatchAPI {
     /// Returns the path of an order that Mia has entered for a caller, and at which Alan has arrived.
@@ -101,6 +102,27 @@ extension String {
             if isTaken { try await api.request(service, #", "promoCode": "TEN""#) }
             try await expectEqual(api.bill(order, minutes: 50).json["bill"]["discount"].int, isTaken ? 200 : 350)
             try await expectEqual(api.post(order + "/cash", as: api.alan, #"{"received": true}"#).status, 200)
+        }
+    }
+
+    /// An erasure can reach a request just after an associate has accepted it.
+    @Test func anErasedRequestReturnsItsPromoCodeWhenItsHelperCancels() async throws {
+        try await DispatchAPI.run { api in
+            let promo = #"{"code": "ONCE", "currency": "USD", "amountOff": 500, "budget": 500}"#
+            _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
+            let service = try await api.service()
+            let members = #", "promoCode": "ONCE""#
+            let (request, order) = try await api.order(service, members)
+            let id = try require(DispatchRequestID(String(request.dropFirst("/v1/dispatch/requests/".count))))
+            _ = try await api.server.platform.services.database.transact { txn in
+                var editor = try await DispatchRequestEditor(id, in: txn)
+                editor.erase()
+                try await editor.save()
+            }
+            try await expectEqual(api.ask(service, by: nil, members).code, "promo-exhausted")
+            try await api.post(order + "/cancel", as: api.alan)
+            try await expectEqual(api.status(of: request), "cancelled")
+            try await expectEqual(api.ask(service, by: nil, members).status, 201)
         }
     }
 
