@@ -72,7 +72,8 @@ final class TicketContext: Sendable {
         return try await services.database.snapshot().timestamp.instant
     }
 
-    /// Returns a ticket as visible to a user. Only its holder sees the code.
+    /// Returns a ticket as visible to a user. Only its holder sees the code. A buyer who has passed the ticket on does
+    /// not see its attendee.
     func shown(_ ticket: Ticket, to user: UserID, _ sales: TicketSales) -> VisibleTicket {
         let code = ticket.holder == user ? TicketCode(ticket) : nil
         var ticket = ticket
@@ -85,9 +86,10 @@ final class TicketContext: Sendable {
         )
     }
 
-    /// Returns an event if the user organizes it.
+    /// Returns an event if the user organizes it, as a manager or an owner of its organization.
     ///
-    /// - Throws: `not-found` if the event does not exist, or `refusal` if the user is not an organizer.
+    /// - Throws: `not-found` if the event does not exist or the request has another organization's API key, or
+    ///   `refusal` if the user is not an organizer.
     func event(
         _ id: EventID,
         organizedBy user: UserID,
@@ -105,7 +107,8 @@ final class TicketContext: Sendable {
 /// A ticket as visible to one user.
 public struct VisibleTicket: Hashable, Sendable {
     public let ticket: Ticket
-    /// The signed code, or nil if the user is not the holder.
+    /// The signed code, or nil if the user is not the holder. Organizers count as the holder of a ticket that their
+    /// organization keeps.
     public let code: String?
 }
 

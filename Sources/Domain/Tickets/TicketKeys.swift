@@ -14,7 +14,7 @@ enum PlaceCount: UInt8 {
     case returned = 3
 }
 
-/// The usage counters of a promo code. They include unpaid holds.
+/// The usage counters of a promo code. They include unpaid holds. A refund does not lower them.
 enum PromoCount: UInt8 {
     /// The sum of discounts, in minor units.
     case discount = 1
@@ -62,6 +62,7 @@ package enum TicketKeys {
         DomainKey(.reservationsOfEvents, in: Bucket(of: event)).appending(event)
     }
 
+    /// Returns the key of the counter of the places that a user holds or has bought, for the limit per user.
     static func places(of user: UserID, _ type: TicketTypeID) -> DomainKey {
         DomainKey(.placesOfUsers, in: Bucket(of: user)).appending(user).appending(type)
     }
@@ -94,6 +95,7 @@ package enum TicketKeys {
         DomainKey(.promoCodes, in: Bucket(of: event)).appending(event)
     }
 
+    /// Returns the key of a promo code. `folded` is the code in the spelling of ``PromoCode/keyText(_:)``.
     static func promoCode(_ folded: String, of event: EventID) -> DomainKey { promoCodes(of: event).appending(folded) }
 
     static func uses(_ count: PromoCount, of folded: String, at event: EventID) -> DomainKey {

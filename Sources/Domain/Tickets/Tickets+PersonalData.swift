@@ -6,6 +6,7 @@ import DomainNotifications
 import KVStore
 
 extension TicketsCapability: PersonalDataProvider {
+    /// The `export…` parts make up a user's data export. The other parts are the steps of a user's erasure, in order.
     package static let personalData: [PersonalDataPart] = [
         .export("reservations", under: TicketKeys.reservations(of:), row),
         .export("tickets", exportTickets),

@@ -1,5 +1,7 @@
 package import DomainCore
 
+/// Decides what is kept when a rehearsal goes live. Ticket types, questions, promo codes and tables are kept. All sales
+/// are dropped, so the counters of free places start again from the configured sizes.
 extension TicketsCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         let sales = CarriedTable("ticket-sales") { row, live in

@@ -17,7 +17,8 @@ package import KVStore
 ///   directly is an ``OfflineSale``, and is not in the ledger. A ``Sale`` is a reservation with all of its money.
 /// - The ``Waitlist`` queues users for places that become available again.
 /// - The ``GuestList`` shows staff who attends, and ``Seating`` gives the guests tables and paddles. A *guest user*, in
-///   contrast to a guest at the event, stands for an email address without an account.
+///   contrast to a guest at the event, stands for an email address without an account. An event's *organizers* are the
+///   managers and owners of its organization, and its *door staff* are the other members.
 ///
 /// A sale takes these steps:
 ///
@@ -26,7 +27,7 @@ package import KVStore
 ///     waitlist ────── offer ──────┘
 ///
 /// No place is sold twice, and no ticket admits twice. Every reservation checks the version of the event's
-/// ``TicketSales`` record at commit, so it never gets a stale price.
+/// ``TicketSales`` record at commit, so it never gets a stale price for a ticket type.
 ///
 /// One transaction holds places. Another posts the money and writes the tickets, and a refund ends tickets in the
 /// transaction that takes the money back from the event. Jobs do the rest: they expire holds (``HoldExpiry``), serve

@@ -15,6 +15,7 @@ struct AddedGiftStep: Job {
 
     var key: DomainKey { TicketKeys.reservation(reservation, of: holder) }
 
+    /// The job that checks the gift's card payment again later.
     var next: AddedGiftStep {
         var job = self
         job.revision += 1

@@ -112,7 +112,8 @@ extension AddedGifts {
         try await txn.save(reservation, replacing: old)
     }
 
-    /// Schedules the deletion of the saved card, and notifies the buyer if their gift was not made.
+    /// Schedules the deletion of the saved card. If `failed` is set, that gift was not made: the buyer is notified, and
+    /// the gift is removed from the reservation.
     private func finish(
         _ job: AddedGiftStep,
         _ card: KeptCard?,

@@ -41,7 +41,7 @@ extension Reservations {
         )
     }
 
-    /// Makes the donation from the wallet, or holds it until a card payment is decided.
+    /// Makes the donation from the wallet if `payment` is nil, or else holds it until that card payment is decided.
     func include(
         _ donation: Donation,
         in reservation: inout Reservation,

@@ -34,9 +34,9 @@ public struct CheckIn: Record, Hashable {
 
     /// The reason why a code is no longer valid.
     public enum Reason: UInt64, Hashable, Sendable, CaseIterable {
-        /// The ticket was transferred and has a new code.
+        /// The ticket has a new code, because it was transferred, or its guest was replaced or got another address.
         case transferred = 1
-        /// The ticket was refunded.
+        /// The ticket was returned or ended by an organizer, with or without a refund.
         case refunded = 2
         /// The event was cancelled.
         case eventCancelled = 3
@@ -150,6 +150,6 @@ public enum ScanResult: Hashable, Sendable {
     case unknown
     /// The ticket is for another event, or the user is not staff at its event.
     case wrongEvent
-    /// The ticket exists and the user may scan it.
+    /// The ticket exists and the user may scan it. Whether the holder may enter is in ``CheckIn/result``.
     case known(CheckIn)
 }

@@ -17,7 +17,9 @@ public struct Doors: Sendable {
 
     // MARK: Scanning
 
-    /// Scans a ticket. Exactly one scan of a valid ticket returns `valid`, however many scanners there are.
+    /// Scans a ticket. Exactly one scan of a valid ticket returns `valid`, however many scanners there are. A scan that
+    /// is resent with the same nonce gets its earlier result. Neither the event's dates nor an unpaid invoice prevent
+    /// admission.
     ///
     /// - Throws: ``TransactionError``. After `unknown`, the same scan can safely be resent.
     public func scan(_ scan: Scan, by user: UserID) async throws -> ScanResult {

@@ -10,7 +10,8 @@ package struct EventCopies: Sendable {
 
     private var services: Services { context.services }
 
-    /// Creates a draft with an event's details, story, ticket types, questions and tables.
+    /// Creates a draft with an event's details, story, ticket types, questions and tables. Promo codes and sales are
+    /// not copied.
     ///
     /// - Parameter starts: The new start. The end, and the dates of the ticket types, move with it by the rules of
     ///   ``EventShift``. If either event has no start, the copy has none of these dates.

@@ -81,8 +81,8 @@ extension TicketAttendee {
         return GuestName(first: String(name.dropLast(lastName.count + 1)), last: lastName)
     }
 
-    /// Returns whether the attendee's name equals `other`, apart from added words such as a title. Returns nil if the
-    /// attendee has no name.
+    /// Returns whether the attendee's name equals `other`, apart from the order of its words and from added words such
+    /// as a title. Returns nil if the attendee has no name.
     func isNamed(_ other: String) -> Bool? {
         guard let name else { return nil }
         let own = Set(name.searchWords)

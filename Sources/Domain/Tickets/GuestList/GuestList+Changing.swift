@@ -3,7 +3,8 @@ package import DomainCore
 import DomainEvents
 import KVStore
 
-/// Corrects and replaces guests.
+/// Corrects and replaces guests. A *correction* changes the details of the same person. A *replacement* gives the place
+/// to another person, with a new code and without the previous guest's details.
 ///
 /// | role | may change |
 /// | --- | --- |
@@ -14,11 +15,14 @@ extension GuestList {
     /// The number of changes per commit. A change that creates the guest user of an address takes about fifty
     /// operations.
     private static let changesPerCommit = 10
+    /// The maximum number of tickets that one call can send again.
     package static let mailsLimit = 100
 
     /// The role in which a user changes guests.
     package enum Editor: Hashable, Sendable {
+        /// An organizer or a member of the door staff, according to the user's role.
         case staff(of: EventID)
+        /// The buyer of the reservation's tables.
         case host(of: ReservationID)
     }
 
@@ -47,8 +51,8 @@ extension GuestList {
         if !paddles.isEmpty { try await Seating(context: context).setPaddles(paddles, at: scope.event.id, by: user) }
     }
 
-    /// Emails tickets again, with their current codes. A buyer gets one email for all the tickets of a sale that they
-    /// hold.
+    /// Emails tickets again, with their current codes. Organizers and hosts may do so, but door staff may not. A buyer
+    /// gets one email for all the tickets of a sale that they hold.
     ///
     /// - Parameter answer: Builds the response from the number of emails. Tickets without an address, and those that
     ///   are not valid, are left out.

@@ -18,7 +18,7 @@ package struct GuestListEntry: Hashable, Sendable {
     package let isUnpaid: Bool
     /// Whether ``email`` is the guest's own, and not their host's.
     package let hasOwnAddress: Bool
-    /// The holder's email address. Only organizers get it.
+    /// The holder's email address. Only organizers get it, and not for a holder who is only invited.
     package fileprivate(set) var email: String?
     /// The delivery status of the last email with the ticket, if the ticket was sent to its guest. Only organizers get
     /// it.
@@ -39,6 +39,7 @@ package struct HostedGuest: Hashable, Sendable {
     package let guestNumber: UInt64
     /// The details that the host has entered, or nil if somebody else has put the guest in the place.
     package let entry: HostEntry?
+    /// Whether the host still holds the place's ticket.
     package let isWithHost: Bool
     package let isChangeable: Bool
 
@@ -59,6 +60,7 @@ package struct GuestFilter: Hashable, Sendable {
         case arrived
     }
 
+    /// Selects the valid tickets (`expected`) or the used ones (`arrived`). Nil selects all tickets, even ended ones.
     package var arrival: Arrival?
     /// The number of the table to show, or `.some(nil)` to show the guests without a seat.
     package var table: Int64??
@@ -185,7 +187,8 @@ package struct GuestList: Sendable {
 
     /// Checks that a user may export an event's list, and records the export in the organization's activity log.
     ///
-    /// - Returns: The event's time zone; its questions, followed by the removed ones; and whether it has tables or paddles.
+    /// - Returns: The event's time zone; its questions, followed by the removed ones; and whether it has tables or
+    ///   paddles.
     package func beginExport(
         of id: EventID,
         by user: UserID

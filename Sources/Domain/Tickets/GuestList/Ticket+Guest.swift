@@ -25,7 +25,9 @@ extension Ticket {
         holder == buyer || isKeptByOrganization && sale.isKeptByStaff
     }
 
-    /// Returns the user who is this place's guest, or nil if the guest has no address of their own.
+    /// Returns the user who is this place's guest, or nil if the guest has no address of their own. That user may have
+    /// an account. While the buyer holds the ticket, the buyer is its guest if that was stated, or else if the names
+    /// match. Without names to compare, the buyer is the guest of the first ticket.
     package func guestUser(soldBy sale: Reservation) -> UserID? {
         if isKeptByOrganization { return nil }
         guard holder == buyer else { return holder }
@@ -78,7 +80,8 @@ package struct HostEntry: Record, Hashable {
 }
 
 extension Transaction {
-    /// Saves a ticket whose guest, name or holder has changed. Every such change passes through here.
+    /// Saves a ticket whose guest, name or holder has changed. It also updates the guest's paddle and the search index.
+    /// Only erasures and ``KeptTickets`` make such a change without it.
     @discardableResult
     func handOver(_ old: Ticket, as new: Ticket, at now: Instant) async throws -> Ticket {
         var ticket = new

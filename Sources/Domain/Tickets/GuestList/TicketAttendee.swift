@@ -64,6 +64,7 @@ extension TicketQuestions {
     ///
     /// - Parameters:
     ///   - types: The ticket type of each attendee.
+    ///   - mayStayEmpty: Returns whether the attendee at a position may be left empty despite required answers.
     ///   - pointer: Returns the JSON pointer of the attendee at a position.
     @inline(never)
     func checked(

@@ -64,7 +64,8 @@ package struct TicketAttendees: Sendable {
         }
     }
 
-    /// Sets the attendee of a ticket, for its holder or an organizer.
+    /// Sets the attendee of a ticket, for its holder or an organizer. A holder may change only a valid ticket, and may
+    /// replace its name only if they may also transfer it. The ticket keeps its code.
     ///
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `not-changeable`, `upgrade-not-finished`.
     package func setAttendee(_ attendee: TicketAttendee, of id: TicketID, by user: UserID) async throws {

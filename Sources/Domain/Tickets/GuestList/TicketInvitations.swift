@@ -50,6 +50,7 @@ private struct TicketInvitations: InvitationSource {
         }
     }
 
+    /// Records that the holder agrees that the organization sees their name and address.
     func accept(_ subject: UInt64, _ actor: Actor) async throws {
         _ = try await services.database.transact { txn in
             guard let (old, sale) = try await held(TicketID(subject), by: actor.user, txn) else {

@@ -7,7 +7,8 @@ package struct TicketNames: Hashable, Sendable {
     /// The name on the ticket, or else the holder's name if the holder has bought or accepted the ticket.
     package let attendee: String?
     package let buyer: String?
-    /// The holder's email address. Only organizers may see it.
+    /// The holder's email address, or nil if the holder has none or is only invited. Callers may show it only to
+    /// organizers.
     package let address: String?
     package let company: String?
 }

@@ -13,8 +13,8 @@ public import DomainCore
 /// refund of its reservation. Ending a ticket frees its place, unless the ticket was used. Tickets are never deleted.
 ///
 /// A ticket admits once. The transaction that records a scan checks the ticket's version, so only one of several
-/// concurrent scans succeeds (see ``Doors``). A transfer or a replacement of the guest increments ``revision``, which
-/// makes all earlier codes invalid (see ``TicketCode``).
+/// concurrent scans succeeds (see ``Doors``). A transfer, a replacement of the guest or a change of the guest's address
+/// increments ``revision``, which makes all earlier codes invalid (see ``TicketCode``).
 ///
 /// Cancelling an event sets the status of its ``TicketSales`` record. Scans and readers treat the tickets as
 /// cancelled from then on, and the job ``ReservationCancelled`` updates each stored ticket later.
@@ -28,7 +28,8 @@ public struct Ticket: Record, Hashable {
     public let buyer: UserID
     /// The current holder.
     public internal(set) var holder: UserID
-    /// The price paid, after any discount. For a place at a table, its share of the table's price.
+    /// The price paid, after any discount. For a place at a table, its share of the table's price. It is 0 if the order
+    /// is unpaid or was paid offline.
     public internal(set) var price: Money
     public internal(set) var status: Status
     /// The revision of the current code. Codes with earlier revisions are rejected.
@@ -53,7 +54,7 @@ public struct Ticket: Record, Hashable {
     /// The table at which the guest is seated. Belongs to feature level 4.
     package internal(set) var tableNumber: Int64?
     /// The number of people who had the place before its current guest. Correcting a guest's details does not change
-    /// it. Belongs to feature level 5.
+    /// it, unless a host changes the address of a guest who has a ``promiser``. Belongs to feature level 5.
     package internal(set) var guestNumber: UInt64 = 0
     /// The staff's note about the guest. Belongs to feature level 5.
     package internal(set) var note: String?
@@ -62,8 +63,8 @@ public struct Ticket: Record, Hashable {
     /// Whether the buyer, who holds the ticket, is also its guest, or nil if nobody has stated that. Belongs to feature
     /// level 5.
     var isBuyersOwn: Bool?
-    /// The number of the guest's own or shared ``Paddle``, or nil if the guest uses their party's paddle. Belongs to
-    /// feature level 5, like ``promiser``.
+    /// The number of the guest's own or shared ``Paddle``, ``noPaddle`` if they have none, or nil if the guest uses
+    /// their party's paddle. Belongs to feature level 5, like ``promiser``.
     var paddle: Int64?
     /// The guest's ``Promiser``. It is set once the guest has made a promise at a paddle raise, or has agreed to be
     /// named.

@@ -17,7 +17,8 @@ public struct TicketHolders: Sendable {
 
     // MARK: Reading
 
-    /// Returns a user's tickets with their codes, newest first.
+    /// Returns a user's tickets with their codes, newest first. They include the tickets of a guest user whose address
+    /// the user has confirmed.
     public func list(of user: UserID, _ page: PageRequest) async throws -> Page<VisibleTicket> {
         let snapshot = try await services.database.snapshot()
         let listed: Page<Stored<TicketIndexEntry>> = try await snapshot.records(
@@ -33,7 +34,8 @@ public struct TicketHolders: Sendable {
         )
     }
 
-    /// Returns a ticket to its holder with the code, or to an organizer of the event without it.
+    /// Returns a ticket to its holder with the code, or to an organizer of the event without it. Organizers do get the
+    /// code of a ticket that their organization keeps.
     ///
     /// - Throws: ``DomainError`` `not-found`, also for another user's ticket; or ``TransactionError``.
     public func ticket(_ id: TicketID, for user: UserID) async throws -> VisibleTicket {
@@ -144,6 +146,8 @@ public struct TicketHolders: Sendable {
         _ = try await context.event(ticket.event, organizedBy: user, or: .notFound, in: txn)
     }
 
+    /// Returns the ticket as the receiver gets it, without saving it. Throws `not-transferable` if it cannot be
+    /// transferred.
     private func transferred(_ old: Ticket, to receiver: UserID, in txn: Transaction) async throws -> Ticket {
         let type = TicketKeys.type(old.type, of: old.event)
         let sales = TicketKeys.sales(of: old.event)

@@ -38,6 +38,7 @@ struct EventMoved: Job {
         writer.number(3, revision)
     }
 
+    /// Schedules the announcement of a move, unless one that will include this change is still waiting.
     static func announce(_ event: EventID, at now: Instant, in txn: Transaction) async throws(TransactionError) {
         let key = TicketKeys.sales(of: event)
         guard var sales = try await txn.record(TicketSales.self, at: key)?.record else { return }
@@ -48,6 +49,7 @@ struct EventMoved: Job {
         try txn.schedule(EventMoved(event), at: Home(of: event), due: due)
     }
 
+    /// Notes that the announcement must be made again when the admin shows the event again.
     private func withhold(in txn: Transaction) async throws(TransactionError) {
         let key = TicketKeys.sales(of: event)
         guard txn.level >= .endedRights, var sales = try await txn.record(TicketSales.self, at: key)?.record else {

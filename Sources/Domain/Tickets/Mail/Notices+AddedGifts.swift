@@ -2,6 +2,7 @@ import DomainCore
 import DomainNotifications
 
 extension Notices {
+    /// Sent to a buyer whose added gift was a second payment, and could not be made.
     static let addedGiftFailed = Notice(
         154,
         "added-gift-failed",

@@ -2,6 +2,7 @@ import DomainCore
 package import DomainNotifications
 
 extension Notices {
+    /// Sent by ``FreePlacesHeld`` to a guest's address. The free tickets are issued only after its link is opened.
     package static let confirmTickets = Notice(
         98,
         "confirm-tickets",

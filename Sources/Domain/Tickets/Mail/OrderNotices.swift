@@ -1,6 +1,8 @@
 import DomainNotifications
 
 extension Notices {
+    /// Sent to the guest of a staff order. The main text is for places that are held until they are paid, and the
+    /// variants are for tickets that were issued unpaid.
     static let paymentRequested = Notice(
         4,
         "order-payment-requested",

@@ -43,6 +43,8 @@ package enum TicketMail {
         package var hasBankDetails = false
     }
 
+    /// Returns the enclosures of an email about a purchase, an invoice or an order's payment, and nil for any other
+    /// email. Other capabilities attach them.
     package static func enclosures(of mail: MailContext) async throws -> Enclosures? {
         guard mail.isOne(of: [Notices.tickets, Notices.paymentRequested, Notices.ticketInvoice, Notices.orderPaid]),
             let sale = try await reservation(in: mail)
@@ -75,6 +77,7 @@ package enum TicketMail {
         )
     }
 
+    /// Returns what is added to an email's template before each attempt to send it, or nil to drop the email.
     static func content(for mail: MailContext) async throws -> MailContent? {
         var content = MailContent()
         let words = TicketMailWords.in(mail.language)

@@ -28,6 +28,7 @@ struct TicketNews: Job {
         case moved = 3
         /// A ticket was passed on to the user's address.
         case received = 4
+        /// The user has passed a ticket on to an email address.
         case passedOn = 5
         /// Staff sent the user their ticket. This and the later cases belong to feature level 5.
         case sent = 6

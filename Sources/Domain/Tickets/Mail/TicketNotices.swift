@@ -1,6 +1,8 @@
 import DomainNotifications
 
 extension Notices {
+    /// Sent to the buyer when tickets are issued. `exempt` lists the causes for which the email does not count against
+    /// a sender's quota.
     static let tickets = Notice(
         32,
         "tickets",
@@ -47,6 +49,7 @@ extension Notices {
         ]
     )
 
+    /// Sent to both parties of a transfer to a user name, or of a declined ticket's return to its buyer.
     static let ticketTransferred = Notice(
         33,
         "ticket-transferred",
@@ -75,6 +78,7 @@ extension Notices {
         ]
     )
 
+    /// Sent to the buyer after a refund. The main text is for a refund to a card.
     static let ticketsRefunded = Notice(
         34,
         "tickets-refunded",
@@ -104,6 +108,7 @@ extension Notices {
     )
     .exempt(.recipient, .cardPayment, .walletPayment).withRefundVariants.withOrganizerVariant
 
+    /// Sent to the buyer instead of ``ticketsRefunded`` if the event's cancellation caused the refund.
     static let ticketsCancelled = Notice(
         35,
         "tickets-cancelled",

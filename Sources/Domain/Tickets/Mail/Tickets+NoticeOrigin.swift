@@ -4,6 +4,8 @@ package import DomainNotifications
 package import KVStore
 
 extension TicketsCapability: NoticeOriginProvider {
+    /// Returns the event's organization as the sender of a notification about one of the user's own reservations.
+    /// Returns nil for any other notification.
     package static func origin(
         of subject: NoticeSubject,
         for user: UserID,

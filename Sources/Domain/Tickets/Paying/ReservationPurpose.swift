@@ -15,7 +15,9 @@ public struct ReservationPurpose: PaymentPurpose {
 
     public var kind: Payment.Purpose.Kind { .reservation }
 
-    /// Sells the places. If the hold has expired, they are claimed again provided that they are still free.
+    /// Sells the places. If the hold has expired, they are claimed again provided that they are still free. The result
+    /// is `tooLate`, which refunds the payment, if they are not, or if the event was cancelled. A payment for an unpaid
+    /// staff order issues no tickets, because the order already has them.
     public func succeeded(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> MoneyUse {
         let snapshot = try await services.database.snapshot()
         let known = try await Self.reservation(of: payment, in: snapshot).record
@@ -60,7 +62,8 @@ public struct ReservationPurpose: PaymentPurpose {
         }
     }
 
-    /// Keeps the places held until the original expiry, so that the holder can pay another way.
+    /// Keeps the places held until the original expiry, so that the holder can pay another way. If that time has
+    /// passed, the hold expires now.
     public func declined(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void {
         let now = services.now
         return { txn in

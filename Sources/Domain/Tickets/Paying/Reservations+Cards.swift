@@ -15,8 +15,8 @@ extension Reservations {
     ///   - source: The gateway's token for the card.
     ///   - returnURL: The URL to which the holder returns after confirming the payment with their bank.
     ///   - answer: Builds the response for a payment that has succeeded or is still processing.
-    /// - Returns: The outcome. Refusals: `payment-declined`, which leaves the places held; `too-many-unsettled`; and
-    ///   those of ``pay(_:fromWallet:once:answer:)``.
+    /// - Returns: The outcome. Refusals: `payment-declined`, which leaves the places held until their original expiry;
+    ///   `too-many-unsettled`; and those of ``pay(_:fromWallet:once:answer:)``.
     /// - Throws: The same errors as ``pay(_:fromWallet:once:answer:)``.
     public func pay(
         _ id: ReservationID,
@@ -28,8 +28,9 @@ extension Reservations {
         try await pay(id, by: .token(source, returnURL: returnURL), once: key, answer: answer)
     }
 
-    /// Pays for held places with a card's token or on the gateway's hosted page. That page is closed when the hold
-    /// ends.
+    /// Pays for held places with a card's token or on the gateway's hosted page. That page is closed when the extended
+    /// hold ends. The method also pays an unpaid staff order that already has its tickets (see
+    /// ``Reservation/acceptsCard``). Free places are issued without a charge.
     package func pay(
         _ id: ReservationID,
         by source: CardSource,

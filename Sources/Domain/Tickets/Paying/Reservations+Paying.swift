@@ -9,7 +9,9 @@ extension Reservations {
     /// - Parameters:
     ///   - hasSource: Whether the request names the wallet as its source. Free places need no source.
     ///   - answer: Builds the response.
-    /// - Returns: The outcome. Refusals: `insufficient-funds`, `already-paid`, `payment-in-progress`, `event-closed`.
+    /// - Returns: The outcome. Refusals: `insufficient-funds`, `already-paid`, `payment-in-progress`,
+    ///   `attendees-missing`, or `event-closed` if the event was cancelled. A hold can still be paid after the event
+    ///   has closed.
     /// - Throws: ``DomainError``: `not-found`, also for another user's reservation; `hold-expired`; `invalid` if the
     ///   source is missing; or ``TransactionError``.
     public func pay(

@@ -10,7 +10,8 @@ struct TicketsBought: Job {
     static let kind = JobKind(33, "tickets-bought")
     let reservation: ReservationID
     let holder: UserID
-    /// The organizer who gave complimentary tickets. Nil below feature level 4.
+    /// The organizer who issued complimentary tickets or a staff order. The email counts against their quota. Nil for a
+    /// buyer's own purchase, and below feature level 4.
     let issuer: UserID?
     var subject: UInt64 { reservation.rawValue }
     var unknownFields = UnknownFields()
@@ -119,6 +120,8 @@ private struct Purchase: Sendable {
 }
 
 extension Reservation {
+    /// Returns the cause of an email about a payment or refund of `amount`, which decides the quota that it counts
+    /// against.
     func receiptCause(of amount: Int64) -> MailCause { .payment(of: amount, byCard: payment != nil) }
 
     /// Links the email that delivers complimentary tickets to the email about their cancellation.

@@ -32,13 +32,14 @@ public struct Availability: Hashable, Sendable {
         public let type: TicketType
         /// Whether the type is on sale at the snapshot's time, regardless of remaining places.
         public let isOnSale: Bool
-        /// The type's counts, in tables if it admits several guests. `available` is capped by the event's remaining places.
+        /// The type's counts, in tables if it admits several guests. `available` is capped by the event's remaining
+        /// places.
         public let places: Places
     }
 }
 
 extension TicketTypes {
-    /// Returns an event's current availability.
+    /// Returns an event's current availability. It checks no permission.
     ///
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     public func availability(of event: EventID) async throws -> Availability {

@@ -33,6 +33,7 @@ extension Reservation {
             guard countsForHolder else { continue }
             let own = TicketKeys.places(of: holder, item.type)
             let limit = offer.type(item.type)?.details.placesLimitPerUser ?? 0
+            // Anybody can type a guest's address, so a guest's limit is checked per visit, in `requireGuestLimit`.
             claims.append(PlaceClaim(key: own, delta: item.places, ceiling: holder.isGuest ? nil : limit))
         }
         if let code, let promoCode {

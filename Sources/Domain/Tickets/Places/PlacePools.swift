@@ -37,6 +37,7 @@ struct PlacePools {
     private struct Pool {
         let returned: Int64
         let free: Int64
+        /// Places that this round has offered.
         var taken: Int64 = 0
         /// Places set aside for entries whose ticket type is not on sale yet.
         var kept: Int64 = 0

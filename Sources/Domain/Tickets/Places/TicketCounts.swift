@@ -9,7 +9,8 @@ package import KVStore
 /// counters are therefore complete exactly when their total equals the number of sold places. Until then, readers count
 /// the missing tickets themselves.
 package struct TicketCounts: Hashable, Sendable {
-    /// The number of tickets that occupy a place.
+    /// The number of tickets that occupy a place. It includes complimentary tickets, and tickets that were refunded
+    /// after they were used.
     package let sold: Int64
     package let used: Int64
     /// The places that can be reserved, or nil if they are unlimited.

@@ -12,8 +12,9 @@ extension FeatureLevel {
 /// Limits the places that one client, identified by its network, may hold for guests with unconfirmed addresses.
 ///
 /// Visits and addresses cost nothing, so without a limit one client could hold all places of an event. A client gets at
-/// most half of the places that are left, whether it reserves them or the waitlist offers them. Confirmed and paid
-/// places no longer count, so a crowd that shares one network address can still buy all places.
+/// most half of the places that are left, or one full order if that is more, whether it reserves them or the waitlist
+/// offers them. Confirmed and paid places no longer count, so a crowd that shares one network address can still buy all
+/// places.
 struct ClientShare {
     private var held: [TicketTypeID: Int64]
 

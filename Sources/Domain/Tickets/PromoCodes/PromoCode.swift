@@ -9,7 +9,8 @@ public struct PromoCode: Record, Hashable {
     public package(set) var discount: Discount
     /// The maximum sum of all discounts in minor units, or nil for no limit.
     public package(set) var budget: Int64?
-    /// The maximum number of discounted tickets, or nil for no limit.
+    /// The maximum number of discounted tickets, or nil for no limit. A table counts as one ticket. Holds count towards
+    /// this limit and the budget, and a refund gives nothing back to either.
     public package(set) var ticketLimit: Int64?
     /// The ticket types that the code applies to, or empty for all.
     public package(set) var types: [TicketTypeID]
@@ -25,7 +26,7 @@ public struct PromoCode: Record, Hashable {
 
     /// The discount on one ticket.
     public enum Discount: Hashable, Sendable {
-        /// A percentage of the price, from 1 to 100. The discount is rounded down.
+        /// A percentage of the price, from 1 to 100. The discount is rounded down to a minor unit.
         case percent(Int64)
         /// An amount in minor units, capped at the price.
         case amount(Int64)

@@ -20,9 +20,9 @@ public struct PromoCodes: Sendable {
         public let code: PromoCode
         /// The event's currency.
         public let currency: Currency
-        /// The sum of the discounts on held and sold places, in minor units.
+        /// The sum of the discounts on held and sold places, in minor units. Refunded places still count.
         public let discount: Int64
-        /// The number of discounted places.
+        /// The number of discounted places. A table counts as one.
         public let tickets: Int64
     }
 

@@ -6,7 +6,8 @@ import KVStore
 /// The changes that a refund makes to a reservation and its tickets. They are written in the commit that moves the
 /// money.
 ///
-/// The tickets become invalid. The places of unused tickets go back on sale or to the waitlist.
+/// The tickets become invalid. The places of unused tickets go back on sale or to the waitlist. The uses of a promo
+/// code are not given back.
 struct RefundPlan: Sendable {
     private let reservation: Stored<Reservation>
     /// The tickets to invalidate.
@@ -14,6 +15,7 @@ struct RefundPlan: Sendable {
     /// The amount to refund, in minor units.
     let amount: Int64
     private let reason: String?
+    /// Whether the plan records a final chargeback.
     private let isByBank: Bool
     /// Whether the gateway has already made the refund.
     private var isExternal = false

@@ -6,7 +6,7 @@ extension Reservation {
     public struct Refund: Record, Hashable {
         /// If money is refunded, the top-level refund record with this id has its status.
         public let id: RefundID
-        /// The amount in minor units, or 0 for free tickets.
+        /// The amount in minor units, or 0 if tickets ended and Gala returned no money.
         public let amount: Int64
         /// The invalidated tickets. Empty if only money was refunded.
         public let tickets: [TicketID]

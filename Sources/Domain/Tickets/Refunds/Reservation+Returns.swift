@@ -53,6 +53,7 @@ extension Snapshot {
 }
 
 extension Reservation {
+    /// The money that the sale has credited to its event. Empty unless a card or wallet has paid.
     package var credits: [PaymentCredit] {
         guard isSold, let sale else { return [] }
         var credit = PaymentCredit(event, .sales, amount: total.amount, transfer: sale, subject: id)

@@ -11,7 +11,7 @@ public struct RefundDraft: Hashable, Sendable {
     /// any money that has gone back without ending a ticket.
     public var amount: Int64?
     public var reason: String?
-    /// Whether to refund to the buyer's wallet even though a card paid.
+    /// Whether to refund to the buyer's wallet even though a card paid. Only a buyer with an account may ask for this.
     public var isForWallet: Bool
 
     public init(
@@ -68,7 +68,9 @@ extension Reservations {
     /// Refunds money to its source and invalidates tickets.
     ///
     /// Buyers may return tickets that were neither used nor transferred, until the deadline of their terms. A free
-    /// ticket has no deadline. Organizers may end any ticket and refund any amount at any time.
+    /// ticket has no deadline. Only organizers may state an amount, or end tickets that are priced offline. They have
+    /// no deadline, and may end used and transferred tickets. For everybody, the tickets of a table end together, and
+    /// no money is refunded while a dispute is open.
     ///
     /// - Parameter answer: Builds the response. A card refund may still be processing.
     /// - Returns: The outcome. Refusals: `not-refundable`, `not-paid`, `refund-too-large`, `disputed`, or

@@ -65,7 +65,8 @@ struct ReservationCancelled: FanOutPart {
 }
 
 extension TicketContext {
-    /// Refunds the remainder of a reservation to its payment source.
+    /// Ends a reservation's tickets, even used ones, and refunds the remaining money to its payment source. After a
+    /// chargeback, the money goes to the wallet. Offline money and an added gift are not refunded.
     fileprivate func refund(_ stored: Stored<Reservation>, _ run: JobRun) async throws -> JobChanges {
         let reservation = stored.record
         let tickets: [Stored<Ticket>] = try await run.snapshot.records(

@@ -57,6 +57,7 @@ struct TicketsRefunded: Job {
             let buyerVariant: [NoticeArgument] = hasPaidOffline ? [.variant(Notice.paidOffline)] : variant
             let cancellation = MailCause.cancellation(by: event.owner, for: event.organizationID)
             var notices: [JobChanges] = []
+            // A guest is not notified of a refund that ended no ticket and could not go to their card.
             let hasNews = !refund.tickets.isEmpty || variant.isEmpty || !reservation.holder.isGuest
             if !refund.isByBank, hasNews {
                 notices.append(

@@ -39,10 +39,10 @@ public struct Reservation: Record, Hashable {
     public internal(set) var items: [Item]
     /// The creation time.
     public let made: Instant
-    /// The time at which the hold expires.
+    /// The time at which the hold expires. A card payment that is processing extends the hold beyond this time.
     public let expires: Instant
-    /// The transfer that pays for the places, or nil if they are unpaid or free. It is pending while a card payment is
-    /// processing.
+    /// The transfer that pays for the places, or nil if they are unpaid, free or paid offline. It is pending while a
+    /// card payment is processing.
     public internal(set) var sale: TransferID?
     /// The latest card payment, or nil if there was none or the wallet paid afterwards.
     public internal(set) var payment: PaymentID?
@@ -57,7 +57,9 @@ public struct Reservation: Record, Hashable {
     public internal(set) var tickets: [TicketID]
     /// The promo code applied, case-folded.
     public internal(set) var promoCode: String?
-    /// Whether an organizer gave the places away. They do not count towards the per-user limit.
+    /// Whether an organizer issued the tickets without a payment through Gala: free of charge, or for a ``StaffOrder``
+    /// that is free, unpaid or paid offline. The items are then fully discounted, and the places do not count towards
+    /// the per-user limit.
     public internal(set) var isComplimentary = false
     /// The guest's visit and name. It is set if the holder is a guest user (a buyer without an account), until that
     /// user is erased.
@@ -96,7 +98,7 @@ public struct Reservation: Record, Hashable {
         case expired = 4
         /// The hold was released before payment.
         case released = 5
-        /// The event was cancelled.
+        /// The event was cancelled before payment. A paid reservation becomes `refunded` instead.
         case cancelled = 6
         /// All tickets have ended.
         case refunded = 7
@@ -200,10 +202,10 @@ public struct Reservation: Record, Hashable {
     /// Whether the places count towards the holder's limit per user.
     var countsForHolder: Bool { !isComplimentary && staffOrder == nil }
 
-    /// The total price after discounts.
+    /// The total price after discounts. It is 0 for an order that is unpaid or was paid offline: see ``price``.
     public var total: Money { Money(items.reduce(0) { $0 + $1.quantity * $1.toPay }, currency) }
 
-    /// The sum of all refunds.
+    /// The sum of all refunds. It includes neither chargebacks nor offline money that staff have returned.
     public var refunded: Money { Money(refunds.reduce(0) { $0 + $1.amount }, currency) }
 
     /// The sum of all discounts.

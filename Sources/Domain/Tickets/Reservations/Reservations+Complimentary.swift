@@ -3,7 +3,8 @@ public import DomainCore
 import DomainEvents
 import KVStore
 
-/// Complimentary tickets, for guests or for people that paid outside the platform. No money enters the ledger.
+/// Complimentary tickets, which an organizer gives to a user with an account. No money enters the ledger. Tickets for
+/// an email address, and tickets that are paid offline, are made by ``StaffOrders``.
 extension Reservations {
     /// Issues complimentary tickets immediately, using blocked places (those withheld from sale) first.
     ///
@@ -14,7 +15,8 @@ extension Reservations {
     ///   - receiver: The recipient of the tickets, or nil for the caller.
     ///   - answer: Builds the response.
     /// - Returns: The outcome. Refusals: `sold-out`, or `event-closed` if the event was cancelled.
-    /// - Throws: ``DomainError``: `forbidden` if the caller is not an organizer, or `invalid`; or ``TransactionError``.
+    /// - Throws: ``DomainError``: `forbidden` if the caller is not an organizer, `invalid`, or the error for an event
+    ///   that an admin has hidden; or ``TransactionError``.
     public func giveAway(
         _ draft: ReservationDraft,
         to receiver: UserID?,

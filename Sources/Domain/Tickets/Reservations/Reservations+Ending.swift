@@ -13,6 +13,7 @@ extension Reservations {
         _ = try await services.database.transact { txn in
             let held = try await find(id, for: user, in: txn).record
             if [.expired, .released, .cancelled].contains(held.status) { return }
+            // The hold is paid or being paid, so this throws `already-paid` or `payment-in-progress`.
             if held.status != .held { try held.requireHold(at: held.made) }
             try await held.endHold(.release, at: services.now, in: txn)
         }

@@ -5,7 +5,8 @@ import DomainPayments
 import KVStore
 
 extension Reservations {
-    /// Returns a reservation with its tickets. Restricted to its holder and the event's organizers.
+    /// Returns a reservation with its tickets. Restricted to its holder and the event's organizers. For the holder, the
+    /// call asks the gateway about a card payment that is still processing, which may complete the sale.
     ///
     /// - Throws: ``DomainError`` `not-found`, also for another user's reservation; or ``TransactionError``.
     public func reservation(_ id: ReservationID, for user: UserID) async throws -> VisibleReservation {
@@ -30,7 +31,8 @@ extension Reservations {
         )
     }
 
-    /// Returns a user's reservations, newest first.
+    /// Returns a user's reservations, newest first. They include those made as a guest with an address that the user
+    /// has confirmed.
     public func list(of user: UserID, _ page: PageRequest) async throws -> Page<VisibleReservation> {
         let snapshot = try await services.database.snapshot()
         let found: Page<Stored<Reservation>> = try await snapshot.records(

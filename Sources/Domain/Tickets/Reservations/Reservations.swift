@@ -10,7 +10,8 @@ import KVStore
 ///     expire      frees the places, by a timer in the user's home               one commit for many holds
 ///
 /// Free places are tracked by one counter per ticket type and one for the event. Both have a floor of zero, so places
-/// are never oversold. Decrements of a counter do not conflict, so buyers do not block each other.
+/// are never oversold. Decrements of a counter do not conflict, so buyers do not block each other. A reservation does
+/// read if the event's ``Offer`` is not cached, if it has a promo code, or if it is a guest's.
 public struct Reservations: Sendable {
     let context: TicketContext
 
@@ -20,7 +21,8 @@ public struct Reservations: Sendable {
 
     // MARK: Reserving
 
-    /// Holds all requested places or none. If the total price is zero, they are sold immediately.
+    /// Holds all requested places or none. If the total price is zero, they are sold immediately, unless the event asks
+    /// for names or answers.
     ///
     /// - Parameter answer: Builds the response.
     /// - Returns: The outcome. Refusals: `sold-out`, `not-on-sale`, `event-closed`, `limit-reached`, `promo-exhausted`.
@@ -286,7 +288,8 @@ extension Reservation {
         return made
     }
 
-    /// Converts held places to sold ones and writes their tickets.
+    /// Converts held places to sold ones and writes their tickets. It also schedules ``TicketsBought``. `issuer` is the
+    /// organizer who issues the tickets, or nil for a buyer's own purchase.
     func sell(
         _ tickets: [Ticket],
         _ services: Services,

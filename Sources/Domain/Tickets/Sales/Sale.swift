@@ -16,7 +16,8 @@ package struct Sale: Sendable {
 
     package var due: Money { reservation.due }
 
-    /// All money that has arrived.
+    /// All money that has arrived, even if it was returned later. It omits offline payments for a sale that a card or
+    /// wallet had already paid.
     package var paid: Money {
         let offline = offlinePayments.reduce(0) { $0 + ($1.isVoid ? 0 : $1.money.amount) }
         return Money((reservation.isSold ? reservation.total.amount : 0) + offline, reservation.currency)
@@ -29,6 +30,7 @@ package struct Sale: Sendable {
         return Money(online + offline, reservation.currency)
     }
 
+    /// Whether the sale qualifies for a receipt: it has a price, and has been paid in full.
     package var hasReceipt: Bool {
         guard reservation.isSold else { return false }
         guard reservation.isPricedOffline else { return price.amount > 0 && paid.amount >= price.amount }
@@ -92,7 +94,8 @@ extension Reservation {
     /// The price of the places. Unlike ``total``, it includes the price of an order that is unpaid or was paid offline.
     package var price: Money { Money(staffOrder?.price ?? staffOrder?.paidOffline ?? total.amount, currency) }
 
-    /// The amount that is still to pay for tickets that have been issued.
+    /// The amount that is still to pay for tickets that have been issued. It is 0 for a hold, and once all tickets have
+    /// ended.
     package var due: Money { Money(status == .paid ? outstanding : 0, currency) }
 
     package var isUnpaid: Bool { due.amount > 0 }

@@ -67,6 +67,7 @@ extension Reservation {
     /// Whether one of the reservation's ticket types states the value that the buyer receives.
     package var hasStatedValue: Bool { items.contains { $0.valueReceived != nil } }
 
+    /// Schedules ``SaleChanged``, which updates the sale's documents. It does nothing for a hold or for free tickets.
     func scheduleReceipt(at now: Instant, in txn: Transaction) throws(TransactionError) {
         guard isPricedSale else { return }
         // The same job may be waiting already.

@@ -10,6 +10,7 @@ struct ListPendingTickets: Job {
 
     let event: EventID
     let holder: UserID
+    /// The first ticket of the pending listing, which is part of its key.
     let first: TicketID
     var subject: UInt64 { first.rawValue }
     var revision: UInt64 { holder.rawValue }

@@ -1,5 +1,7 @@
 import DomainCore
 
+/// The table of listings and its indexes. `byWord` and `byType` serve the search of an event's guest list. `byStart`
+/// and `byEnd` order a user's tickets by the dates of their events.
 extension TicketListing: TableRecord {
     static let table = RecordTable<TicketListing>(
         TableDeclaration(

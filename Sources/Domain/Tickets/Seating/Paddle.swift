@@ -24,7 +24,8 @@ package struct Paddle: Record, Hashable {
     /// The guests who were given the paddle individually. Unless it is a party's paddle, the first of them with a valid
     /// ticket holds it.
     var tickets: [TicketID] = []
-    /// The people who have made a promise with this paddle, with the latest last.
+    /// The people who have made a promise with this paddle, with the latest last. A paddle with such a promise is
+    /// *used*.
     var promisers: [PromiserID] = []
     /// Whether ``promisers`` is complete. A paddle that was created below ``FeatureLevel/promiseBalances`` may lack the
     /// buyer in that list.

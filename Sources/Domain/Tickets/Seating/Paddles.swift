@@ -9,7 +9,7 @@ package struct Paddles {
     package init(in txn: Transaction) { self.txn = txn }
 
     /// Sets the paddles of guests, and saves their tickets. Guests with the same number share that paddle, and the
-    /// first of them holds it.
+    /// first of them holds it. A number of nil takes the guest's paddle away.
     ///
     /// - Throws: ``DomainError`` `invalid`, `paddle-taken` or `upgrade-not-finished`.
     package func set(_ paddles: [(ticket: TicketID, number: Int64?)], at event: EventID) async throws {
@@ -114,6 +114,7 @@ package struct Paddles {
 
         func save(in txn: Transaction) async throws { if new != old { try await txn.save(new, replacing: old) } }
 
+        /// Saves the change, and marks the paddle as replaced if no individual guest has it any more.
         func replaceIfEmpty(in txn: Transaction) async throws {
             var change = self
             change.new.isReplaced = new.tickets.isEmpty
@@ -174,6 +175,7 @@ package struct Paddles {
         try await txn.save(ticket, replacing: old)
     }
 
+    /// Returns whether the number may go to anybody: nobody has the paddle, and nobody has made a promise with it.
     private func isFree(_ paddle: Paddle) async throws -> Bool {
         guard txn.level >= .promiseBalances, paddle.isReplaced || paddle.isForGuests && paddle.tickets.isEmpty else {
             return false
@@ -181,6 +183,7 @@ package struct Paddles {
         return try await !isUsed(paddle)
     }
 
+    /// Returns whether somebody has made a promise with the paddle.
     private func isUsed(_ paddle: Paddle) async throws -> Bool {
         if paddle.listsPromisers || !paddle.promisers.isEmpty { return !paddle.promisers.isEmpty }
         return try await txn.get(Table.commitments.rows(ownedBy: paddle.event).appending(paddle.party).bytes) != nil

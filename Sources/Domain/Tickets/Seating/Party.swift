@@ -11,6 +11,7 @@ package struct NamedPromiser: Sendable {
     package let ownName: String?
     /// The person's email address. Only organizers may see it.
     package let email: String?
+    /// The number of the person's current paddle, or else of the one that they held last.
     package let paddle: Int64?
 }
 

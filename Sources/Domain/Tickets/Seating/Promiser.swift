@@ -186,12 +186,15 @@ extension RecordView {
 }
 
 extension Ticket {
+    /// Returns whether this is the own place of a buyer whom staff added without an email address: the order's first
+    /// ticket, whose guest was never replaced.
     func isOfBuyerWithoutAddress(_ sale: Reservation) -> Bool {
         sale.isKeptByStaff && id == sale.tickets.first && guestNumber == 0 && (isWithBuyer(of: sale) || promiser != nil)
     }
 }
 
 extension Promiser {
+    /// Takes the promiser's user and consent from the ticket's present guest.
     mutating func follow(holderOf ticket: Ticket, soldBy sale: Reservation) {
         user = ticket.guestUser(soldBy: sale)
         consent = ticket.isPassedByMail ? .accepted : ticket.namedHolder(soldBy: sale).consent

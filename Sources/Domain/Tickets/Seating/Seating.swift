@@ -69,7 +69,8 @@ package struct Seating: Sendable {
 
     // MARK: Seats
 
-    /// Seats all of the given tickets, or none if one fails. A table of nil removes the ticket's seat.
+    /// Seats all of the given tickets, or none if one fails. A table may get more guests than it has chairs. A table of
+    /// nil removes the ticket's seat.
     ///
     /// - Throws: ``DomainError`` `invalid`.
     package func seat(_ seats: [(ticket: TicketID, table: Int64?)], of event: EventID, by user: UserID) async throws {

@@ -30,7 +30,8 @@ package struct OfflineSale: Record, Hashable {
         let method: Method
         let date: CalendarDate
         let reference: String?
-        /// Whether the payment settles an unpaid order, whatever its amount.
+        /// Whether the payment settles an unpaid order, whatever its amount. If the amount is not what is due, the
+        /// order's price changes to match it.
         package var isFinal = false
         /// Whether the payment may exceed the amount due. Staff must then return the excess. Needs feature level 6.
         package var allowsExcess = false
@@ -64,10 +65,11 @@ package struct OfflineSale: Record, Hashable {
     package var method: OfflinePayment.Method { payment.method }
     package var date: CalendarDate { payment.date }
     package var reference: String? { payment.reference }
+    /// Whether the money never arrived, because the payment bounced or staff removed it.
     package var isVoid: Bool { payment.isVoid }
     /// Whether the organization still has some of the money.
     package var isKept: Bool { payment.net.amount > 0 }
-    /// The day on which staff gave the last of the money back.
+    /// The day on which staff gave the last of the money back, or nil unless all of it has been returned.
     package var returnedOn: CalendarDate? { payment.refunded < money.amount ? nil : payment.refunds.map(\.date).max() }
 
     /// Validates an entry and creates its payment.

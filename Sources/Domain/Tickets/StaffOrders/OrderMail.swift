@@ -13,7 +13,9 @@ struct OrderMail: Job {
 
     /// The purpose of the email. All cases except `request` belong to feature level 5.
     enum Reason: UInt64 {
+        /// Asks for the payment of an order that is held or unpaid.
         case request = 0
+        /// Sends a new invoice after the billing details have changed.
         case invoice = 1
         /// An unpaid order is now paid. This is also reported to the organizers.
         case paid = 2
@@ -22,6 +24,8 @@ struct OrderMail: Job {
     let reason: Reason
     let reservation: ReservationID
     let holder: UserID
+    /// The user who caused the email: the buyer, or an organizer. An organizer's email is dropped if they are no longer
+    /// a manager, or if an admin has hidden the event.
     let author: UserID
     var subject: UInt64 { reservation.rawValue }
     var revision: UInt64 { reason.rawValue }

@@ -30,7 +30,8 @@ package struct StaffOrder: Record, Hashable {
     /// The price in minor units, or nil if the price is the amount of the only payment or the reservation's total. This
     /// field and the following ones belong to feature level 5.
     var price: Int64?
-    /// The due date. It is set once the order has tickets and is unpaid.
+    /// The due date. It is set once the order has tickets and is unpaid. An order that is held for a payment by link
+    /// uses ``Reservation/expires`` instead.
     package internal(set) var payBy: Instant?
     /// Whether staff have been notified that ``payBy`` has passed.
     var isReportedOverdue = false

@@ -5,6 +5,7 @@ package import KVStore
 /// An offline sale as its organizers see it.
 package struct ListedOfflineSale: Sendable {
     package let sale: OfflineSale
+    /// The company on the order's invoice, or else the guest's name.
     package let name: String?
     /// The part that staff must give back, in minor units. See ``Sale/dueBack(at:)``.
     package let dueBack: Int64

@@ -8,8 +8,8 @@ extension StaffOrders {
     private static let maxChangesByBuyer: UInt64 = 5
 
     /// Sets the recipient of a sale's invoice, for its holder or an organizer. A sale gets its invoice at once, and a
-    /// hold when it is paid. An invoice with other details is cancelled and replaced. Repeating the call changes
-    /// nothing.
+    /// hold when it is paid. An invoice with other details is cancelled and replaced. A buyer who repeats the call
+    /// changes nothing. An organizer who repeats it puts the organization's current details on the invoice.
     ///
     /// - Throws: ``DomainError`` `not-found`, `invalid`, `not-paid`, `limit-reached` or `upgrade-not-finished`.
     package func setBilling(_ details: BillingDetails, of id: ReservationID, by user: UserID) async throws {
@@ -45,7 +45,8 @@ extension StaffOrders {
         }
     }
 
-    /// Emails the request to pay for an unpaid order again, if the buyer has an email address.
+    /// Emails the request to pay for an unpaid order again, if the buyer has an email address. Restricted to the
+    /// event's organizers.
     ///
     /// - Parameter payBy: A new due date. Staff are notified again when it passes.
     /// - Returns: The outcome. Refusals: `already-paid`, `event-closed`.

@@ -37,11 +37,13 @@ package struct StaffOrders: Sendable {
         }
     }
 
+    /// The default time that a guest has to pay.
     static let usualTerm = Duration.days(14)
     private static let longestTerm = Duration.days(366)
 
     let reservations: Reservations
     let observers: [any SaleObserver.Type]
+    /// Whether the site can send emails.
     let hasMail: Bool
 
     var context: TicketContext { reservations.context }
@@ -50,7 +52,7 @@ package struct StaffOrders: Sendable {
     /// Whether guests can be sent a link to pay.
     package var offersLinks: Bool { hasMail && context.payments.hasGateway }
 
-    /// Creates an order for a guest.
+    /// Creates an order for a guest. The event may be a draft or closed, but not cancelled or hidden by an admin.
     ///
     /// - Returns: The outcome. Refusals: `sold-out`, `event-closed`, `upgrade-not-finished`.
     /// - Throws: ``DomainError`` `not-found`, also if the caller is not an organizer, or `invalid`.
@@ -221,7 +223,9 @@ package struct StaffOrders: Sendable {
         try await log(.guestAdded, held, of: event, by: user, in: txn)
     }
 
-    /// Turns held places into tickets for which the platform takes no money.
+    /// Turns held places into tickets for which the platform takes no money. `entry` is the offline payment, which sets
+    /// the order's price whatever its amount, or nil for a free or unpaid order. `old` is the stored hold, or nil for a
+    /// new order.
     private func issue(
         _ held: Reservation,
         replacing old: Reservation?,

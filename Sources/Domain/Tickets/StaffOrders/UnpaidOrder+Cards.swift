@@ -9,7 +9,8 @@ import KVStore
 /// The order keeps its tickets whatever the gateway decides. A pending payment is therefore noted only in the
 /// ``StaffOrder``. Success turns the order into an ordinary card sale.
 extension Reservation {
-    /// Whether the order is unpaid and can still be paid by card. A card pays the whole price or nothing.
+    /// Whether the order is unpaid and can still be paid by card. A card pays the whole price or nothing, so the order
+    /// must have no offline payment and no cancelled ticket. Its guest must have an email address.
     package var acceptsCard: Bool { isUnpaid && paidOffline == nil && refunds.isEmpty && holder.isGuest }
 
     package var hasPendingPayment: Bool { staffOrder?.pendingPayment != nil }

@@ -10,7 +10,8 @@ import KVStore
 struct TicketSales: Record, Hashable {
     let event: EventID
     let currency: Currency
-    /// The event's status. A closed event accepts no new reservations; a cancelled one accepts no payments either.
+    /// The event's status. A closed event accepts new reservations only from its organizers. A cancelled one accepts no
+    /// reservations and no payments.
     var status: Event.Status
     /// The event's capacity, or nil if unlimited.
     var capacity: Int64?
@@ -24,7 +25,7 @@ struct TicketSales: Record, Hashable {
     var publicKey: [UInt8]
     /// Whether the event has a waitlist. If so, returned places are set aside for it.
     var hasWaitlist = false
-    /// Whether the event is hidden. It then accepts no new reservations.
+    /// Whether the event is a draft or is hidden by an admin. Buyers then cannot reserve places or join the waitlist.
     var isHidden: Bool
     /// The organizer's questions for each ticket. Belongs to feature level 3.
     var questions: TicketQuestions?
@@ -127,7 +128,8 @@ extension Transaction {
     }
 
     /// Adds or removes places of a ticket type, or of the event if `type` is nil. Added places go on sale or to the
-    /// waitlist. Removed places must be free, or the commit is refused.
+    /// waitlist. Removed places must be free, or the commit is refused. A caller that adds places for the waitlist must
+    /// schedule ``PlacesReturned``.
     func change(
         places delta: Int64,
         of event: EventID,

@@ -76,7 +76,8 @@ extension TicketType {
         ticket.price.amount == 0 || terms(of: ticket).isRefundable(at: now)
     }
 
-    /// Returns whether the terms that a ticket was sold with, without later extensions, let its buyer return it.
+    /// Returns whether the terms that a ticket was sold with, without later extensions, let its buyer return it. Such a
+    /// refund is made even if the event's money was paid out.
     func wasSoldAsRefundable(_ ticket: Ticket, at now: Instant) -> Bool {
         let sold = earlierTerms.first { $0.revision >= ticket.termsRevision } ?? terms(since: termsRevision)
         return !sold.isMerged && sold.isRefundable(at: now)

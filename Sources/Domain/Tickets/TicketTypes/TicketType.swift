@@ -23,7 +23,7 @@ public struct TicketType: Record, Hashable {
     /// The maximum number of ticket types per event.
     public static let limit = 100
 
-    /// The price of one ticket.
+    /// The price of one ticket, or of a whole table.
     public var price: Money { Money(details.price, currency) }
 
     init(id: TicketTypeID, of event: Event, _ details: TicketTypeDetails, made: Instant) {
@@ -76,15 +76,17 @@ public struct TicketTypeDetails: Record, Hashable {
     public var quantity: Int64?
     /// The number of those places withheld from sale.
     public var blocked: Int64 = 0
-    /// When the sale begins.
+    /// When the sale begins, or nil if it begins at once.
     public var saleStarts: Instant?
     /// When the sale ends, or nil for the end of the event.
     public var saleEnds: Instant?
-    /// The maximum number of places that one user may hold or buy.
+    /// The maximum number of places (or of tables) that one user may hold or buy. Tickets that organizers issue do not
+    /// count.
     public var placesPerUser: Int64 = 10
-    /// The deadline for buyers to return tickets, or nil if only organizers can refund.
+    /// The deadline for buyers to return tickets, or nil if only organizers can refund. A free ticket can be returned
+    /// at any time.
     public var refundableUntil: Instant?
-    /// Whether a ticket may be transferred to another user.
+    /// Whether a ticket may be transferred to another user. The host of a table may hand out its places in any case.
     public var isTransferable = true
     /// The value of what a ticket buys, such as a meal, in minor units. The remainder of its price is a gift. Needs
     /// feature level 4.

@@ -4,7 +4,8 @@ import DomainDonations
 public import DomainEvents
 public import KVStore
 
-/// Manages events' ticket types and reports their availability.
+/// Manages events' ticket types and reports their availability. Only an event's organizers may create or change types.
+/// The methods that read check no permission.
 public struct TicketTypes: Sendable {
     let context: TicketContext
     private let requests: Requests
@@ -84,7 +85,8 @@ public struct TicketTypes: Sendable {
         }
     }
 
-    /// Updates a ticket type. Places that are already held or sold keep their price and their terms.
+    /// Updates a ticket type. Places that are already held or sold keep their price. Their terms can improve, but not
+    /// get worse (see ``TicketTerms``).
     ///
     /// - Parameters:
     ///   - version: The version that the organizer last read.

@@ -48,6 +48,7 @@ extension StaffOrder {
 }
 
 extension Reservation {
+    /// Returns whether the order still counts a void or returned payment towards its price, as an earlier release did.
     fileprivate func stillCounts(_ payment: OfflinePayment) -> Bool {
         guard status == .paid, !isPaidOnline, let terms = staffOrder else { return false }
         if payment.isVoid { return terms.voided == 0 }

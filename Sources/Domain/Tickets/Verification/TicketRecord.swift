@@ -26,7 +26,7 @@ enum TicketRecord {
         let count: UInt8
     }
 
-    /// Returns nil if the key belongs to another capability.
+    /// Returns nil for a row of any table that has no case here.
     ///
     /// - Throws: If the value does not match its key.
     init?(_ item: ScannedEntry) throws {

@@ -39,8 +39,10 @@ struct TicketSums: GlobalVerificationRule {
     private var types: [TicketTypeID: Places] = [:]
     private var events: [EventID: Places] = [:]
     private var bucket: Bucket?
+    /// The counters for the limit per user. `owned` has the places of the users' reservations, which must equal them.
     private var counted: [Owner: Int64] = [:]
     private var owned: [Owner: Int64] = [:]
+    /// The counters of promo codes. `promoUses` has the sums over the reservations, which must equal them.
     private var promoCounts: [TicketRecord.PromoUse: Int64] = [:]
     private var promoUses: [TicketRecord.PromoUse: Int64] = [:]
 

@@ -105,7 +105,8 @@ private struct OfferRound {
         self.txn = txn
     }
 
-    /// Offers places to the entries of one page, and ends the entries that can never be served.
+    /// Offers places to the entries of one page, and ends the entries whose sale has ended or whose user would exceed
+    /// the limit per user.
     ///
     /// - Parameters:
     ///   - job: Selects the page.
@@ -178,6 +179,8 @@ private struct OfferRound {
         try await txn.dequeue(entry(queued))
     }
 
+    /// Holds the entry's places for its user. If that would exceed the limit per user, the entry ends instead, without
+    /// a notification.
     private mutating func offer(_ id: ReservationID, to queued: QueuedEntry) async throws(TransactionError) {
         guard let type = pools.types[queued.type] else { return }
         let owned = TicketKeys.places(of: queued.user, type.id).bytes

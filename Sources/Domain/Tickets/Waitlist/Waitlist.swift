@@ -52,7 +52,8 @@ public struct Waitlist: Sendable {
     ///
     /// - Parameter answer: Builds the response.
     /// - Returns: The outcome. Refusals: `available` if enough places are free, `already-waiting`, `event-closed`,
-    ///   `not-on-sale` if the sale has ended, `limit-reached`.
+    ///   `not-on-sale` if the sale has ended, or `limit-reached` if the quantity alone is too large. The places that
+    ///   the user already has are counted only when the offer is made.
     /// - Throws: ``DomainError``: `not-found` or `invalid`; or ``TransactionError``.
     public func join(
         _ event: EventID,
@@ -145,6 +146,7 @@ public struct Waitlist: Sendable {
             guard let held = try await txn.record(Reservation.self, at: reservationKey)?.record else { return }
             switch held.status {
             case .held: try await held.endHold(.release, at: services.now, in: txn)
+            // This throws `payment-in-progress`.
             case .processing: try held.requireHold(at: held.made)
             case .paid, .expired, .released, .cancelled, .refunded: break
             }
