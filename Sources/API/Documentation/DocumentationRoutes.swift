@@ -42,7 +42,7 @@ package struct DocumentationRoutes: Sendable {
     }
 }
 
-/// The documentation of one capability's routes.
+/// The documentation of one group of routes.
 package struct APIChapter: Sendable {
     package let title: String
     package let about: String

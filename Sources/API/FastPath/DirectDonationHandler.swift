@@ -5,7 +5,8 @@ import HTTPTypes
 package import KVStore
 import NIOCore
 
-/// Handles donations on the fast path, without creating a task. See ``DirectHandler``.
+/// Handles donations from a wallet on the fast path, without creating a task. Donations by card take the router path.
+/// See ``DirectHandler``.
 ///
 ///     IDs, draft ──▶ one commit ──▶ committed: respond
 ///                            └────▶ otherwise: a task continues the same donation, as the route would
@@ -92,7 +93,8 @@ package final class DirectDonationHandler: Sendable {
         )
     }
 
-    /// Prepares the donation that the body requests. Returns nil if the body is invalid.
+    /// Prepares the donation that the body requests. Returns nil if the router path must handle it, for example because
+    /// the body is invalid or names a card.
     private func begin(_ request: DirectRequest, from donor: UserID) -> Donations.Begun? {
         guard let parsed = Self.read(request) else { return nil }
         return donations.begin(

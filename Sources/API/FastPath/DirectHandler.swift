@@ -98,7 +98,8 @@ struct DirectClient {
     /// The `Authorization` value that the next request is likely to repeat, including the trailing CRLF.
     var authorization: [UInt8] { token?.field ?? [] }
 
-    /// Returns the caller, or nil if authentication fails or would have to wait.
+    /// Returns the caller, or nil if authentication fails or would have to wait. A token's signature is never checked
+    /// here, so its first request on a node takes the router path.
     mutating func caller(_ request: DirectRequest, _ authentication: Authentication) -> Caller? {
         if !request.head.isCallerKnown {
             token = request.withBytes(request.head.authorization) { authentication.verified($0) }
@@ -106,7 +107,7 @@ struct DirectClient {
         return token.flatMap { authentication.known($0) }
     }
 
-    /// Returns whether the connection is within the namespace's share.
+    /// Counts the connection towards the namespace's share of connections. Returns false if that share is used up.
     func isAdmitted(to view: NamespaceView) -> Bool {
         guard let channel else { return false }
         return (try? view.admit(channel)) != nil

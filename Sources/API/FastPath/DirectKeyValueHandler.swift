@@ -5,7 +5,10 @@ import HTTPTypes
 package import KVService
 package import KVStore
 
-/// Handles single-key requests on the fast path, without creating a task. See ``DirectHandler``.
+/// Handles `GET` and `PUT` of a single key on the fast path, without creating a task. See ``DirectHandler``.
+///
+/// It serves `/v1/kv` to operator accounts with the admin role, and a namespace to its own API keys. The requests of
+/// all other callers are declined, not refused: they take the router path.
 ///
 /// A class, because it is large and shared by all connections.
 package final class DirectKeyValueHandler: Sendable {
@@ -105,7 +108,8 @@ package final class DirectKeyValueHandler: Sendable {
         return view.limited(to: key.prefix)
     }
 
-    /// Returns nil if the path is not that of a key. The key is still percent-encoded.
+    /// Returns nil if the path is not that of a key. `namespace` is nil for `/v1/kv`. The key begins at `keyStart` in
+    /// `path`, and is still percent-encoded.
     private func target(_ request: DirectRequest) -> (path: [UInt8], namespace: String?, keyStart: Int)? {
         request.withBytes(request.head.target) { path in
             if path.count > operatorRoot.count, path.starts(with: operatorRoot) {

@@ -4,7 +4,7 @@ import APIRequestHandling
 /// logged, so a proxy's headers are parsed on demand.
 struct DirectOrigin {
     private let peer: String?
-    /// Nil unless the peer is one of them.
+    /// The trusted proxies, or nil unless the peer is one of them.
     private let proxies: TrustedProxies?
     private var forwarded: String?
     private var forwardedFor: String?

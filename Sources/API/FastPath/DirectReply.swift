@@ -4,7 +4,7 @@ import KVService
 package import KVStore
 import NIOCore
 
-/// The state of a fast-path request that awaits its outcome.
+/// The state of a fast-path request that awaits its outcome. It has nothing to do with a donor's receipt.
 struct DirectReceipt {
     /// The metrics series that records the response.
     let series: RequestMetrics.Series

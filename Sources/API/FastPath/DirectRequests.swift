@@ -3,13 +3,13 @@ import APISiteServices
 package import NIOCore
 
 /// The fast path: serves the most frequent authenticated requests directly on the connection's event loop. These are
-/// unconditional `GET` and `PUT` of a single key, donations and positions. The request is parsed from the connection's
-/// bytes and the response is written as bytes, bypassing the HTTP parser, tasks and the router, which would dominate its
-/// cost. ``PlainHead`` defines which requests qualify, and ``DirectHandler`` handles them.
+/// unconditional `GET` and `PUT` of a single key, donations from a wallet, and positions. The request is parsed from
+/// the connection's bytes and the response is written as bytes, bypassing the HTTP parser, tasks and the router, which
+/// would dominate its cost. ``PlainHead`` defines which requests qualify, and ``DirectHandler`` handles them.
 ///
 /// All other requests take the router path: their bytes are forwarded unchanged to the HTTP parser and the routes. So
-/// does a request that does not arrive in one read, or that exceeds the memory budget. Clients cannot distinguish the
-/// two paths.
+/// does a request that does not arrive in one read, or that exceeds the memory budget. The response is the same on both
+/// paths, except that only the router path adds `Strict-Transport-Security`.
 ///
 /// Responses keep request order. While a fast-path request is in flight, later requests wait. While a request is in
 /// flight on the router path, later requests take that path too. A client that stops reading gets no further responses.
@@ -61,6 +61,7 @@ package final class DirectRequests: ChannelDuplexHandler, RemovableChannelHandle
     private var receipt: DirectReceipt?
     private var isResponding = false
     private var buffer = ByteBuffer()
+    /// Whether a `read()` was deferred, and must be passed on once the buffered input is processed.
     private var isReadDue = false
     /// Whether the next handlers are still owed a `channelReadComplete`.
     private var isCompletionDue = false
@@ -234,6 +235,7 @@ package final class DirectRequests: ChannelDuplexHandler, RemovableChannelHandle
 
     // MARK: Responses
 
+    /// Returns false if the handler declines the request, which must then take the router path.
     private func begin(_ request: DirectRequest, _ context: ChannelHandlerContext) -> Bool {
         let reply = DirectReply(self, on: context.eventLoop)
         guard let receipt = handler.begin(request, of: &client, reply) else { return false }

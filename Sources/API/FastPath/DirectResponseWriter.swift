@@ -6,8 +6,8 @@ package import Logging
 import NIOCore
 import NIOHTTP1
 
-/// Writes fast-path responses. Metrics, logs and bytes match those of the router path, except for the request ID and
-/// the date.
+/// Writes fast-path responses. Metrics, logs and bytes match those of the router path, except for the request ID, the
+/// date and the missing `Strict-Transport-Security`.
 ///
 /// A class, because it is large and shared by all connections.
 package final class DirectResponseWriter: Sendable {

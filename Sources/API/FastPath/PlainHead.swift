@@ -42,7 +42,7 @@ struct PlainHead {
     private(set) var isChunked = false
     /// False if a header requires special handling or is repeated.
     private(set) var isOrdinary = true
-    /// The offset of the body.
+    /// The offset of the body. During parsing, it is the position of the next byte to read.
     private(set) var end = 0
 
     /// Parses a head that starts at the first byte.
@@ -58,7 +58,8 @@ struct PlainHead {
         guard end <= Self.bytesLimit, !isChunked || bodyBytes == nil else { throw .unclear }
     }
 
-    /// Whether the response depends only on the path, the caller and the body.
+    /// Whether the request may take the fast path: it is an authorized `GET`, `PUT` or `POST` without a query, and
+    /// without a header that requires special handling.
     var isSimple: Bool { isOrdinary && !hasQuery && !authorization.isEmpty && method != .other }
 
     /// The length of the whole request, unless it is chunked.

@@ -25,6 +25,8 @@ package struct PositionReport: Sendable {
     }
 }
 
+/// `PUT /v1/users/me/position`, for any authenticated user. ``DirectPositionHandler`` serves most of these requests
+/// without the router, and shares this type's validation.
 package struct PositionRoutes: PlatformRouteGroup {
     package static let title = "Positions"
     package static let about = """

@@ -124,6 +124,7 @@ struct ConsoleAPIKeyPages: PlatformPageGroup {
             }
             let scopes = owner.choices[form.text("access") ?? ""]
             if scopes == nil { form.refuse("access", "Access", "Choose one.") }
+            // An operator account has no session. Every other admin has one.
             if scopes == [.backup], actor.session != nil {
                 form.refuse("access", "Access", "Only an operator can create this key: run galactl api-key create.")
             }

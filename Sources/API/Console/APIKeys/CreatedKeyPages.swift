@@ -4,7 +4,8 @@ import APISiteServices
 import APIStore
 import KVStore
 
-/// Lists and revokes a user's ``RemainingKeys``, also after the account is deleted.
+/// The console's page that lists and revokes the API keys that a user has created for a namespace or the cluster. These
+/// keys keep working when their creator is demoted, blocked or deleted; see ``RemainingKeys``.
 struct CreatedKeyPages: Sendable {
     let platform: Platform
     let keys: NamespaceAPIKeys

@@ -3,8 +3,8 @@ import KVStore
 package import Logging
 import ServiceLifecycle
 
-/// Runs on every node: follows the ledger's mode, starts reconciliation when it is due, and logs what operators must
-/// know.
+/// Runs on every node that has the site: follows the ledger's mode (test or live), starts reconciliation with the
+/// payment gateway when it is due, and logs what operators must know.
 ///
 /// Reconciliation is not a queued job, because a job that an operator drops would end it for good.
 package struct LedgerMonitor: Service {
@@ -86,8 +86,8 @@ package struct LedgerMonitor: Service {
             // Lets this node resolve incidents that were raised elsewhere, or before its restart.
             await platform.notifications.incidents.open()
         }
-        // A copy of the cluster, whose effects are off, must not reconcile: it would book the original's new payments
-        // as unmatched.
+        // No run starts while effects are held. A copy of the cluster must not reconcile: it would book the original's
+        // new payments as unmatched.
         guard try await platform.effects.setting().record.mode == .run,
             let count = try await reconciliation.runIfDue()?.differences.count
         else { return }

@@ -3,7 +3,8 @@ package import APISiteServices
 import HTTPTypes
 import KVStore
 
-/// The routes for the ledger's mode (test or live), and for accepting or writing off test money in a live ledger.
+/// The routes for the ledger's mode (test or live), and for accepting or writing off test money in a live ledger. That
+/// money consists of the top-ups that the built-in gateway made, for which no card was charged.
 package struct TestModeRoutes: PlatformRouteGroup {
     package static let title = "Test mode"
     package static let about = """
@@ -33,6 +34,7 @@ package struct TestModeRoutes: PlatformRouteGroup {
                 for: .admins,
                 reply: .value(Self.mode)
             ) { _ in
+                // If the ledger has money but no mode yet, this stores the mode of this node's gateway.
                 let stored = try await ledger.adoptEarlierData()
                 let hasMoney = stored == nil ? try await ledger.hasReceivedMoney() : true
                 return Mode(

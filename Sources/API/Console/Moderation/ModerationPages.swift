@@ -29,6 +29,7 @@ struct ModerationPages: PlatformPageGroup {
         let id: String
         let name: String
         let organizer: String
+        /// Nil while the event is open.
         let status: String?
         let unlisted: ListingNote?
     }
@@ -74,12 +75,14 @@ struct ModerationPages: PlatformPageGroup {
         let row: Row
         let owner: String
         let organization: String
+        /// Whether an admin has hidden this event in particular.
         let isHidden: Bool
         let isHiddenWithOrganization: Bool
         /// Whether the site lists only the events of approved organizers.
         let needsApproval: Bool
         let isApproved: Bool
         let isOpen: Bool
+        /// Whether the page offers to cancel the event, which is possible even after it is closed.
         let canEnd: Bool
         let hasTickets: Bool
     }

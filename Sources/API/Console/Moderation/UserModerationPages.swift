@@ -93,8 +93,11 @@ struct UserModerationPages: PlatformPageGroup {
         let name: String
         let email: String
         let isBlocked: Bool
+        /// Whether email to the user's address has bounced.
         let isBounced: Bool
+        /// The address of the page that lists the messages to the user.
         let messages: String
+        /// False for a guest.
         let hasAccount: Bool
         let hasAdminRole: Bool
         let hasSecondFactor: Bool
@@ -124,6 +127,7 @@ struct UserModerationPages: PlatformPageGroup {
         let user: UserID = try call.id("user")
         let actor: Actor = try call.actor()
         let endsRights = ["block", "remove-admin"].contains(call.form.text("step"))
+        // The user's API keys for namespaces and the cluster are not revoked. The admin is sent to their list instead.
         let keys = endsRights ? try await RemainingKeys.of(user, in: users.accounts, actor) : nil
         try await call.repeating {
             switch call.form.text("step") {

@@ -57,7 +57,7 @@ struct AdminQueue: Sendable {
         ]
     }
 
-    /// Returns a row for each queue that is not known to be empty.
+    /// Returns a row for each queue that is not known to be empty. A queue that cannot be read has the size `Unknown`.
     static func rows(of queues: [AdminQueue]) async -> [Row] {
         await withTaskGroup(of: (Int, Row?).self) { group in
             for (index, queue) in queues.enumerated() { group.addTask { (index, await queue.row()) } }

@@ -30,10 +30,12 @@ struct ClusterView: Sendable {
         let size: String
         let term: UInt64
         let committed: UInt64
+        /// The number of committed log entries that have not been applied yet.
         let behind: UInt64
     }
 
     let headline: String
+    /// The sentence below the headline.
     let lead: String
     /// The recommended action; nil if no node is down.
     let advice: String?
@@ -143,14 +145,17 @@ extension ClusterView.Node {
     }
 }
 
-/// A snapshot of this node's metrics. The current load is the difference between two snapshots.
+/// A sample of this node's counts of log entries and disk syncs. The current load is the difference between two
+/// samples.
 struct LoadSample: Sendable {
     private let at: ContinuousClock.Instant
     private let entries: Double
     private let syncs: (seconds: Double, count: Double)
 
     struct View: Hashable, Sendable {
+        /// Log entries per second.
         let entries: String
+        /// The mean duration of a sync of the log.
         let sync: String
     }
 

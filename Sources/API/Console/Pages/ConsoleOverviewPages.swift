@@ -2,7 +2,8 @@ import APIPageFramework
 import APISiteServices
 import APIStore
 
-/// The console's first page, and the page of this node's `galactl doctor` findings. Both work during an outage.
+/// The console's first page, and the page of this node's `galactl doctor` findings. Both work during an outage: they
+/// then use nothing that needs the store.
 struct ConsoleOverviewPages: PageGroup {
     /// How long the first page waits for checks that call a provider.
     private static let checksTimeout = Duration.seconds(3)
@@ -51,7 +52,7 @@ struct ConsoleOverviewPages: PageGroup {
             async let rows = AdminQueue.rows(of: queues)
             let results = await cache.current(timeout: Self.checksTimeout)
             let incidents = await platform.notifications.incidents.open()
-            // Each open incident is also a check.
+            // An open incident also appears as a check. Such checks are dropped, so that the page shows it once.
             checks += (results?.checks ?? []).filter { check in !incidents.contains { $0.name == check.name } }
             checks.removeAll { check in incidents.contains { $0.detail.contains(check.detail) } }
             view.checkedAt = results?.at.consoleText

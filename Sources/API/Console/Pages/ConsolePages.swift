@@ -39,6 +39,7 @@ struct ConsolePages: PageGroup {
         let now: ClusterView
         let load: LoadSample.View
         let time: String
+        /// Whether this node has a ledger to verify, even an empty one.
         let hasMoney: Bool
     }
 
@@ -107,6 +108,7 @@ struct ConsolePages: PageGroup {
 
     @Sendable private func drain(_ call: PageCall) async throws -> PageReply {
         do throws(ClusterOperationError) {
+            // The step `lead` ends the draining. Any other submission starts it.
             try await operations.setDraining(call.form.text("step") != "lead", node: Self.node(call))
         } catch {
             switch error {
@@ -143,7 +145,8 @@ struct ConsolePages: PageGroup {
         let warnings: [VerificationReport.Breach]
     }
 
-    /// Verifies the whole ledger. The duration grows with its size.
+    /// Verifies the site's records. The duration grows with their size. Unlike `POST /v1/verify`, this leaves out the
+    /// namespaces, and only this node's metrics keep the result.
     @Sendable private func verify(_ call: PageCall) async throws -> PageReply {
         guard let platform else { throw Problem.notFound() }
         let verification = Verification(platform.services.database, capabilities: platform.registry.capabilities)

@@ -6,7 +6,8 @@ import DomainDispatch
 import HTTPTypes
 import KVStore
 
-/// The console's equivalent of `galactl debt`.
+/// The console's equivalent of `galactl debt`. A debt is the negative balance of a wallet, a helper or an event. An
+/// admin settles all or part of it, by recording a repayment or by writing it off.
 struct DebtPages: PlatformPageGroup {
     private let services: Services
     private let debts: Debts
@@ -27,6 +28,7 @@ struct DebtPages: PlatformPageGroup {
         let link: String
         let debtor: String
         let amount: String
+        /// The currency's symbol or code.
         let sign: String
     }
 

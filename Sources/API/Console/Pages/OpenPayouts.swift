@@ -4,13 +4,14 @@ import APISiteServices
 ///
 /// Payouts have no index by status. A closed payout never reopens, so each scan remembers where the next scan can stop.
 actor OpenPayouts {
-    /// A payout's id is minted before its commit, so a new one can appear behind the most recent ones.
+    /// A payout's id is minted before its commit, so a new one can appear behind the most recent ones. `closedThrough`
+    /// therefore never moves to a payout that is younger than this.
     private static let commitMargin = Duration.hours(1)
 
     /// This payout and all older ones are closed.
     private(set) var closedThrough: PayoutID?
 
-    /// Returns all payouts with an open status, as one page.
+    /// Returns all payouts with the given status, newest first, as one page. The status must be an open one.
     func list(_ status: Payout.Status, of payouts: Payouts, at now: Instant) async throws -> Page<Payout> {
         let end = closedThrough
         var found: [Payout] = []

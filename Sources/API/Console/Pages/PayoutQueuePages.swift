@@ -4,7 +4,8 @@ import APISiteServices
 import HTTPTypes
 import KVStore
 
-/// The console's equivalent of `galactl payout`.
+/// The console's equivalent of `galactl payout`. An admin other than the requester approves or rejects a payout. An
+/// admin then makes the bank transfer outside Gala, and records it with the step `pay`, or its failure with `fail`.
 struct PayoutQueuePages: PlatformPageGroup {
     private let payouts: Payouts
     private let platform: Platform
@@ -78,10 +79,11 @@ struct PayoutQueuePages: PlatformPageGroup {
     private struct Details: Sendable {
         let row: Row
         let facts: [ConsoleFact]
-        /// Whether this admin requested the payout, and so may not approve it.
+        /// Whether this admin requested the payout, and so may neither approve nor reject it.
         let isOwn: Bool
         let canApprove: Bool
         let canPay: Bool
+        /// Whether a warning blocks approving and paying, unless the admin ticks the box that overrides it.
         let needsOverride: Bool
     }
 
@@ -144,6 +146,7 @@ struct PayoutQueuePages: PlatformPageGroup {
             decision.overrides = form.isTicked("override")
             return decision
         }
+        // This check does nothing unless the site requires a second factor of admins.
         if step == .approve || decision.overrides { try await sessions.requireSecondFactor(call.actor()) }
         do {
             try await call.repeating { _ = try await payouts.decide(id, decision) }

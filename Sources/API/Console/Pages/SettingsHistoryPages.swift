@@ -39,6 +39,7 @@ struct SettingsHistoryPages: SimplePageGroup {
         let when: String
         let author: String?
         let reason: String?
+        /// The version that a rollback restored. Nil for an ordinary change.
         let restored: String?
         let isCurrent: Bool
         var changes: [ChangeRow] = []

@@ -56,11 +56,13 @@ struct SettingsPages: PlatformPageGroup {
 
     private struct NodeRow: Sendable {
         let id: UInt64
+        /// The version of the configuration that the node has applied, as far as this node knows.
         let applied: Int
         let isCurrent: Bool
         let isDown: Bool
     }
 
+    /// Settings that only a node's options and file can set, with the reason.
     private struct StartupRow: Sendable {
         let names: String
         let reason: String

@@ -1,6 +1,7 @@
 import APISiteServices
 
-/// The latest results of this node's set-up checks. They call the payment provider, so a page view must not run them.
+/// The latest results of this node's set-up checks. They call the payment provider, so a page view runs them only if
+/// there are no results yet, or if these are older than `maxAge`.
 actor SetupCheckCache {
     struct Results: Sendable {
         let checks: [SetupCheck]

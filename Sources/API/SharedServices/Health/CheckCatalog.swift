@@ -17,7 +17,7 @@ package enum CheckCatalog {
         package let scope: Scope
         /// Whether a warning is an incident too. A later failure is then a new incident.
         package var includesWarnings = false
-        /// How many grace periods the problem must last.
+        /// How many of ``FindingMonitor``'s grace periods the problem must last before it becomes an incident.
         package var gracePeriods = 1
 
         package func kind(_ severity: Incident.Severity) -> Incident.Kind {
@@ -79,6 +79,7 @@ package enum CheckCatalog {
     ]
 
     /// Checks of the operator's choices, and of procedures that the operator has begun. They never become incidents.
+    /// This list does not decide what is in a response's `advice`; ``newSettings`` does.
     package static let advice = [
         "client-addresses", "common-passwords", "feature-level", "listing", "metrics", "namespace-waiting",
         "pooling", "ready-membership", "ready-restore", "second-factor", "site-owner", "test-money", "time-zones",
@@ -106,5 +107,6 @@ extension CheckCatalog.Rule {
     }
 }
 
-/// A route group whose checks call an external service, such as the payment gateway, and therefore run only on request.
+/// A route group whose checks call an external service, such as the payment gateway. The periodic search for incidents
+/// skips them, so they run only for `galactl doctor` and the console.
 package protocol ProbesProvider {}

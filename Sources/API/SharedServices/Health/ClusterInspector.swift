@@ -5,8 +5,8 @@ public protocol ClusterInspector: Sendable {
     /// Returns this node's view of the cluster.
     func report() async -> ClusterReport
 
-    /// Returns the readiness checks other than partition leadership: the node has started, is not shutting down, and
-    /// has free disk space.
+    /// Returns the readiness checks other than partition leadership, such as whether the node has started, is not
+    /// shutting down, and has free disk space.
     func readiness() async -> [ReadinessCheck]
 
     /// Returns the node's metrics, for `/metrics`.

@@ -8,7 +8,8 @@ package struct SetupCheck: Hashable, Sendable {
         case failed
     }
 
-    /// A stable name without spaces, such as `gateway-key`. ``CheckCatalog`` must list it.
+    /// A stable name without spaces, such as `gateway-key`. ``CheckCatalog`` must list it, unless the check only
+    /// repeats an open incident.
     package let name: String
     package let status: Status
     /// The finding and, unless it is ok, the remedy.

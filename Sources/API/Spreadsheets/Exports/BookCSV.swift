@@ -2,7 +2,8 @@ import APISiteServices
 import DomainQueries
 
 /// Writes the books as CSV. Each line is one row with a debit account, a credit account and a positive amount. The rows
-/// of opening and closing balances have only one account.
+/// of opening and closing balances have only one account, and exist only for the accounts whose balances are carried
+/// from one period to the next.
 struct BookCSV: BookEncoder {
     private static let columns = [
         "Booked on", "Date", "Kind", "Debit", "Debit code", "Credit", "Credit code", "Amount", "Currency", "Cause",

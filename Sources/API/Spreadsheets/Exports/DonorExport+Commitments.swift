@@ -2,7 +2,8 @@ import APISiteServices
 package import DomainCommitments
 
 extension DonorExport {
-    /// One row for each commitment that was not undone. The ids lead to the rows of the gifts' export.
+    /// Creates an export with one row for each commitment, a guest's promise at a paddle raise, that was not undone.
+    /// The ids lead to the rows of the gifts' export.
     package init(commitments statements: [CommitmentStatement]) {
         let header = [
             "Paddle", "Name", "Email", "Amount", "Currency", "Status", "Emails sent", "Donation ID", "Offline gift ID",

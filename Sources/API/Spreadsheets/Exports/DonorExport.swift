@@ -6,7 +6,10 @@ package import Hummingbird
 import KVStore
 import NIOCore
 
-/// A CSV download whose rows are read one page at a time: gifts, donors, receipts, promises or a Gift Aid claim.
+/// A CSV download whose rows are read one page at a time: gifts, donors, receipts, promises or a Gift Aid claim. The
+/// route or page that creates it decides who may read the rows.
+///
+/// The pages are read after the status 200 has been sent, so a read that fails for good cuts the download short.
 package struct DonorExport: Sendable {
     /// The number of attempts to read a page, a second apart, so that a download survives a change of leader.
     private static let attempts = 20
@@ -15,6 +18,7 @@ package struct DonorExport: Sendable {
 
     private let name: String
     private let header: [String]
+    /// Returns the rows after a cursor, which is nil for the first page. A nil cell is empty.
     private let read: @Sendable ([UInt8]?) async throws -> Page<[String?]>
 
     package init(name: String, header: [String], read: @escaping @Sendable ([UInt8]?) async throws -> Page<[String?]>) {

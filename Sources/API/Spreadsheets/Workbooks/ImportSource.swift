@@ -15,8 +15,10 @@ package struct ImportSource {
         return pool
     }()
 
+    /// The name of the workbook's sheet to import. If nil, ``Workbook`` chooses one.
     private let sheet: String?
-    /// Nil before the first call.
+    /// The text that is still to be returned: the beginning of a CSV file, or a converted workbook. Nil before the
+    /// first call.
     private var buffered: ArraySlice<UInt8>?
     private var hasEnded = false
     private var reservations: [MemoryBudget.Reservation] = []
@@ -32,6 +34,7 @@ package struct ImportSource {
     }
 
     private mutating func begin(_ read: () async throws -> [UInt8]?) async throws -> [UInt8] {
+        // An .xlsx workbook is a ZIP file. Anything that begins differently is passed on as CSV.
         let signature: [UInt8] = [0x50, 0x4B, 3, 4]
         var bytes: [UInt8] = []
         while let chunk = try await read() {

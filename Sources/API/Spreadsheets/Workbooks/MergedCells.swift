@@ -2,7 +2,8 @@ import APISiteServices
 
 /// Repeats the value of a merged cell in each row that it spans. A sheet stores it only in the first.
 ///
-/// An amount is never repeated: one gift beside two names would be booked twice.
+/// An amount is never repeated: one gift beside two names would be booked twice. A value with a digit counts as an
+/// amount, unless its column's header is known to name something else.
 struct MergedCells {
     private static let maxRanges = 1 << 20
 
@@ -18,7 +19,7 @@ struct MergedCells {
         ranges.append((column - 1, (rows[0] - 1)...(rows[1] - 1)))
     }
 
-    /// - Parameter csv: Has one line for each row of the sheet. Empty ones stay empty.
+    /// - Parameter csv: Has one line for each row of the sheet. Empty lines stay empty.
     func fill(_ csv: [UInt8], limitBytes: Int) throws -> [UInt8] {
         if ranges.isEmpty { return csv }
         let descriptive = ImportLayout.columnsWithoutAmounts(in: csv)

@@ -25,7 +25,7 @@ struct CellText {
     }
 }
 
-/// Writes the cells of a sheet as CSV.
+/// Converts the XML events of one sheet to CSV. Each row becomes one line, so control characters become spaces.
 struct SheetText {
     private static let maxRows = 1 << 20
 
@@ -40,6 +40,7 @@ struct SheetText {
     private var attributes: [String: String] = [:]
     private var text = CellText()
     private var merged = MergedCells()
+    /// The last column that has a value in any row, counted from 1.
     private(set) var width = 0
 
     init(_ tables: Workbook.Tables, limitBytes: Int) {
@@ -76,6 +77,7 @@ struct SheetText {
     private mutating func value() throws -> [UInt8] {
         let stored = text.take()
         if stored.isEmpty { return [] }
+        // The cell's type: `s` is the index of a shared string, `b` a Boolean, and `n` or none a number.
         switch attributes["t"] {
         case "s":
             guard let index = Int(String(decoding: stored, as: UTF8.self)),

@@ -47,7 +47,8 @@ struct Workbook {
         if let part = parts.first(where: { $0.type.hasSuffix("/sharedStrings") }) { try readStrings(part.path) }
     }
 
-    /// Returns the named sheet, or else the only one that has gifts.
+    /// Returns the named sheet as CSV. If `name` is nil, it returns the only visible sheet, or else the only one with
+    /// several columns, or else the only one whose header names an amount and a date.
     ///
     /// - Throws: `invalid` with the names of the sheets, if the caller must choose one.
     mutating func csv(ofSheet name: String?) throws -> [UInt8] {

@@ -3,6 +3,8 @@ package import APISharedServices
 import HTTPTypes
 import KVService
 
+/// `/v1/api-keys`: creates, lists and revokes API keys. The routes admit any user, and ``APIKeys`` decides who may
+/// manage a key: an admin, or a manager of the key's organization.
 package struct APIKeyRoutes: CoreRouteGroup {
     package static let title = "API keys"
     package static let about = """

@@ -2,8 +2,11 @@ import APIRequestHandling
 package import APISharedServices
 import KVService
 
-/// The API keys of namespaces, for routes and pages. Keys of deleted namespaces are hidden, and removed with the next
-/// creation.
+/// Combines ``APIKeys`` with the list of namespaces, for routes and pages. It creates the keys of namespaces, and reads
+/// and revokes keys of any owner.
+///
+/// A key whose namespace was deleted is an orphan. Orphans are hidden, and are removed when a key is next created for
+/// any namespace.
 package struct NamespaceAPIKeys: Sendable {
     package static let prefixBytes = ServiceLimits.prefixBytes
 
@@ -37,7 +40,7 @@ package struct NamespaceAPIKeys: Sendable {
         revocations?.note(revocation)
     }
 
-    /// Returns the keys of all namespaces and organizations.
+    /// Returns the keys of all namespaces, all organizations and the cluster. Requires an admin.
     func listAll(_ page: PageRequest, _ actor: Actor) async throws -> Page<APIKey> {
         try await withoutOrphans(platform.apiKeys.list(of: nil, page, actor))
     }

@@ -2,8 +2,8 @@ import APISharedServices
 import DomainBackup
 import KVStore
 
-/// The findings of `galactl doctor`. Those about backups are warnings, because the cluster itself works: its repairs
-/// wait for `doctor` to pass.
+/// The findings of `galactl doctor` about backups and the latest verification. A problem with a backup is only a
+/// warning, because the cluster itself works and an operator who repairs it waits for `doctor` to pass.
 extension BackupMonitor.Reading {
     var checks: [SetupCheck] { [backupCheck] + destinationChecks + [verificationCheck].compactMap { $0 } }
 

@@ -14,16 +14,20 @@ package final class BackupMonitor: Service {
         let now: Timestamp
         let latest: LatestBackup?
         let destinations: [BackupDestination]
+        /// Whether outbound calls, such as emails and webhook requests, are paused.
         let holdsEffects: Bool
+        /// Nil unless a verification has failed and no later one has passed.
         let failure: FailedVerification?
         /// The time of a recovery after which payouts are still held.
         let unverifiedSince: Instant?
+        /// The time of the latest recovery from the loss of a majority, or zero if there was none.
         let recoveredAt: Timestamp
 
         /// The timestamp of the latest backup, if the cluster still has all of its writes.
         var base: Timestamp? { latest.flatMap { $0.timestamp >= recoveredAt ? $0.timestamp : nil } }
 
-        /// The only record that the continuous backup of an earlier release knows.
+        /// The record of the destination with the empty id, unless a restore or a recovery has ended its history. The
+        /// continuous backup of an earlier release knows no other destination.
         var follower: ContinuousBackupRecord? { destinations.first { $0.record.id.isEmpty && $0.continues }?.record }
 
         /// How far the worst destination is behind; nil if none is expected.
@@ -64,7 +68,8 @@ package final class BackupMonitor: Service {
         }
     }
 
-    /// Also stores a recovery that this node took part in: the request that began it may not have seen it end.
+    /// Reads the records, and raises or resolves incidents. It first stores any recovery that this node took part in,
+    /// because the request that began the recovery may not have seen it end.
     func refresh() async throws {
         let recovery = services.database.recoveredAt
         if recovery > .zero {

@@ -7,7 +7,10 @@ import Hummingbird
 import KVStore
 import NIOCore
 
-/// The routes behind `galactl backup`.
+/// The routes behind `galactl backup`. `galactl` reads the store's rows page by page, and stores them itself.
+///
+/// Although the routes are declared for admins, they refuse a user with the admin role: only operator accounts may call
+/// them. An API key with the scope `backup` may call the routes for backups, but not those for a restore.
 package struct BackupRoutes: CoreRouteGroup {
     static let title = "Backup"
     static let about = """
@@ -330,6 +333,8 @@ package struct BackupRoutes: CoreRouteGroup {
 
     // MARK: Requests
 
+    /// Refuses a user's session. The route's `.admins` has already refused everybody else except operator accounts and
+    /// permitted API keys, and neither has a session.
     @inline(never)
     static func requireOperator(_ context: APIContext) throws(Problem) {
         guard context.caller?.session != nil else { return }

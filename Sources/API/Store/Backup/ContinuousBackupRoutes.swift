@@ -6,7 +6,10 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// The routes behind `galactl backup follow`.
+/// The routes behind `galactl backup follow`, and those that manage its destinations and record drills.
+///
+/// Here a follower is not a Raft replica, but the `galactl` process that copies changes to one destination. A drill is
+/// a trial restore. Operator accounts and API keys with the scope `backup` may call the routes.
 struct ContinuousBackupRoutes: Sendable {
     static let problems = [replaced, tooMany, noDestination]
 
@@ -23,7 +26,10 @@ struct ContinuousBackupRoutes: Sendable {
 
     private struct Progress: Sendable {
         let record: ContinuousBackupRecord
+        /// The checkpoint that the follower expects to replace, or nil if it expects none. If the cluster has another
+        /// one, the report fails with `follower-replaced`.
         let previous: Timestamp?
+        /// Whether the cluster is behind the destination, as after a start from an old disk image.
         let isBehind: Bool
     }
 
@@ -117,7 +123,7 @@ struct ContinuousBackupRoutes: Sendable {
         guard record.restorable <= record.checkpoint else {
             throw Problem.invalid(pointer: "/restorable", "must not be after the checkpoint")
         }
-        // First, because the new record erases the evidence.
+        // The hold comes first, because the new record erases the evidence that the cluster was behind.
         if progress.isBehind {
             try await effects.hold("The continuous backup has later data: this cluster was started from an older copy.")
         }

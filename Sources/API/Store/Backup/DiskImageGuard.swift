@@ -3,13 +3,15 @@ import DomainBackup
 import KVStore
 import ServiceLifecycle
 
-/// Runs the jobs, but after a long stop, delays their outbound calls until a continuous backup has reported.
+/// Runs this node's jobs. If the cluster has a continuous backup and the node starts after a long stop, the guard
+/// delays the jobs' outbound calls until the backup has reported, for about a minute at most.
 ///
-/// Only a continuous backup can tell an old disk image from a machine that was off: its history is ahead of the image,
-/// and its first report then holds the effects. The delay is limited, because a failed backup must not stop the site's
-/// mail.
+/// A cluster that was started from an old disk image would send its emails again. Only a continuous backup can tell
+/// such an image from a machine that was off: its history is ahead of the image, and its first report then holds the
+/// effects. The delay is limited, because a failed backup must not stop the site's mail.
 package struct DiskImageGuard: Service {
-    /// An ordinary restart takes less.
+    /// If the newest checkpoint is older than this at startup, the data may be an image. An ordinary restart takes
+    /// less.
     private static let minSilence = Duration.minutes(2)
     private static let maxDelaySeconds = 60
 
@@ -27,6 +29,7 @@ package struct DiskImageGuard: Service {
     }
 
     package func run() async throws {
+        // If the checkpoints cannot be read, the calls are paused too.
         let first = try? await checkpoints()
         if let first, !mayBeImage(first) { return try await jobs.run() }
         await jobs.workers.setCallsPaused(true)

@@ -67,7 +67,10 @@ package final class RestoreGate: Sendable {
     }
 }
 
-/// Serves only monitoring and operators while the gate is closed. The fast paths decline all requests meanwhile.
+/// Refuses most requests with 503 while the gate is closed. The fast paths decline all requests meanwhile.
+///
+/// During a restore, only `servedPaths` and an operator's login pass. While the state is still unknown, diagnostic
+/// reads pass too, and any other request first makes the node read the state.
 package struct RestoreMiddleware: RouterMiddleware {
     package typealias Context = APIContext
 

@@ -67,6 +67,7 @@ package struct ClockRoutes: CoreRouteGroup {
         return [Self.check(report)]
     }
 
+    /// A skew is how far a node's clock is ahead of cluster time, in milliseconds. Cluster time follows the median.
     static func check(_ report: ClockReport) -> SetupCheck {
         let median = report.medianSkew
         let shown = day(Int64(report.time.milliseconds) + median)

@@ -16,11 +16,13 @@ extension ClusterRoutes {
         return try await add(try Self.origin(of: request, body.buffer), request)
     }
 
+    /// Declares the node in the path gone for good, and returns a new node with its addresses.
     func replace(_ request: Request, _ context: APIContext) async throws -> Response {
         try await add(.replacing(try id(context)), request)
     }
 
-    /// Returns 204 once the order is recorded. `/v1/cluster` shows its progress.
+    /// Starts to decommission a node or, if `isLeaving` is false, cancels that. Returns 204 once the order is recorded.
+    /// `/v1/cluster` shows its progress.
     func decommission(_ request: Request, _ context: APIContext, _ isLeaving: Bool) async throws -> Response {
         let node = try id(context)
         try await perform(request) { () throws(ClusterOperationError) in
@@ -67,7 +69,8 @@ extension ClusterRoutes {
         return !host.isEmpty && host.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || marks.contains($0)) }
     }
 
-    /// The FNV-1a hash of the order and its `Idempotency-Key`, or a random number if there is no key.
+    /// Returns the number by which the cluster recognizes a repeated order, so that it adds only one node: the FNV-1a
+    /// hash of the order and its `Idempotency-Key`, or a random number if there is no key.
     private static func ticket(of request: Request, _ origin: NewNode.Origin) -> UInt64 {
         guard let key = request.headers[.idempotencyKey] else { return .random(in: .min ... .max) }
         let order =

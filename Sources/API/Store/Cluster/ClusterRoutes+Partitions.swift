@@ -18,7 +18,7 @@ extension ClusterRoutes {
         return Self.response(pair)
     }
 
-    /// Returns the two partitions, once the order is recorded.
+    /// Starts to merge a partition with its right neighbour. Returns the two partitions, once the order is recorded.
     func merge(_ request: Request, _ context: APIContext) async throws -> Response {
         let partition = try id(context)
         let pair = try await perform(request) { () throws(ClusterOperationError) in
@@ -27,7 +27,7 @@ extension ClusterRoutes {
         return Self.response(pair)
     }
 
-    /// Returns the two partitions of the change, once the order is recorded.
+    /// Starts to undo an unfinished split or merge. Returns its two partitions, once the order is recorded.
     func abandon(_ request: Request, _ context: APIContext) async throws -> Response {
         let partition = try id(context)
         let pair = try await perform(request) { () throws(ClusterOperationError) in

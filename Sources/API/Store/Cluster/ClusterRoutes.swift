@@ -4,8 +4,8 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// `/v1/cluster`: cluster status and administration. Restricted to operators, because it reveals addresses and key
-/// placement.
+/// `/v1/cluster`: cluster status and administration. Even the status is restricted to admins and to API keys of the
+/// cluster, because it reveals addresses and key placement. ``OperatorOperations`` declares the keys' scopes.
 package struct ClusterRoutes: Sendable {
     package let inspector: any ClusterInspector
     let cluster: any ClusterOperator
@@ -88,7 +88,8 @@ package struct ClusterRoutes: Sendable {
         return Response(status: .noContent)
     }
 
-    /// Returns 204 once the cluster is at the newest feature level, even if it already was.
+    /// Raises the cluster's feature level to the newest one, and succeeds if it is there already. `?lost=` names nodes
+    /// that are down for good.
     private func finalizeUpgrade(_ request: Request, _ context: APIContext) async throws -> Response {
         let lost = try Self.lostNodes(request)
         try await perform(request) { () throws(ClusterOperationError) in

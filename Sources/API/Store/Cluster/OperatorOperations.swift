@@ -2,7 +2,9 @@ import APIRequestHandling
 import APISharedServices
 import HTTPTypes
 
-/// Documents the operator routes, which are implemented separately.
+/// Documents the routes of ``HealthRoutes``, ``ClusterRoutes`` and ``VerificationRoutes``, which are added to the
+/// router separately. The scopes that are declared here decide which API keys may call them. The access `.nobody` means
+/// that a route needs no token.
 package struct OperatorOperations: CoreRouteGroup {
     static let title = "Operation"
     static let about = "Cluster administration and monitoring."

@@ -75,6 +75,7 @@ package struct ConfigRoutes: CoreRouteGroup {
                 reply: .recorded(ConfigSchemas.rollback, statuses: [200]),
                 problems: [.upgradeNotFinished]
             ) { call in
+                // Settings with a ``SettingHook`` keep their values.
                 try await store.rollBack(
                     to: call.body.version,
                     by: ConfigurationAuthor(call.context.optionalUser, comment: call.body.comment),
@@ -135,7 +136,8 @@ package struct ConfigRoutes: CoreRouteGroup {
 
     private static func name(in context: APIContext) -> String { context.parameters.get("name") ?? "" }
 
-    /// Such a setting has no entity tag, so asking for `If-Match` first would mislead.
+    /// Refuses a setting that only a node's options and file can set. The check runs first, because such a setting has
+    /// no entity tag, and asking for `If-Match` would mislead.
     @Sendable private static func requireDynamic(_ context: APIContext) throws {
         if let refusal = StartupSettings.refusal(for: name(in: context)) { throw refusal }
     }

@@ -4,13 +4,15 @@ import HTTPTypes
 package import Hummingbird
 import KVStore
 
-/// Makes a request wait for the cluster's configuration if this node has not read it since it started.
+/// Makes a request wait for the cluster's configuration if this node has not read it since it started. If the read
+/// fails, the request gets a 503.
 ///
 /// Otherwise a restarted node would briefly serve with the values in its own file.
 package struct ConfigurationGate: RouterMiddleware {
     package typealias Context = APIContext
 
-    /// What operators need in order to find out why the store cannot be read.
+    /// The paths that never wait, with everything below them. Operators need them to find out why the store cannot be
+    /// read.
     private static let exemptPaths = [
         "/livez", "/readyz", "/metrics", "/v1/cluster", "/v1/kv", "/v1/kv-transactions", "/v1/sessions", "/.well-known",
         "/docs", "/openapi.json", "/assets", "/sign-in", "/console", "/v1/restore",

@@ -4,7 +4,8 @@ import KVStore
 import ServiceLifecycle
 
 /// Finds nodes that differ in who can log in. Each node stores its ``AccessSettings`` when they change, and compares
-/// its own with those of the other running nodes.
+/// its own with those of the other running nodes. A difference is a warning of `galactl doctor`; nothing is refused or
+/// synchronized.
 package struct AccessComparison: Service {
     private static let level: FeatureLevel = 7
 

@@ -36,7 +36,8 @@ package struct HealthRoutes: Sendable {
         self.groups = groups
     }
 
-    /// - Parameter operators: The routes that require an admin's token, if `/metrics` is one of them.
+    /// - Parameter operators: The scope that requires an admin's token or a permitted API key. Nil makes `/metrics`
+    ///   public. `/livez` and `/readyz` are always public.
     package func add(to router: RouteScope, operators: RouteScope?) {
         router.resource("/livez", [.get: { try Self.refusal($0, $1) ?? .text("ok\n") }])
         router.resource("/readyz", [.get: ready])
@@ -44,7 +45,8 @@ package struct HealthRoutes: Sendable {
         operators.resource("/metrics", [.get: metrics])
     }
 
-    /// With `?client=ADDRESS`, a proxy finds out whether this node believes the address that it forwards.
+    /// Returns a 403 if `?client=ADDRESS` differs from the client's address as this node sees it, and otherwise nil. A
+    /// proxy thereby finds out whether this node believes the address that it forwards.
     private static func refusal(_ request: Request, _ context: APIContext) throws -> Response? {
         guard let expected = try Query(of: request).text("client"), expected != context.remoteAddress else {
             return nil

@@ -52,7 +52,7 @@ package struct SetupRoutes {
 }
 
 extension CorePlatform {
-    /// Runs all set-up checks. Some of them call external services.
+    /// Runs the set-up checks of the platform and of `groups`. Some of them call external services.
     package func setupChecks(of groups: [any RouteChapter], hasSite: Bool) async -> [SetupCheck] {
         var checks = await siteHooks.setupChecks(hasSite: hasSite) + accessChecks
         for group in groups { checks += await group.setupChecks() }

@@ -4,7 +4,8 @@ import Logging
 import NIOConcurrencyHelpers
 public import ServiceLifecycle
 
-/// Runs the rounds of ``Maintenance`` until graceful shutdown, and logs their errors.
+/// Runs the rounds of ``Maintenance`` until graceful shutdown, and logs their errors. Every node runs this service, but
+/// only the node that holds the maintenance lease performs the tasks.
 public final class MaintenanceService: Service {
     private let maintenance: NIOLockedValueBox<Maintenance>
 

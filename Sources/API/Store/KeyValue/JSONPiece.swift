@@ -3,20 +3,19 @@ import APISharedServices
 import Hummingbird
 import NIOCore
 
-/// A piece of a JSON text that is generated while it is sent. Values are not copied, so a slow client holds only one part
-/// of the text.
+/// A piece of a JSON text that is generated while it is sent. Values are not copied, so a slow client holds only one
+/// part of the text.
 enum JSONPiece: Sendable {
+    /// A JSON value. `after` is the markup that comes before it, such as a comma.
     case text(JSON, after: StaticString)
     case markup(String)
-    /// Without quotes.
+    /// Bytes to write in base64, without quotes.
     case base64(ArraySlice<UInt8>)
 
     /// A multiple of three, so that the base64 of the pieces concatenates to that of the whole.
     private static let valueBytes = 24 << 10
 
-    /// Returns the members of a key's object, without its braces.
-    ///
-    /// - Parameter version: Nil for a deletion.
+    /// Returns the members of a key's object, without its braces. A nil `value` or `version` is left out.
     static func members(key: [UInt8], value: ArraySlice<UInt8>?, version: String?, isCounter: Bool) -> [JSONPiece] {
         let key = JSON.key(key)
         var pieces: [JSONPiece] = [.text(.string(key.name), after: ""), .text(key.value, after: ":")]

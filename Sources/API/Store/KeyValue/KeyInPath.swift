@@ -23,7 +23,8 @@ package enum KeyInPath {
         return try key(encoded: text)
     }
 
-    /// Returns the path after `/v1/namespaces/{namespace}/{collection}/`, or nil if it has only slashes.
+    /// Returns the key or lock name after `/v1/namespaces/{namespace}/{collection}/`, percent-decoded, or nil if that
+    /// part has only slashes.
     static func name(inNamespace path: String) throws(Problem) -> [UInt8]? {
         let slash = UInt8(ascii: "/")
         var rest = path.utf8[...]

@@ -4,7 +4,8 @@ import HTTPTypes
 import KVService
 import KVStore
 
-/// Documents the key-value routes, which are implemented separately.
+/// Documents ``KeyValueRoutes`` and ``TransactionRoutes``, which are added to the router separately.
+/// ``NamespaceRoutes`` builds its own operations from the static functions.
 package struct KeyValueOperations: CoreRouteGroup {
     static let title = "Keys"
     static let about = """

@@ -14,6 +14,7 @@ import NIOCore
 /// A page can be several megabytes. The raw values count against the memory budget, and the JSON is generated
 /// incrementally.
 struct KeyValuePageResponse: Sendable {
+    /// `value` is nil if only keys were requested. The item then has `valueBytes`, the value's length, instead.
     private let entries: [(key: [UInt8], value: [UInt8]?, valueBytes: Int, version: String, isCounter: Bool)]
     /// The members after the items.
     var members: JSON.Members

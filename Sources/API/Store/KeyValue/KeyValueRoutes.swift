@@ -5,7 +5,9 @@ import KVService
 package import KVStore
 import NIOCore
 
-/// `/v1/kv`: direct access to the store, for operators. Values are raw bytes, and versions are entity tags.
+/// `/v1/kv`: reads and writes the operators' keys, a key space apart from the site's records and from the namespaces.
+/// Operator accounts and other admins may call it, but API keys may not. Values are raw bytes, and versions are entity
+/// tags.
 package struct KeyValueRoutes: Sendable {
     let store: any KeyValueService
     package let bodies: RequestBodies
@@ -106,7 +108,8 @@ package struct KeyValueRoutes: Sendable {
         return try KeyValuePageResponse(page).response(in: bodies.budget)
     }
 
-    /// Returns the database if the query has one of the parameters that need it.
+    /// Returns the database if the query has one of the parameters that need it, or nil if `store` can serve the
+    /// request.
     private func database(for query: Query, if names: [String]) throws(Problem) -> Database? {
         guard let name = names.first(where: query.contains) else { return nil }
         guard let database, try consistency(query) == .linearizable else {

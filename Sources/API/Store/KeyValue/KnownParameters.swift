@@ -3,7 +3,8 @@ import HTTPTypes
 import Hummingbird
 
 /// Refuses a query parameter that a key-value route would ignore although it was probably meant to have an effect: one
-/// that resembles one of the route's own, or that belongs to another route. Others, such as a cache buster, are ignored.
+/// that resembles one of the route's own, or that belongs to another route. Others, such as a cache buster, are
+/// ignored, except by the deletion of a range, which refuses every unknown parameter.
 struct KnownParameters: Sendable {
     /// Ignoring one of these would change what a request does.
     private static let ofOtherRoutes: Set = [
@@ -23,7 +24,7 @@ struct KnownParameters: Sendable {
         names =
             operation.query.map(\.name) + (operation.isPage ? ["limit", "cursor"] : [])
             + (operation.acceptsTimestamp ? ["at"] : [])
-        // A bound that is lost deletes more keys.
+        // A misspelled bound that was ignored would widen the range, and so delete more keys.
         refusesAllOthers = operation.method == .delete && names.contains("prefix")
     }
 

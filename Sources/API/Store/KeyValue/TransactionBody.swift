@@ -15,7 +15,8 @@ import NIOCore
 ///      "adds"?:   [{"key", "delta", "floor"?, "ceiling"?}],
 ///      "deadlineMs"?: 5000}
 struct TransactionBody {
-    /// The client's id. The request of a transaction that writes always has one, so that its outcome can be looked up.
+    /// The id that the client sent, if any. Without one, a transaction that writes gets a generated id in `request`, so
+    /// that its outcome can be looked up.
     let id: String?
     private(set) var request = TransactionRequest()
     private let hasLeases: Bool

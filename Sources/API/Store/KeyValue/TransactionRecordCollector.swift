@@ -2,7 +2,7 @@ import APISharedServices
 import KVService
 import KVStore
 
-/// Removes the expired records of operators' transactions.
+/// Removes the expired outcomes of `/v1/kv/transactions`. ``MaintenanceService`` runs it, one page at a time.
 struct TransactionRecordCollector: Sendable {
     /// The minimum retention, during which an ID can be retried safely.
     static let kept = RequestGarbageCollector.kept

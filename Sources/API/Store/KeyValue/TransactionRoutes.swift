@@ -35,7 +35,7 @@ package struct TransactionRoutes: Sendable {
 }
 
 extension KeyStore {
-    /// Of a transaction or an import. It has space for the largest value in base64.
+    /// The size limit for the body of a transaction or an import. It has space for the largest value in base64.
     var maxBodyBytes: Int { 2 * max(maxValueBytes, KeyValueLimits.valueBytes) }
 }
 
@@ -52,7 +52,11 @@ struct TransactionEndpoint: Sendable {
         self.bodies = bodies
     }
 
-    /// - Parameter authorize: Throws if the caller may not send the transaction.
+    /// - Parameters:
+    ///   - hasLeases: True in a namespace, where the body may name leases, locks and TTLs, and the response marks
+    ///     counters among its `reads`.
+    ///   - idSeconds: How long the outcome is kept. Nil means the default.
+    ///   - authorize: Throws if the caller may not send the transaction.
     func commit(
         _ http: Request,
         hasLeases: Bool,
@@ -67,6 +71,7 @@ struct TransactionEndpoint: Sendable {
         try authorize(request)
         // Nothing may fail after the commit: a 503 would make the client repeat a transaction that has taken effect.
         var reservation: MemoryBudget.Reservation?
+        // `execute` therefore reports the size of its reads first, and the response's memory is reserved then.
         let overhead =
             request.reads.reduce(256) { $0 + 96 + 5 * $1.count } + request.rangeReads.reduce(0) { $0 + 64 * $1.limit }
         do {

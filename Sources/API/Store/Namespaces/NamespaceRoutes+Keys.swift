@@ -6,7 +6,8 @@ import KVService
 import KVStore
 import NIOCore
 
-/// Keys and transactions. They behave like those of `/v1/kv`.
+/// A namespace's keys and transactions. They behave like those of `/v1/kv`, and add leases, TTLs and the deletion of a
+/// range. Admins may call them, and API keys with one of the scopes that are passed to `scoped`.
 extension NamespaceRoutes {
     var keyRoutes: [Route] {
         let keys = Self.root + "/kv"
@@ -141,7 +142,7 @@ extension NamespaceRoutes {
         let idSeconds = try Query(of: request).seconds("idSeconds", in: ServiceLimits.idSeconds)
         return try await endpoint(view).commit(request, hasLeases: true, idSeconds: idSeconds) { transaction in
             guard let scopes = context.caller?.key?.scopes else { return }
-            // A failed check of a range names a key.
+            // A check of a range counts as a read, because its failure names a key.
             let reads = transaction.hasReads || !transaction.rangeChecks.isEmpty
             guard scopes.contains(.read) || !reads, scopes.contains(.write) || !transaction.hasWrites else {
                 throw Problem.forbidden

@@ -6,6 +6,8 @@ import KVService
 import KVStore
 import ServiceLifecycle
 
+/// A namespace's leases and locks. Admins may call these routes, and API keys with the scope that is passed to
+/// `scoped`.
 extension NamespaceRoutes {
     private static let leaseTexts = texts.merging(["lease": KeySchemas.number]) { first, _ in first }
     private static let lockTexts = texts.merging(["lock": .string(length: ServiceLimits.lockNameBytes)]) { first, _ in
@@ -179,7 +181,7 @@ extension NamespaceRoutes {
         }
     }
 
-    /// Waits for a lock, for as long as the caller's token is valid.
+    /// Waits for a lock for up to `body.wait`. The wait ends early if the caller's access token or API key ends.
     private func waitForLock(_ name: [UInt8], _ body: LockBody, _ context: APIContext) async throws -> LockRequest {
         let view = try await open(context)
         do {

@@ -9,9 +9,10 @@ extension NamespaceRoutes {
     private static let refusalTimeout = TimeAmount.seconds(1)
 
     /// Runs a route within the shares of connections and memory of its API key's namespace. Administrators are not
-    /// counted, so they can inspect a namespace that has used up its shares.
+    /// counted here, so they can connect to a namespace that has used up its share of connections.
     ///
-    /// - Parameter isRenewal: A renewal is served on any connection.
+    /// - Parameter isRenewal: Whether the request renews a lease. It is served even on a connection beyond the share,
+    ///   which is then closed.
     func withinShares(
         _ request: Request,
         _ context: APIContext,
@@ -33,7 +34,8 @@ extension NamespaceRoutes {
             response.headers[.connection] = "close"
             return response
         }
-        // The other methods of leases and locks are small, and must work when the memory is used up.
+        // Only a GET takes the namespace's memory here. The other methods of leases and locks are small, and must work
+        // when that memory is used up. The routes for keys ignore `dependencies`, and always take it.
         let own = request.method == .get ? RouteDependencies(bodies: view.bodies, timestamps: timestamps) : dependencies
         return try await respond(own)
     }

@@ -5,7 +5,8 @@ import Hummingbird
 import KVService
 import KVStore
 
-/// Export, import and revert. Each request handles one page.
+/// The export, import and revert of a namespace's keys. Each request handles one page. Admins may call these routes,
+/// and API keys with the scope that is passed to `scoped`.
 extension NamespaceRoutes {
     private static let bodyBytesLimit = 2 << 20
     private static let changes = KeySchemas.required(
@@ -101,6 +102,7 @@ extension NamespaceRoutes {
         for (index, value) in try members.array("items").enumerated() {
             var element = try members.element(value, of: "items", at: index)
             items.append((try element.key(), try Self.content(&element, maxBytes: view.maxValueBytes)))
+            // An exported item has its version, which is accepted and ignored.
             _ = try element.timestamp("version")
             try element.end()
         }
@@ -123,7 +125,7 @@ extension NamespaceRoutes {
     }
 
     private func revert(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
-        // The response names keys, and the request copies values.
+        // An API key needs `read` besides `write`, because the response names keys and the request copies values.
         guard context.caller?.key?.scopes.contains(.read) != false else { throw Problem.forbidden }
         var members = try BodyMembers(of: request, try await view.bodies.read(request, limitBytes: 64 << 10).buffer)
         let time = try members.string("at", bytes: 1...64)

@@ -9,8 +9,8 @@ import ServiceLifecycle
 
 /// A watch, as a long poll or as server-sent events.
 ///
-/// A stream reads the next writes only when the client has taken the previous ones, so nothing queues for a slow client.
-/// One that stops reading is disconnected like any other, and resumes from its last event.
+/// A stream reads the next writes only when the client has taken the previous ones, so nothing queues for a slow
+/// client. A client that stops reading is disconnected like any other, and resumes from its last event.
 extension NamespaceRoutes {
     /// How long an idle watch outlives its API key. Nothing is sent after the revocation is known.
     private static let revocationInterval = Duration.seconds(2)
@@ -101,7 +101,8 @@ extension NamespaceRoutes {
         return KeySelection(key: key)
     }
 
-    /// Waits for the next writes, for as long as the caller's token is valid.
+    /// Waits up to `wait` for the next writes, and returns an empty page if there are none. It throws once the caller's
+    /// access token or API key has ended.
     private func next(of watch: inout Watch, wait: Duration, _ context: APIContext) async throws -> WatchPage {
         let deadline = ContinuousClock.now + wait
         var left = wait

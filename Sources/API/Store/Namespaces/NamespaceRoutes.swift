@@ -5,7 +5,11 @@ import Hummingbird
 import KVService
 import KVStore
 
-/// `/v1/namespaces`: the key-value service for applications.
+/// `/v1/namespaces`: the key-value service for applications. This file has the administration of namespaces and the
+/// helpers of all their routes; the extensions have the keys, watches, leases, locks and transfers.
+///
+/// Every route is declared for admins. `scoped` also opens a route to API keys, and `open` confines such a key to its
+/// own namespace and prefix.
 package struct NamespaceRoutes: CoreRouteGroup {
     static let title = "Namespaces"
     static let about = """
@@ -48,7 +52,8 @@ package struct NamespaceRoutes: CoreRouteGroup {
     func open(_ context: APIContext) async throws -> NamespaceView {
         let name = context.parameters.get("namespace") ?? ""
         guard let key = context.caller?.key else { return try await service.open(name) }
-        // A key learns nothing of other names, and asking for them reads nothing.
+        // An API key gets the same 403 for every other name, whether or not that namespace exists. The store is not
+        // read if the cache shows that the key's namespace has another name.
         var view = service.cached(name)
         if view == nil,
             service.lastViews.first(where: { $0.namespace.id.rawValue == key.namespace })?.namespace.name ?? name

@@ -9,7 +9,8 @@ struct WatchResponse: Sendable {
     private let shared: SharedCommits
     private let next: WatchCursor
 
-    /// - Parameter page: With values in their envelopes, because removing those would copy the values.
+    /// - Parameter page: In a namespace with key metadata, each value still begins with its envelope, which holds that
+    ///   metadata. The envelope is skipped when the text is written, because removing it earlier would copy the value.
     init(_ page: WatchPage, of view: NamespaceView) throws {
         self.view = view
         shared = try view.shares.share(page.commits)

@@ -2,7 +2,7 @@ import APIRequestHandling
 package import APISharedServices
 import NIOConcurrencyHelpers
 
-/// The result of this node's latest ledger verification, for monitoring.
+/// The result of this node's latest verification, for `/metrics`. It is kept only in memory.
 package final class VerificationResult: Sendable {
     private let last = NIOLockedValueBox<VerificationReport?>(nil)
 

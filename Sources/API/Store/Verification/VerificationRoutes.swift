@@ -7,8 +7,8 @@ import KVService
 import KVStore
 import ServiceLifecycle
 
-/// `POST /v1/verify`: verifies all financial records at one snapshot. Restricted to operators, because it reads
-/// everything.
+/// `POST /v1/verify`: verifies the site's records and the namespaces at one snapshot. It is restricted to admins and to
+/// API keys with the scope `cluster`, because it reads everything.
 package struct VerificationRoutes: Sendable {
     package let verification: Verification
     package let timestamps: TimestampResolver
@@ -63,6 +63,8 @@ package struct VerificationRoutes: Sendable {
         return report
     }
 
+    /// Stores the verdict, so that every node reports a failure. A passed verification of a snapshot from after a
+    /// recovery also ends the hold on payouts, and lets the store discard the versions from before the recovery.
     private func record(_ report: VerificationReport) async throws {
         let database = timestamps.database
         try await FailedVerification.note(breaches: report.breachCount, at: report.at, in: database)
