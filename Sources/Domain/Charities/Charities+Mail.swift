@@ -6,6 +6,8 @@ import DomainTickets
 import KVStore
 
 extension CharitiesCapability {
+    /// Adds the links and attachments to one of this capability's emails, before each attempt to send it. Returns nil
+    /// to drop the email, for example if its invitation has ended or its organization is suspended.
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
         var content = MailContent()
         let site = mail.settings.siteURL
@@ -68,7 +70,7 @@ extension CharitiesCapability {
     }
 }
 
-/// Attaches receipts to the emails about gifts and tickets.
+/// Adds receipts, invoices and bank details to other capabilities' emails about gifts, tickets and promises.
 extension CharitiesCapability: MailDecorator {
     package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
         if ["commitments-due", "commitments-reminder"].contains(mail.notice.name) {

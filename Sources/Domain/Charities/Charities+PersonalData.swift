@@ -3,6 +3,8 @@ package import DomainCore
 import DomainNotifications
 import KVStore
 
+/// Declares what a user's export contains, and what their erasure deletes. Organizations keep the documents that they
+/// have issued and their Gift Aid declarations, so those are only exported.
 extension CharitiesCapability: PersonalDataProvider {
     package static let personalData = commonParts + Books.personalData
 
@@ -22,8 +24,8 @@ extension CharitiesCapability: PersonalDataProvider {
         .concealed(statementNotifications),
     ]
 
-    /// Returns the ids of a user's notifications about statements. They are concealed because a statement's total
-    /// includes anonymous gifts.
+    /// Returns the ids of a user's notifications about statements. An export for an admin omits them, because a
+    /// statement's total may include anonymous gifts.
     @Sendable private static func statementNotifications(
         _ user: UserID,
         _ snapshot: Snapshot

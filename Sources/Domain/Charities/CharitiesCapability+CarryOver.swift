@@ -1,5 +1,7 @@
 package import DomainCore
 
+/// Declares which tables are copied from a rehearsal into the live cluster. The operator is told about the rows of
+/// ``tablesToSetUpAgain``, and those of ``droppedTables`` are lost without notice.
 extension CharitiesCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         CarriedTable.ofUsers("organizer-alerts")

@@ -3,6 +3,8 @@ package import DomainDonors
 package import DomainTickets
 package import KVStore
 
+/// Keeps the books, receipts and invoices in step with ticket sales. `salesChanged` plans the writes of a job, and the
+/// other two methods run in the transaction that makes the change.
 extension CharitiesCapability: SaleObserver {
     package static func offlineSaleChanged(
         _ sale: OfflineSale,
@@ -39,6 +41,8 @@ extension CharitiesCapability: SaleObserver {
     }
 }
 
+/// Runs in the transaction that changes offline gifts, moves gifts, or merges or separates donors. The books and Gift
+/// Aid declarations are updated at once, and jobs correct the receipts.
 extension CharitiesCapability: DonorBookObserver {
     package static func donorBookChanged(
         _ change: DonorBookChange,

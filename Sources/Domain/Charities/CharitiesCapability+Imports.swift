@@ -4,6 +4,7 @@ package import DomainImports
 package import DomainTickets
 package import KVStore
 
+/// Tells an import which deposits, offline sales and invoices its lines may match, and which gifts its undo must keep.
 extension CharitiesCapability: MoneyProvider {
     /// The number of latest offline gifts that are searched for cheques and cash in hand.
     private static let giftsExaminedForDeposit = 500
@@ -130,6 +131,8 @@ extension CharitiesCapability: MoneyProvider {
 
     // MARK: Undoing
 
+    /// Returns what the undo of an import must keep: the gifts that are excluded from Gift Aid, claimed, deposited or
+    /// on a delivered document, and the donors who have a declaration or such a document.
     package static func reliance(
         on gifts: [OfflineGift],
         of organization: OrganizationID,

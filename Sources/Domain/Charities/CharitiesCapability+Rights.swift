@@ -1,6 +1,8 @@
 package import DomainAccounts
 package import DomainCore
 
+/// Declares what stops when a user is blocked or loses a role, or an organization is hidden. The declarations enforce
+/// nothing: each job or request makes its own check. The unconditional jobs run even after a right has ended.
 extension CharitiesCapability: RightsProvider {
     package static let grants = [
         Grant("team-invitations", endsWith: [.block, .removal, .hiding], jobs: [TeamInvitationJob.kind]),

@@ -25,8 +25,8 @@ import KVStore
 /// erasure.
 ///
 /// The other capabilities report their changes through the observer protocols that this enum conforms to. A change of
-/// an offline gift or sale is booked in its own transaction. Receipts, notifications and emails follow in jobs, so a
-/// donation does not wait for them. ``verificationRules()`` lists the checks of the stored data.
+/// an offline gift or sale is booked in the transaction that makes it. Receipts, notifications and emails follow in
+/// jobs, so a donation does not wait for them. ``verificationRules()`` lists the checks of the stored data.
 package enum CharitiesCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let services = registry.services
@@ -84,6 +84,7 @@ extension RequestSubject.Kind {
     static let organizationChange = RequestSubject.Kind(137, isPreexisting: true)
 }
 
+/// Runs in the job that follows a donation. It adds settled gifts to the managers' digests, and books ``LateCredit``s.
 extension CharitiesCapability: DonationListener {
     package static func donationsChanged(_ changes: [DonationChange], _ group: JobGroup) async throws -> JobChanges {
         var items: [(organization: OrganizationID, sum: OrganizerNews.Sum)] = []

@@ -9,6 +9,7 @@ struct CharityRule: VerificationRule {
         switch item.table {
         case .organizationProfiles:
             let id = OrganizationID(try key.number())
+            // Part 1 is the profile, 5 the start page, and 6 one of the start page's files.
             let part = try key.byte()
             if part == 6 { return [pageNaming(try key.text(), of: id)] }
             try item.require(OrganizationProfile.key(id, part: part))
@@ -26,6 +27,7 @@ struct CharityRule: VerificationRule {
         case .statementMailings:
             let id = OrganizationID(try key.number())
             let part = try key.byte()
+            // Part 0 is a mailing and 1 one of its recipients. Part 2 is a year end and 3 one of its donors.
             if part == 0 || part == 2 {
                 try item.require(part == 0 ? item.record(StatementMailing.self).key : item.record(YearEnd.self).key)
                 return []

@@ -60,6 +60,7 @@ extension Notices {
         ]
     )
 
+    /// This notification and ``newSales`` go to an organization's managers. See ``OrganizerDigest``.
     static let newGifts = Notice(
         138,
         "new-gifts",
@@ -120,6 +121,7 @@ extension Notices {
     .action(en: "See your statements", de: "Bescheinigungen ansehen", es: "Ver sus resúmenes", fr: "Voir vos relevés")
     .exempt(.recipient).bulk()
 
+    /// Goes to all owners of the organization. `account` is the last four characters of the new account.
     static let bankAccountChanged = Notice(
         141,
         "bank-account-changed",

@@ -36,7 +36,8 @@ extension DocumentContents {
     /// The maximum number of donations in one statement.
     public static let yearLimit = 5_000
 
-    /// Returns a user's annual statement.
+    /// Returns the statement of a user's online donations to all organizations, including the anonymous ones. It omits
+    /// the donations that the user made as a guest.
     ///
     /// - Parameter year: A year from 1970 to 9998, or nil for the current year.
     /// - Throws: ``DomainError`` `too-many-gifts`, or ``TransactionError``.

@@ -17,7 +17,8 @@ package import KVStore
 /// - ``Year`` is one user's donations to all organizations in a calendar year.
 /// - ``Admission`` is one ticket with its code.
 ///
-/// A user may print exactly the records that they may view.
+/// A user may print the donations that they may view, and the tickets that they hold. Organizers can view their event's
+/// tickets, but cannot print them here.
 public struct DocumentContents: Sendable {
     let services: Services
     private let donations: Donations
@@ -50,7 +51,8 @@ public struct DocumentContents: Sendable {
         public let donor: String?
         /// The donor's language.
         public let language: Language
-        /// The amount returned to the donor through refunds and chargebacks, including returns in progress.
+        /// The amount returned to the donor through refunds and chargebacks, in minor units. It includes returns in
+        /// progress.
         public let returned: Int64
         /// The amount for each cause.
         public let shares: [Share]
@@ -60,7 +62,7 @@ public struct DocumentContents: Sendable {
     ///
     /// Once the donor is erased, the organizers of the donation's events may read it too, unless it is anonymous.
     ///
-    /// - Parameter isPrivileged: Whether the user may view any user's donations.
+    /// - Parameter isPrivileged: Whether the user may view other users' donations, unless they are anonymous.
     /// - Throws: ``DomainError`` (`not-found`, also for another user's donation, or `not-paid` if the donation is
     ///   processing or declined), or ``TransactionError``.
     public func receipt(of id: DonationID, for user: UserID, isPrivileged: Bool) async throws -> Receipt {
@@ -86,7 +88,7 @@ public struct DocumentContents: Sendable {
     }
 
     /// Returns the receipt of the donation that a transfer belongs to. Organizers know a donation only by its
-    /// transfer's id.
+    /// transfer's id. The same users may read it as in ``receipt(of:for:isPrivileged:)``.
     package func receipt(ofTransfer id: TransferID, for user: UserID, isPrivileged: Bool) async throws -> Receipt {
         guard let transfer = try await services.database.snapshot().transfer(id)?.record, transfer.kind == .donation,
             !transfer.isAnonymous || transfer.payer == user
@@ -192,7 +194,8 @@ extension Snapshot {
         return Dictionary(uniqueKeysWithValues: found.map { ($0.id, $0.name) })
     }
 
-    /// Returns the name and language of a document's recipient.
+    /// Returns the name and language of a document's recipient. The name is nil if the user has no record, and the
+    /// language defaults to English.
     package func reader(_ user: UserID) async throws -> (name: String?, language: Language) {
         (try await self.user(user)?.profile.name, try await noticePreferences(of: user)?.language ?? .english)
     }

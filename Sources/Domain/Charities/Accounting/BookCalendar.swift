@@ -10,6 +10,7 @@ struct BookCalendar: Sendable {
     /// The closings, oldest first. The list reaches back at least to the last closing before `firstDay`.
     var closed: [ClosedMonth]
     let zone: NamedTimeZone
+    /// The present account codes. ``causes`` has the present names of the events. A closing keeps its own copy of both.
     let codes: BookLabels
     let events: [Event]
     private(set) var causes = BookLabels()
@@ -58,5 +59,6 @@ struct BookCalendar: Sendable {
         return Timestamp(low)
     }
 
+    /// Returns the closing that covers a day, or nil if the day is open.
     func closing(of day: CalendarDate) -> ClosedMonth? { closed.first { day <= $0.lastDay } }
 }

@@ -61,6 +61,7 @@ package struct BookLine: Record, Hashable {
         case adjustment = 9
         case giftAid = 10
         case giftAidPayment = 11
+        /// An entry against ``BookAccount/opening``.
         case history = 12
         case otherIncome = 20
         case conversion = 21

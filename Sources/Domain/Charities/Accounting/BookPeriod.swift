@@ -24,7 +24,10 @@ package struct BookPeriod: Sendable {
     /// A line with its position. A withdrawal from several of a cause's homes has several entries at one position.
     struct Entry: Sendable {
         var line: BookLine
+        /// The sort key. A ledger entry has `[booking day, commit, event, fund, kind, reference]`. Any other line has
+        /// `[booking day, .max, subject, index]`, and so follows the ledger entries of its day.
         let position: [UInt64]
+        /// Nil for a line outside the ledger.
         var origin: TransferOrigin?
     }
 
@@ -71,6 +74,7 @@ package struct BookPeriod: Sendable {
         }
     }
 
+    /// Whether the period's last day is closed, and with it the whole period.
     package var isClosed: Bool { calendar.closing(of: days.upperBound) != nil }
 
     package var separatesRefunds: Bool { calendar.closing(of: days.upperBound)?.separatesRefunds ?? true }

@@ -34,7 +34,7 @@ enum BookKeys {
         Table.bookCounters.rows(ownedBy: id).appending(byte: 0)
     }
 
-    /// Counts the commits that change lines outside the ledger.
+    /// A counter that increases with each commit that changes lines outside the ledger.
     static func revision(of id: OrganizationID) -> DomainKey { Table.bookCounters.rows(ownedBy: id).appending(byte: 1) }
 
     static func codes(of id: OrganizationID) -> DomainKey { Table.accountCodes.rows(ownedBy: id).appending(byte: 0) }

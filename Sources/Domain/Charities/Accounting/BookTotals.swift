@@ -11,6 +11,7 @@ struct BookTotals: Record, Hashable {
         let event: EventID?
         var isTicketRefund = false
 
+        /// Whether the lines take back a gift, a sale or a deposit. A deposit is negative for its asset, `undeposited`.
         var isReversal: Bool {
             switch kind {
             case .gift, .tickets: isNegative
@@ -19,7 +20,8 @@ struct BookTotals: Record, Hashable {
             }
         }
 
-        /// The key's category in ``DailySums``. The value is persisted.
+        /// The key's category in ``DailySums``. The value is persisted, and has four bits for the asset and five for
+        /// the kind.
         var category: UInt16 {
             UInt16((isTicketRefund ? 1 << 10 : 0) | kind.rawValue << 5 | asset.rawValue << 1 | (isNegative ? 1 : 0))
         }

@@ -2,8 +2,8 @@ import DomainCalendar
 import DomainCore
 import KVStore
 
-/// The stored lines of one subject outside the ledger: a deposit, an offline sale, a Gift Aid claim, a movement of the
-/// gateway's account or of an order, or an offline gift whose record no longer determines its lines.
+/// The stored lines of one subject outside the ledger: a deposit, an offline sale, a Gift Aid claim, a ``LateCredit``,
+/// a movement of the gateway's account or of an order, or an offline gift whose record no longer determines its lines.
 ///
 /// Most offline gifts have no booking, because their one line is derived from the gift's record. A gift gets a booking
 /// if it is refunded, bounces, or is entered, changed or removed after its month was closed. The books then read the
@@ -15,7 +15,7 @@ struct Booking: Record, Hashable {
     var lines: [BookLine]
     /// Whether the stored sums include this booking. See ``OfflineLines``.
     var isSummed = false
-    /// See ``OfflineGift/historyBefore``.
+    /// The first day of the books, if the gift is older than that day. Lines before it are *history*.
     var historyBefore: CalendarDate?
     var unknownFields = UnknownFields()
 

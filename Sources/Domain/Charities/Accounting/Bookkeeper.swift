@@ -6,6 +6,8 @@ import DomainTickets
 import KVStore
 
 /// Books each change outside the ledger in the transaction that makes the change, so that a closed month never changes.
+/// A change to a closed month is booked on the first open day. Creating a bookkeeper increments the books' revision,
+/// which makes a concurrent closing fail.
 final class Bookkeeper {
     private let organization: OrganizationID
     private let txn: Transaction

@@ -17,7 +17,8 @@ extension Books {
     ///
     /// - Parameter isEarly: Whether the current month may be closed.
     /// - Returns: The closing that covers the month.
-    /// - Throws: `invalid`; `books-changed` if an offline gift or a deposit changed while the month was added up.
+    /// - Throws: `invalid`; `books-changed` if a line outside the ledger changed, or another month was closed, while
+    ///   the month was added up.
     package func close(monthOf day: CalendarDate, isEarly: Bool) async throws -> ClosedMonth {
         try await close(through: day.lastOfMonth, isEarly: isEarly, asOf: currentSnapshot(through: day))
     }

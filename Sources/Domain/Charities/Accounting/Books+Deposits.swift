@@ -74,7 +74,7 @@ extension Books {
         return try await snapshot.named(sales.map(\.record))
     }
 
-    /// Records a deposit. If it has a gift from shortly before the first day of the books, that gift enters the books
+    /// Records a deposit. If it has a gift from the year before the first day of the books, that gift enters the books
     /// too.
     ///
     /// - Throws: `invalid`, `already-deposited` or `upgrade-not-finished`.
@@ -156,6 +156,7 @@ extension Books {
         return found.record
     }
 
+    /// Returns the payment of the offline gift or the offline sale with this id, or nil if there is neither.
     private func depositable(_ id: OfflineGiftID, in txn: Transaction) async throws -> Deposit.Undeposited? {
         if let gift = try await txn.record(OfflineGift.self, at: OfflineGift.key(id, of: organization))?.record {
             return .init(id: id, payment: gift.payment, isSale: false, historyBefore: gift.historyBefore)

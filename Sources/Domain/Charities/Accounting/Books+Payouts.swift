@@ -91,6 +91,8 @@ extension Books {
 
     // MARK: Movements between two payouts
 
+    /// Returns the movements between a payout and the one before it. A numeric `id` names a paid payout of one of the
+    /// organization's events, and any other id names a payout of the gateway.
     func period(endingWithPayout id: String, _ calendar: BookCalendar, _ snapshot: Snapshot) async throws -> BookPeriod
     {
         func period(

@@ -26,7 +26,8 @@ package import KVStore
 /// ``Bookkeeper`` writes a booking in the transaction that changes its gift, sale, deposit or claim. That transaction
 /// reads the last closed day and increments the books' revision. A closing changes that day and checks the revision, so
 /// one of two concurrent transactions always notices the other. Jobs write the bookings for ``LateCredit``s and for a
-/// new first day (``Rebooking``).
+/// new first day (``Rebooking``). For the site's charity, ``GatewayBook`` writes those of the gateway's account and of
+/// orders.
 ///
 /// Every method throws `not-found` or `forbidden` for any other user. The admin role gives no access.
 package struct Books: Sendable {

@@ -8,6 +8,8 @@ import DomainPayments
 import DomainTickets
 package import KVStore
 
+/// Serves the reconciliation of bank statements. It offers the money that a bank line may match, and records or
+/// reverses the deposit, bounce, refund or Gift Aid payment that staff have chosen for a line.
 extension CharitiesCapability: BankAccountKeeper {
     package static func bankMoney(
         matching query: MoneyQuery,
@@ -128,6 +130,8 @@ extension CharitiesCapability: BankAccountKeeper {
         return MoneyReference(.deposit, id.rawValue)
     }
 
+    /// Records HMRC's payment of a claim (the action `pay`), a bounce, or a refund. A refund's part has a negative
+    /// amount.
     package static func book(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws {
         guard let id = part.target?.id else { return }
         let organization = clerk.organization
@@ -151,6 +155,8 @@ extension CharitiesCapability: BankAccountKeeper {
         if effect.before.payment.isVoid { throw repeated }
     }
 
+    /// Undoes what a part has recorded, without checking permission. Returns true if nothing of it is left, and false
+    /// if the record has changed since and is therefore kept.
     package static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool {
         guard let id = part.target?.id else { return true }
         do {

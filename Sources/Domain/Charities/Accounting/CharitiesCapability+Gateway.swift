@@ -63,6 +63,7 @@ extension CharitiesCapability: AccountKeeper {
         try await book.save()
     }
 
+    /// Books the gateway's amounts that have no booking of their own, added up by day.
     package static func add(_ sums: [AccountSum], for charity: OrganizationID, in txn: Transaction) async throws {
         let zone = try await txn.bookZone(of: charity)
         var book = try await GatewayBook(of: charity, in: txn)

@@ -29,7 +29,7 @@ package struct Deposit: Record, Hashable {
     package struct Item: Record, Hashable {
         /// The id of the offline gift or, for tickets, of the offline sale.
         package let gift: OfflineGiftID
-        /// See ``OfflinePayment/inHand``.
+        /// The payment's amount less what was handed back, in minor units. It is 0 for a removed payment.
         package fileprivate(set) var amount: Int64 = 0
         package let isSale: Bool
         /// The day on which the bank took the money back.
@@ -73,7 +73,7 @@ package struct Deposit: Record, Hashable {
         let id: OfflineGiftID
         let payment: OfflinePayment
         let isSale: Bool
-        /// See ``OfflineGift/historyBefore``.
+        /// The first day of the books, if the gift is older than that day.
         var historyBefore: CalendarDate?
 
         /// Returns whether the payment could be deposited on `day`. A cheque that bounced later qualifies, because a
@@ -87,7 +87,8 @@ package struct Deposit: Record, Hashable {
         }
     }
 
-    /// Returns whether money from before the first day of the books may still have been in hand on that day.
+    /// Returns whether money from before the first day of the books may still have been in hand on that day. That is
+    /// assumed for cheques and cash that were at most 366 days old.
     package static func mayHold(_ payment: OfflinePayment, olderThan firstDay: CalendarDate) -> Bool {
         payment.inHand > 0 && firstDay <= payment.date.adding(days: 366)
     }
@@ -136,6 +137,8 @@ package struct Deposit: Record, Hashable {
         return item
     }
 
+    /// The deposit's lines. A bounced item moves back from `bank` to `undeposited`, and its own payment's lines take it
+    /// out of there.
     var bookLines: [BookLine] {
         if isCancelled { return [] }
         var line = BookLine(.deposit, Money(-total.amount, total.currency), in: .undeposited, on: date)

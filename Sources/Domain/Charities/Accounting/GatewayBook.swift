@@ -4,8 +4,9 @@ import KVStore
 
 /// Writes the lines of the gateway's account and of orders in one transaction.
 ///
-/// A payout or an account fee has its own ``Booking``. Other amounts share one booking for each day. The lines that
-/// belong in a month that is already closed are added up in one *adjustment*, a booking under the organization's id.
+/// A payout, an account fee or an order's movement has its own ``Booking``. Other amounts share one booking for each
+/// day. The gateway's lines that belong in a month that is already closed are added up in one *adjustment*, a booking
+/// under the organization's id. The daily amounts and the adjustment are written only by ``save()``.
 struct GatewayBook {
     private struct DayID: Identifier {
         /// The id of the first day of 1970, which is far below all minted ids.
@@ -19,6 +20,7 @@ struct GatewayBook {
     private let charity: OrganizationID
     private let keeper: Bookkeeper
     private var closing: ClosedMonth?
+    /// The lines for the adjustment.
     private var missed: [BookLine] = []
     private var daily: [CalendarDate: [BookLine]] = [:]
 

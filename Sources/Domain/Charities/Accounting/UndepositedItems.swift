@@ -12,6 +12,8 @@ struct UndepositedItems {
 
     private let organization: OrganizationID
     private let snapshot: Snapshot
+    /// The undeposited amount, or nil until the stored sums are available. While it is nil, the search cannot end
+    /// early.
     private let balance: Int128?
 
     init(of organization: OrganizationID, in snapshot: Snapshot) async throws {

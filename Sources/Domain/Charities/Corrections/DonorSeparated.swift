@@ -3,6 +3,7 @@ import DomainDonors
 import KVStore
 
 /// Replaces a donor's receipts that were issued in another donor's name while the two were merged, a page at a time.
+/// The job covers only offline gifts, and issues no receipt for a gift that has none.
 struct DonorSeparated: Job {
     static let kind = JobKind(149, "donor-separated")
     private static let pageSize = 40
@@ -17,6 +18,7 @@ struct DonorSeparated: Job {
     static func schedule(_ change: DonorBookChange, _ services: Services, in txn: Transaction) async throws {
         guard txn.level >= .documentCorrections, !change.regroupedDonors.isEmpty else { return }
         let before = try await change.snapshot.donors(change.regroupedDonors, of: change.organization)
+        // The change is a separation if its donors were one donor before it. A merge needs no job.
         guard Set(before.map { $0?.id }).count == 1 else { return }
         for (donor, id) in zip(change.regroupedDonors, try await services.ids.mint(before.count)) {
             let job = Self(organization: change.organization, donor: donor, subject: id)

@@ -36,7 +36,8 @@ package enum DocumentNumber: Hashable, Sendable, LosslessStringConvertible {
     }
 }
 
-/// A task for staff: a document is wrong, and its holder has not been notified yet.
+/// A task for staff: a document is wrong, and its holder has not been notified yet. The record exists only in the
+/// states `outdated` and `toPost`.
 ///
 ///     a change ──────────────▶ cancelled ──▶ emailed
 ///     an upgrade ─▶ outdated ──────┘  └────▶ toPost ──▶ posted

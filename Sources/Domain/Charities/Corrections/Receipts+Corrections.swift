@@ -94,6 +94,8 @@ extension Receipts {
         }
     }
 
+    /// Deletes a pending correction and runs `body` in the same transaction. Does nothing if the correction has been
+    /// deleted, or has another status, since it was listed.
     private func resolve(
         _ listed: ListedCorrection,
         of id: OrganizationID,

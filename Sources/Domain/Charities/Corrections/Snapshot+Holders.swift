@@ -112,7 +112,8 @@ extension Snapshot {
         return try await !isSuspended(organization)
     }
 
-    /// Returns the gifts that are on a valid receipt or statement that has been emailed or posted.
+    /// Returns the gifts that are on a valid receipt or statement that has been emailed or posted, or whose predecessor
+    /// the donor still holds.
     func giftsOnDeliveredDocuments(among gifts: [OfflineGift], of id: OrganizationID) async throws -> Set<OfflineGiftID>
     {
         var keys = gifts.map { ReceiptKeys.latest(ofGift: $0.id.rawValue, of: id) }

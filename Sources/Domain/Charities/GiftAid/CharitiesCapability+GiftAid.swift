@@ -28,6 +28,8 @@ extension CharitiesCapability {
         )
     }
 
+    /// Returns a function that finds the gifts which a declaration covers and staff have not excluded, whether or not
+    /// they have been claimed. Returns nil if the organization has no declaration that is not void.
     package static func giftAidLookup(
         of organization: OrganizationID,
         in snapshot: Snapshot

@@ -51,6 +51,7 @@ extension GiftAid {
         return found
     }
 
+    /// Returns the claim that would be made now, and stores nothing.
     package func preview(_ selection: Selection) async throws -> GiftAidSchedule {
         try await GiftAidPlanner(of: organization, in: snapshot()).schedule(for: selection)
     }
@@ -67,6 +68,8 @@ extension GiftAid {
         return try await store(planner.schedule(for: selection), after: planner.claims, once: key, answer: answer)
     }
 
+    /// - Parameter earlier: The claims from which the schedule was planned. The method throws `later-claim` if they
+    ///   have changed since.
     func store(
         _ schedule: GiftAidSchedule,
         after earlier: [GiftAidClaim],

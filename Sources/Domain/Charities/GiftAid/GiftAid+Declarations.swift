@@ -41,7 +41,7 @@ extension GiftAidDeclaration {
 }
 
 extension GiftAid {
-    /// Returns a page of the declarations, newest first.
+    /// Returns a page of one donor's declarations, or of all if `donor` is nil, newest first.
     package func declarations(of donor: DonorID?, _ page: PageRequest) async throws -> Page<GiftAidDeclaration> {
         if let donor { return try await snapshot().declarations(ofDonor: donor, of: organization, page) }
         let list = Table.giftAidDeclarations.rows(ownedBy: organization)

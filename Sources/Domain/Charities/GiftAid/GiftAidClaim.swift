@@ -67,6 +67,7 @@ extension GiftAidClaim: Record {
 /// A claim with its lines, which never change. It is one record, because a row for each gift would not fit into one
 /// transaction.
 package struct GiftAidSchedule: Hashable, Sendable {
+    /// A gift that is left out of the claim because of a doubt about its declaration's name or address, or its giver.
     package struct HeldGift: Hashable, Sendable {
         package let line: GiftAidLine
         package let doubt: TaxDetails.Doubt

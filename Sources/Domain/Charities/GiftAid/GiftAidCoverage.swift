@@ -34,6 +34,7 @@ struct GiftAidCoverage {
     /// Returns a declaration, or nil if it is void.
     subscript(id: GiftAidDeclarationID) -> GiftAidDeclaration? { byID[id] }
 
+    /// Returns whether a gift has a declaration of its own giver. Exclusions are not considered.
     func covers(_ gift: ReceivedGift, from donor: Donor?) -> Bool {
         declarations(covering: gift, on: gift.date, from: donor).contains { $0.giver(of: gift, from: donor) != .other }
     }
@@ -44,6 +45,8 @@ struct GiftAidCoverage {
     /// among equals the latest.
     func declarations(covering gift: ReceivedGift, on day: CalendarDate, from donor: Donor?) -> [GiftAidDeclaration] {
         if gift.isFromCompany(donor) || !gift.isOutrightGift { return [] }
+        // An unverified declaration covers only its own user's gifts, because anyone can type another person's email
+        // address.
         let all = candidates(for: gift, from: donor).compactMap { byID[$0] }.filter {
             $0.isVerified || $0.user == gift.payer
         }

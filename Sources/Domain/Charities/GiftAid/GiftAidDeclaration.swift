@@ -34,7 +34,8 @@ package struct GiftAidDeclaration: Hashable, Sendable {
     package let donor: DonorID
     /// The user of that donor record, who can read and cancel the declaration.
     let user: UserID?
-    /// False if an online donor had not confirmed their email address, by which donor records are merged.
+    /// False if an online donor had not confirmed their email address, by which donor records are merged. The
+    /// declaration then covers only the gifts that ``user`` has paid.
     package let isVerified: Bool
     package let method: Method
     package let charity: String
@@ -42,7 +43,8 @@ package struct GiftAidDeclaration: Hashable, Sendable {
     package let declaredDetails: TaxDetails
     package let madeOn: CalendarDate
     package let recordedAt: Instant
-    /// The first day whose gifts the declaration covers. Nil if it covers only the gift that it was made with.
+    /// The first day whose gifts the declaration covers. Nil if it covers only the gift that it was made with and, for
+    /// a recurring gift, the later payments.
     package let from: CalendarDate?
     /// The last day whose gifts the declaration covers, or nil if it has no end.
     package let to: CalendarDate?
@@ -68,6 +70,7 @@ package struct GiftAidDeclaration: Hashable, Sendable {
     /// Returns whether the declaration can cover a gift of this day or a later one.
     package func isOpen(on day: CalendarDate) -> Bool { !isRevoked(on: day) && day <= to ?? day }
 
+    /// Returns whether the declaration is void, or a cancellation applies to the gifts of `day`.
     func isRevoked(on day: CalendarDate) -> Bool {
         if status == .void { return true }
         guard let cancelledFrom else { return false }

@@ -63,6 +63,7 @@ struct GiftAidPlanner {
             }
             keepOldestGifts()
         }
+        // The scan has not met these claimed gifts, so they are void or deleted, and their claims are repaid.
         for line in claimed.values.sorted(by: Self.isOlder) { _ = adjust(line, to: 0, .voided) }
         let claim = GiftAidClaim(
             id: GiftAidClaimID(UInt64(claims.count + 1)),
@@ -84,6 +85,7 @@ struct GiftAidPlanner {
         )
     }
 
+    /// Adds a line to the claim, or holds it back if there is a doubt about its declaration.
     private mutating func add(_ line: GiftAidLine, for gift: ReceivedGift, from donor: Donor?) {
         let declaration = coverage[line.declaration]
         if case .named(let name) = declaration?.giver(of: gift, from: donor) { otherNames[gift.id] = name }

@@ -25,7 +25,8 @@ extension Transaction {
     }
 
     /// Cancels a declaration and the other declarations of its donor. Each gets its own amendment, because an erasure
-    /// may separate them later.
+    /// may separate them later. A donor who cancels an account's unverified declaration cancels only that account's
+    /// other declarations. `first` is the first day without Gift Aid, or nil for today.
     func cancel(
         _ old: GiftAidDeclaration,
         from first: CalendarDate?,

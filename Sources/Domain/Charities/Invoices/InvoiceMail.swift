@@ -15,6 +15,7 @@ struct InvoiceMail: Job {
     var revision: UInt64 { number }
     var unknownFields = UnknownFields()
 
+    /// Schedules the job for now. Does nothing below feature level 6.
     func schedule(in txn: Transaction) async throws {
         guard txn.level >= .documentCorrections else { return }
         let home = Home(of: organization)
@@ -67,7 +68,7 @@ extension InvoiceMail {
 }
 
 extension Snapshot {
-    /// Returns nil if the buyer is erased, or has no working address.
+    /// Returns nil if the buyer is erased or has no working address, or if staff keep the order for them.
     func buyer(of invoice: SaleInvoice) async throws -> (user: UserID, email: String)? {
         guard let sale = try await findReservation(invoice.reservation), !sale.isKeptByStaff,
             let email = try await disclose(.acting(sale.holder)).email,

@@ -7,7 +7,7 @@ package import DomainTickets
 package import KVStore
 
 /// Issues, replaces or cancels a sale's invoice so that it agrees with the sale. The writer reads both in the
-/// transaction, so it may run any number of times.
+/// transaction, so it may run any number of times. A sale gets an invoice only once it has billing details.
 struct InvoiceWriter: Sendable {
     /// The differences for which an invoice is replaced. A change of the billing details always replaces it.
     enum Comparison {
@@ -38,6 +38,7 @@ struct InvoiceWriter: Sendable {
         }
         let now = try await txn.now()
         let total = sale.netPrice
+        // The status `paid` means that the tickets are issued. It includes a staff order whose money is still due.
         guard sale.status == .paid, total.amount > 0 else {
             if last?.cancelledAt == nil { try await notifyBuyer(of: last, in: txn) }
             return try await cancel(last, for: nil, at: now, in: txn)
@@ -162,7 +163,7 @@ extension RecordView {
 }
 
 extension Receipts {
-    /// Returns the latest invoice of a sale, and corrects it first if its job has not run yet. The caller must check
+    /// Returns the latest invoice of a sale, and issues or corrects it first if necessary. The caller must check
     /// permission.
     package func invoice(of sale: Reservation) async throws -> SaleInvoice? {
         guard sale.isPricedSale else { return nil }

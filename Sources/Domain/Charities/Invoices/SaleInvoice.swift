@@ -21,7 +21,8 @@ package struct SaleInvoice: Record, Hashable {
     }
 
     package let organization: OrganizationID
-    /// The position in the organization's series, which has no gaps.
+    /// The position in the organization's series of invoices. The series skips numbers only after a restore or a
+    /// recovery that may have lost invoices (``NumberSeries``).
     package let number: UInt64
     package let reservation: ReservationID
     package let event: EventID
@@ -36,6 +37,7 @@ package struct SaleInvoice: Record, Hashable {
     package let total: Money
     /// The amount that was still to pay when the invoice was issued, in minor units.
     package let due: Int64
+    /// The deadline of a staff order that was unpaid when the invoice was issued.
     package let payBy: Instant?
     package let replaces: UInt64?
     /// The date of supply, which is the day of the event. It and ``note`` are nil below feature level 6.

@@ -6,6 +6,7 @@ import KVStore
 /// Moves a payment between orders, or between an order and a gift. A payment's id is tied to its gift or order, so the
 /// old payment is removed and a new one replaces it in the same deposit.
 extension OfflinePayments {
+    /// Removes `old`, records `payment` for the correction's order or else as a gift, and returns the new payment.
     func replace(
         _ old: RecordedPayment,
         with payment: OfflinePayment,

@@ -19,7 +19,8 @@ package enum PaymentChange: Sendable {
     case refundRest(on: CalendarDate)
     case removeLastRefund
 
-    /// The new values of a payment. A nil property leaves its value unchanged.
+    /// The new values of a payment. A nil property leaves its value unchanged. `.some(nil)` clears the reference or the
+    /// postmark.
     package struct Correction: Sendable {
         package var amount: Int64?
         package var date: CalendarDate?
@@ -34,7 +35,7 @@ package enum PaymentChange: Sendable {
         package var event: EventID?
         /// The order that the payment is for.
         package var order: ReservationID?
-        /// See ``OfflineSale/Entry/isFinal``.
+        /// Whether the payment settles its order, whatever its amount.
         package var isFinal: Bool?
 
         package init(event: EventID? = nil) { self.event = event }
@@ -43,6 +44,7 @@ package enum PaymentChange: Sendable {
     package struct Refund: Sendable {
         let amount: Int64
         let date: CalendarDate
+        /// Whether the cheque or cash itself was handed back, instead of money from the bank account.
         let isFromHand: Bool
         /// Whether the buyer owes the refunded amount again. If it is nil, a corrected refund keeps its value, and a
         /// new refund is due again if the order is unpaid.

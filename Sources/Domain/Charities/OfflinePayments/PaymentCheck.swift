@@ -39,6 +39,7 @@ struct PaymentCheck {
         try errors.finish()
     }
 
+    /// The lowest feature level that can store the changed payment.
     private var requiredLevel: FeatureLevel {
         if case .void = change { return .realMoney }
         var unchanged = old.payment
@@ -52,6 +53,7 @@ struct PaymentCheck {
         return old.gift == nil ? .dinners : .wholeBooks
     }
 
+    /// Checks the amount, day, reference and status with which the money was received.
     private func checkReceipt(_ errors: inout ValidationErrorCollector) {
         if !(1...OfflineGift.maxAmount).contains(new.money.amount) {
             errors.add("/amount", "out-of-range", "must be from 1 to \(OfflineGift.maxAmount) minor units")

@@ -29,6 +29,7 @@ package struct RecordedPayment: Sendable {
     package let event: EventID
     package let purpose: Purpose
     package let payment: OfflinePayment
+    /// The order that a sale pays. Nil for a gift.
     package let order: Reservation?
     /// Whether this payment has set its order's price.
     package let isFinal: Bool
@@ -125,6 +126,7 @@ package struct PaymentEffect: Sendable {
     package let after: RecordedPayment
     /// The new payment, if the change moves the money to or from an order.
     package let replacement: RecordedPayment?
+    /// The last closed day of the books, or nil if no month is closed. Changes up to it are booked on the next day.
     package let lastClosed: CalendarDate?
 
     /// The changes to the books, sorted by day and account.

@@ -5,7 +5,8 @@ import DomainEvents
 import DomainNotifications
 import KVStore
 
-/// The profile, logo and bank account of organizations. Only owners change them, and a personal organization has none.
+/// The profile, logo and bank account of organizations. Only owners and admins change them, and a personal organization
+/// has none.
 package struct OrganizationProfiles: Sendable {
     let services: Services
     let quotas: Quotas
@@ -130,6 +131,7 @@ package struct OrganizationProfiles: Sendable {
         return true
     }
 
+    /// Stores a profile, and subscribes the organization to the digests of its income (``OrganizerDigest``).
     private func store(_ profile: OrganizationProfile, of id: OrganizationID, _ txn: Transaction) {
         txn.put(profile, at: OrganizationProfile.key(id))
         txn.put(OrganizerNews.Subscription(), at: OrganizerNews.Subscription.key(id))
@@ -143,7 +145,7 @@ package struct OrganizationProfiles: Sendable {
         try await services.require(.owner, in: id, actor, services.database.snapshot())
     }
 
-    /// Returns the logo as a PNG file. Logos are public.
+    /// Returns the logo as a PNG file. Logos are public, but the caller must check ``requireVisible(_:to:)``.
     ///
     /// - Parameter version: The version of a former logo. An unknown version returns the current logo.
     /// - Throws: `not-found`.

@@ -38,12 +38,13 @@ struct OrganizerDigest: Job {
     var revision: UInt64 { frequency.rawValue }
     var unknownFields = UnknownFields()
 
+    /// The least time between two notifications of the frequency `often`.
     private static let pause = Duration.minutes(15)
     private static let dailyHour = 7
     /// The most events that a notification lists. The notification's count covers all events.
     private static let listedEvents = 20
-    /// The most sums in a ``PendingDigest``, which bounds its size. A sum is lost only if more events than this have
-    /// income in one day.
+    /// The most sums in a ``PendingDigest``, which bounds its size. An event has one sum for its gifts and one for its
+    /// tickets, and sums beyond the limit are not reported.
     private static let sumLimit = 2_000
 
     init(_ organization: OrganizationID, _ frequency: AlertFrequency) {
@@ -98,6 +99,7 @@ struct OrganizerDigest: Job {
         return zone.instant(of: zone.instant(of: today) > now ? today : today.adding(days: 1))
     }
 
+    /// Returns the handler that sends a pending digest and empties it, even if no manager has chosen its frequency.
     static func sender() -> JobHandler {
         JobHandler.commit(OrganizerDigest.self) { job, run in
             let recipients = try await job.recipients(run.snapshot)

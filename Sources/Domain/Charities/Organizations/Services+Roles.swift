@@ -3,7 +3,8 @@ package import DomainCore
 import KVStore
 
 extension Services {
-    /// Requires a role in an organization, and returns the caller's. An admin counts as an owner.
+    /// Requires a role in an organization, and returns the caller's. An admin counts as an owner. Callers that give
+    /// admins no access pass an actor without roles. A user is the owner of their personal organization.
     ///
     /// - Throws: `not-found`, also for another user's personal organization; `forbidden`.
     @discardableResult
@@ -29,7 +30,8 @@ extension Services {
         return held
     }
 
-    /// Requires an owner of an organization that is not a personal one. Also requires feature level 3.
+    /// Requires an owner of an organization that is not a personal one. An admin counts as an owner. Also requires
+    /// feature level 3.
     func requireOwner(of organization: OrganizationID, _ actor: Actor, _ txn: Transaction) async throws {
         if organization == .personal(actor.user) { throw DomainError.notFound }
         try await require(.owner, in: organization, actor, txn)

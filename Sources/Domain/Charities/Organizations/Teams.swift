@@ -2,7 +2,8 @@ package import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// An organization's team: its members by name, invitations, and the log of what they did.
+/// An organization's team: its members by name, invitations, and the log of what they did. An admin passes every check
+/// of a role, as an owner does.
 package struct Teams: Sendable {
     private let services: Services
     private let secrets: any SecretMaker

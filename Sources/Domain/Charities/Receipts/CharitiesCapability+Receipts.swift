@@ -4,6 +4,8 @@ package import DomainDonors
 package import DomainNotifications
 package import KVStore
 
+/// Runs in a job after online gifts that are not anonymous were paid, refunded or disputed. It issues or replaces their
+/// receipts, cancels the statements that have become wrong, and stores new Gift Aid declarations.
 extension CharitiesCapability: ReceivedGiftObserver {
     package static func usualReads(for changes: [ReceivedGiftChange], by organization: OrganizationID) -> [DomainKey] {
         let donations = changes.map(\.donation.record)
@@ -47,6 +49,8 @@ extension CharitiesCapability: ReceivedGiftObserver {
 }
 
 extension CharitiesCapability: GiftReceiptProvider {
+    /// Returns the number of each gift's latest receipt, or nil if it has none. A gift from before ``SeriesStart`` that
+    /// is not in the register has its own id as the number.
     package static func receiptNumbers(
         of gifts: [ReceivedGift],
         of organization: OrganizationID,

@@ -11,6 +11,7 @@ package struct CountryProfile: Sendable, CaseIterable {
     /// number.
     package var requiredFields: [ReceiptSettings.Field] = []
     package var needsDonorAddress = true
+    /// Whether a company can get a tax receipt.
     package var coversCompanies = true
     package var needsSignature = false
     /// Whether a gift by post counts from the day on which it was posted.
@@ -19,8 +20,8 @@ package struct CountryProfile: Sendable, CaseIterable {
     package var needsInvoiceNote = false
     /// The terms that an invoice to a company must state.
     var businessTerms: String?
-    /// The share of a gift that its donor may receive in return, or nil for no limit. A receipt certifies the
-    /// remainder.
+    /// The percentage of a gift that its donor may receive in return and still get a tax receipt, or nil for no limit.
+    /// A receipt certifies the remainder.
     package var maxBenefitPercent: Int64? = 0
     /// Nil if the country prescribes a form of its own, or has no tax receipts.
     package var form: Form?

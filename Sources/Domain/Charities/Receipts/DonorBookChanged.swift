@@ -13,6 +13,7 @@ struct DonorBookChanged: Job {
     let gifts: [OfflineGiftID]
     /// The donors whose statements may have become wrong.
     let donors: [DonorID]
+    /// A newly minted id, which makes each job unique.
     let subject: UInt64
     var unknownFields = UnknownFields()
 

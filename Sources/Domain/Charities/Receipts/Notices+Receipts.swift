@@ -1,5 +1,7 @@
 import DomainNotifications
 
+/// The emails of ``ReceiptMail`` and ``InvoiceMail``. The variant `corrected` is used if a replacement is attached, and
+/// `several` if one email covers several cancelled documents.
 extension Notices {
     static let receiptCopy = Notice(
         146,

@@ -2,7 +2,8 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// The latest receipt of an anonymous donation. It is stored under the user who gave, and appears in no register.
+/// The latest receipt of an anonymous donation. It is stored under the user who gave, and appears in no register. It is
+/// issued or replaced only when it is downloaded or emailed, and a replacement overwrites it.
 struct PrivateReceipt: Record {
     static let table = TableDeclaration(
         .privateReceipts,
@@ -21,7 +22,8 @@ struct PrivateReceipt: Record {
 
     func write(to writer: inout RecordWriter) { writer.record(1, receipt) }
 
-    /// Returns the stored receipt, after issuing or replacing it if necessary.
+    /// Returns the stored receipt, after issuing or replacing it if necessary. `readAt` is the timestamp of the draft's
+    /// snapshot: a draft never replaces a receipt from a later snapshot.
     static func issue(
         _ draft: Receipt,
         to donor: UserID,

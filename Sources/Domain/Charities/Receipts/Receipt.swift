@@ -67,7 +67,8 @@ package struct Receipt: Record, Hashable {
 
     package internal(set) var cancelledAt: Instant?
     package internal(set) var replacedBy: ReceiptNumber?
-    /// Whether the organization has emailed the document. If so, the donor must be notified of its cancellation.
+    /// Whether the organization has emailed the document outside a year end or a mailing of statements. If so, the
+    /// donor must be notified of its cancellation.
     var isMailed = false
     /// How the document was delivered by a year end, with the yearly statements, or as a correction by post.
     var delivery: Delivery?

@@ -32,6 +32,7 @@ struct ReceiptDrafter {
         var settings = try await cached.receiptSettings(of: organization)
         for field in ReceiptSettings.Field.allCases where field.isForInvoices { settings?.values[field] = nil }
         zone = NamedTimeZone(storedOrUTC: issuer.timeZone)
+        // An expired exemption notice counts as missing, so that no gift is certified under it.
         if settings?.isExemptionExpired(on: zone.date(at: snapshot.timestamp.instant)) == true {
             settings?.values[.exemptionNotice] = nil
         }
@@ -100,6 +101,8 @@ struct ReceiptDrafter {
         return revoked
     }
 
+    /// Returns what the register should say about each offline gift, in the same order. A void gift's receipt is to be
+    /// cancelled.
     func targets(of gifts: [OfflineGift]) async throws -> [RegisterTarget] {
         let received = try await reader(of: gifts.map(\.event)).gifts(of: gifts)
         let donors = try await snapshot.donors(of: gifts.map { .offline($0) }, in: organization)
@@ -176,6 +179,8 @@ struct ReceiptDrafter {
         return try await GiftReader(of: organization, among: events, in: snapshot, details: [.payment, .returns])
     }
 
+    /// - Parameter isOld: Whether the gift is from before ``SeriesStart``. Its receipt then has the gift's id as its
+    ///   number and no settings, so it certifies nothing.
     private func draft(
         _ kind: Receipt.Kind,
         _ subject: UInt64,
@@ -242,5 +247,6 @@ struct SeriesStart {
         time = isReadable ? try await snapshot.get(Backfill.donorRecords.stateKey.bytes)?.version.instant : nil
     }
 
+    /// Returns whether the series started after a gift was made, or has not started yet.
     func follows(_ gift: Instant) -> Bool { time.map { gift < $0 } ?? true }
 }

@@ -37,6 +37,7 @@ package struct ReceiptLine: Record, Hashable {
     package internal(set) var installments: [Installment] = []
     package var unknownFields = UnknownFields()
 
+    /// The amount that was not returned, in minor units.
     package var net: Int64 { max(0, money.amount - returned) }
 
     /// The part of the payment that counts as a gift, in minor units.
@@ -128,6 +129,7 @@ package struct StatementPeriod: Record, Hashable {
     package let label: String
     package let first: CalendarDate
     package let last: CalendarDate
+    /// Whether the tax year had ended when the period was computed.
     let isOver: Bool
     package var unknownFields = UnknownFields()
 

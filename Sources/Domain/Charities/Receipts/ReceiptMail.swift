@@ -17,6 +17,7 @@ struct ReceiptMail: Job {
     let reason: Reason
     let organization: OrganizationID
     let number: ReceiptNumber
+    /// The member of staff who caused the email, or nil if a job did.
     let author: UserID?
     /// The other documents that the same change has cancelled, and that may have the same holder.
     var companions: [ReceiptNumber] = []
@@ -47,7 +48,8 @@ struct ReceiptMail: Job {
         writer.texts(5, companions.map(\.description))
     }
 
-    /// The quota that pays for the email. If the job has no author, the organization's own quota pays.
+    /// The quota that pays for the email. A copy that staff have asked for was counted by their request. If the job has
+    /// no author, the organization's own quota pays.
     private var cause: MailCause {
         reason == .copy && author != nil
             ? .reserved : .account(author ?? UserID(organization.rawValue), for: organization)

@@ -2,7 +2,8 @@ import DomainCore
 
 /// The number on a receipt or statement. It is unique within an organization.
 package enum ReceiptNumber: Hashable, Sendable, LosslessStringConvertible {
-    /// A position in the organization's series, which has no gaps: `R-000012`.
+    /// A position in the organization's series, such as `R-000012`. The series skips numbers only after a restore or a
+    /// recovery that may have lost documents (``NumberSeries``).
     case serial(UInt64)
     /// The id of a donation or an offline gift that is anonymous, or older than the register. Only the replacements of
     /// an anonymous gift's receipt have a later revision: `7279647727795843072-2`.

@@ -6,13 +6,17 @@ package enum ReceiptObstacle: Hashable, Sendable, CaseIterable {
     case noProfile
     /// The payment is a sale, staff have ruled a tax receipt out, or the payer received too much in return.
     case notDeductible
+    /// The gift is imported, and staff have not stated that its earlier platform issued no tax receipt.
     case certifiedElsewhere
     /// The recipient is a company, and the country's tax receipts are only for private persons.
     case company
     /// The organization's profile or receipt settings are incomplete, or its exemption notice is too old.
     case issuerDetails
+    /// The country requires a signature, and the organization has uploaded none.
     case signature
+    /// The recipient's name is missing.
     case name
+    /// The country requires the recipient's postal address, which is missing.
     case address
 }
 

@@ -3,7 +3,8 @@ import DomainCalendar
 package import DomainCore
 package import KVStore
 
-/// An organization's country profile, and its own texts for receipts. Each receipt stores a copy.
+/// An organization's country profile, and its own texts for receipts. A receipt stores a copy of the settings that it
+/// was issued under, so a change does not alter issued receipts.
 package struct ReceiptSettings: Record, Hashable {
     /// The raw values are field numbers.
     package enum Field: Int, Hashable, Sendable, CaseIterable {

@@ -99,6 +99,8 @@ struct ReceiptSeries: Record, Hashable {
     )
 
     var lastNumber: UInt64 = 0
+    /// Increases with each write to the register, so that a ``RegisterUpdate`` can tell whether its snapshot is
+    /// current.
     var changeCount: UInt64 = 0
     var unknownFields = UnknownFields()
 

@@ -8,7 +8,8 @@ package import KVStore
 
 extension Receipts {
     /// Returns the receipt of a sale, or nil unless the sale is paid in full. While its money is due back to the buyer,
-    /// returns the cancelled copy, which has no number if no receipt was issued.
+    /// returns the cancelled copy, which has no number if no receipt was issued. The method issues or replaces the
+    /// receipt first if its job has not run yet. The caller must check permission.
     ///
     /// - Parameter snapshot: The snapshot that the reservation was read from, or a later one.
     package func receipt(of reservation: Reservation, in snapshot: Snapshot) async throws -> Receipt? {

@@ -84,9 +84,10 @@ extension Receipts {
         return own
     }
 
-    /// Returns the donor that a document's gift belongs to now.
+    /// Returns the donor that a document's gift belongs to now. Checks no permission.
     package func donor(of receipt: Receipt) async throws -> Donor? { try await database.snapshot().donor(of: receipt) }
 
+    /// Returns the email address to which a copy would go, or nil if there is none. Checks no permission.
     package func deliveryAddress(of receipt: Receipt) async throws -> String? {
         try await database.snapshot().addressee(of: receipt).email
     }
@@ -127,7 +128,8 @@ extension Receipts {
     }
 
     /// Replaces a document by one with the corrected recipient, and with the current details of the organization and
-    /// its causes. If nothing differs, the document is kept.
+    /// its causes. If nothing differs, the document is kept. A replacement has a new number, and a job notifies the
+    /// holders of the old document.
     ///
     /// - Throws: `not-found`, `forbidden`, `receipt-cancelled`.
     package func replace(
@@ -241,6 +243,7 @@ extension Receipts {
         }.value
     }
 
+    /// Returns a snapshot, after checking that the user is a manager or an owner.
     func snapshot(of id: OrganizationID, for user: UserID) async throws -> Snapshot {
         let snapshot = try await database.snapshot()
         try await services.require(.manager, in: id, Actor(user: user, roles: []), snapshot)

@@ -9,7 +9,8 @@ package import KVStore
 /// Issues an organization's receipts and yearly statements, and corrects them when their gifts change.
 ///
 /// Each document is a ``Receipt``. An organization's *register* keeps all of its issued documents, and numbers them in
-/// a series without gaps. Only an anonymous gift's receipt is kept elsewhere, as a ``PrivateReceipt``.
+/// a series without gaps (``ReceiptNumber`` has the exceptions). Only an anonymous gift's receipt is kept elsewhere, as
+/// a ``PrivateReceipt``.
 ///
 /// Four roles surround a document. One person has the first three, until staff merge or separate donors or move a gift:
 ///
@@ -110,7 +111,7 @@ package struct Receipts: Sendable {
         return try await database.snapshot().receiptSettings(of: id)?.lacksInvoiceNote == true
     }
 
-    /// Records that a receipt is attached to an email.
+    /// Records that an offline gift's receipt is attached to an email, so that its holder learns of a cancellation.
     ///
     /// - Parameter proxy: The user who receives the receipt on the donor's behalf.
     package func markMailed(_ receipt: Receipt, to proxy: UserID?) async throws {
@@ -122,6 +123,8 @@ package struct Receipts: Sendable {
         }
     }
 
+    /// Makes the register agree with a target, and returns the target's latest document, which may be cancelled.
+    /// Returns nil if there is none, and below feature level 4.
     func register(_ target: RegisterTarget, of id: OrganizationID, _ snapshot: Snapshot) async throws -> Receipt? {
         guard hasRegister else { return nil }
         let update = try await RegisterUpdate([target], of: id, snapshot)

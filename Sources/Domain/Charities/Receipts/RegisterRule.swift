@@ -1,7 +1,8 @@
 import DomainCore
 import KVStore
 
-/// Checks that a series has no gaps, that replacements and their predecessors cite each other, and that signatures exist.
+/// Checks that a series has no gaps, that replacements and their predecessors cite each other, and that signatures
+/// exist. The jump after a ``DataGap`` does not count as a gap. The rule also warns of each outdated document.
 struct RegisterRule: VerificationRule {
     private static let name = "receipt-register"
 

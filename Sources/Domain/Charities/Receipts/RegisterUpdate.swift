@@ -57,7 +57,9 @@ struct RegisterUpdate: Sendable {
     /// The result that ``apply(in:)`` would have for one target.
     struct Plan {
         let document: Receipt?
+        /// Whether ``document`` is a draft that would be issued, rather than a document of the register.
         let isNew: Bool
+        /// Whether the register already has a document for the target, valid or not.
         let replaces: Bool
         /// Why a renewal would not certify the gift.
         let obstacle: ReceiptObstacle?
@@ -167,6 +169,7 @@ struct RegisterUpdate: Sendable {
             if target.renewal != nil, let better = draft.servesForTax ? draft : renewed(draft) { return .renew(better) }
             return target.issuesFirst ? .issue(draft) : .keep
         }
+        // An update from a later snapshot has already written these documents.
         if found.contains(where: { $0.readAt > readAt }) { return .keep }
         guard let draft = target.draft, !target.isWithdrawn else {
             return found.contains(where: \.isValid) ? .cancel : .keep

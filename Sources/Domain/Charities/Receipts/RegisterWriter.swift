@@ -32,7 +32,8 @@ struct RegisterWriter {
         self.author = author
     }
 
-    /// Gives a draft its number, stores it, and cancels its predecessors.
+    /// Gives a draft the next serial number, unless it is a first receipt that is numbered by its gift's id. Then
+    /// stores it and cancels its predecessors.
     ///
     /// - Parameter notifies: False if the predecessors stated nothing wrong, so that their holders need no email.
     mutating func issue(
@@ -72,6 +73,8 @@ struct RegisterWriter {
         return receipt
     }
 
+    /// Cancels a document, and schedules a ``ReceiptMail`` for the holders who must learn of it. The document may be
+    /// cancelled already, and only gain its replacement now.
     @discardableResult
     mutating func cancel(
         _ old: Receipt,

@@ -4,7 +4,8 @@ package import DomainCore
 package import DomainEvents
 import KVStore
 
-/// Turns a new site into the site of one charity. Any user who has the set-up link from an admin can do this.
+/// Turns a new site into the site of one charity. Any user who has the set-up link from an admin can do this. The link
+/// works once, within a day, and only while its author is an admin.
 ///
 /// One transaction uses up the link, creates the organization with its profile and first cause, and sets
 /// `site.organization`.

@@ -3,8 +3,8 @@ package import DomainCore
 package import DomainEvents
 import KVStore
 
-/// Changes to an organization's ``StartPage``. Each change is idempotent. Pictures must have been encoded by the
-/// platform itself, because they are served as they are.
+/// Changes to an organization's ``StartPage``. Each change requires an owner or an admin, and is idempotent. Pictures
+/// must have been encoded by the platform itself, because they are served as they are.
 extension OrganizationProfiles {
     /// - Throws: `invalid`, `not-found`, `forbidden`, `upgrade-not-finished`, or a store error.
     package func setStartPage(
@@ -68,7 +68,7 @@ extension OrganizationProfiles {
         try await changeStartPage(of: id, actor) { $0.sponsors.removeAll { $0.name == name } }
     }
 
-    /// Returns a public picture or logo, or throws `not-found`.
+    /// Returns a public picture or logo, or throws `not-found`. The caller must check that the organization is visible.
     package func startPageFile(_ name: String, of id: OrganizationID) async throws -> [UInt8] {
         guard name.utf8.count <= 32,
             let file = try await services.database.snapshot().record(

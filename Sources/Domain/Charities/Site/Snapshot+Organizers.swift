@@ -48,7 +48,8 @@ extension Snapshot {
 }
 
 extension Event {
-    /// Throws `other-organizers` if the event is open. A draft counts as open, because its organizer can publish it.
+    /// Throws `other-organizers` if the event is open and no admin has hidden it. A draft counts as open, because its
+    /// organizer can publish it.
     func requireEnded() throws(DomainError) {
         if status == .open, !isHiddenByAdmin { throw obstacle("is open. Close, hide or move it first.") }
     }

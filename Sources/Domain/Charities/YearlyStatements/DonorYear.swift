@@ -48,6 +48,7 @@ struct DonorYear {
         let id = builder.organization
         let drafter = try await ReceiptDrafter(of: id, snapshot)
         guard drafter.settings?.country?.certifiesGifts == true else { return [] }
+        // Each target is paired with whether its receipt may show the donor's recorded postal address.
         var targets = try await drafter.targets(of: gifts.compactMap(\.offline)).map { ($0, true) }
 
         // If staff have moved an online gift to this donor, its receipt stays the payer's until staff correct it.

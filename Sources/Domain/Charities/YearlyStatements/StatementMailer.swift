@@ -37,7 +37,7 @@ struct StatementMailer {
     }
 
     /// Prepares one email. Returns nil for a donor who is deleted, has no email address, or has no gift left in the
-    /// year.
+    /// year or too many for a statement.
     func mail(to recipient: StatementRecipient, of mailing: StatementMailing) async throws -> Prepared? {
         do {
             guard recipient.isContact else { return try await mail(toPayer: UserID(recipient.donor), of: mailing) }
@@ -54,6 +54,8 @@ struct StatementMailer {
         }
     }
 
+    /// Returns the writes that queue a statement and its enclosed receipts, and mark them as delivered. Returns nil if
+    /// the donor has no email address, or all the gifts were returned.
     func mail(_ statement: Receipt, enclosing enclosures: [Receipt], to donor: Donor) async throws -> JobChanges? {
         guard var facts = facts(of: statement.lines), let address = donor.details.email else { return nil }
         let numbers = ([statement] + enclosures).compactMap(\.number)
@@ -88,6 +90,8 @@ struct StatementMailer {
         }
     }
 
+    /// Prepares the email with the gifts that a user has paid. In a mailing by donor record, it has only the user's
+    /// anonymous gifts, because the others are on the donor record's statement.
     private func mail(toPayer user: UserID, of mailing: StatementMailing) async throws -> Prepared? {
         let parts = try await builder.parts(of: user, year: year).filter { $0.isAnonymous || !mailing.isByDonorRecord }
         guard var facts = facts(of: parts.flatMap(\.document.lines)), try await run.snapshot.userExists(user),

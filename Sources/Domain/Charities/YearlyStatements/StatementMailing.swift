@@ -26,6 +26,7 @@ package struct StatementMailing: Record, Hashable {
     var cursor: [UInt8]?
     /// The manager whose quota and permission the mailing uses. Nil for an admin, and below feature level 4.
     var author: UserID?
+    /// Whether named donors get the statement of their donor record. False if the mailing began below feature level 4.
     var isByDonorRecord = false
     /// Whether only anonymous payers are left. Staff see the mailing as finished from then on, because the remaining
     /// time would reveal the number of these payers. A ``YearEnd`` starts its mailing with this flag set.
@@ -35,7 +36,9 @@ package struct StatementMailing: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     enum Phase: UInt64, Hashable, Sendable {
+        /// Collects the users who paid online. In a mailing by donor record, it collects only the anonymous ones.
         case onlineGifts = 1
+        /// Collects the donor records with an online or offline gift or, below feature level 4, the contacts.
         case offlineGifts = 2
         case sending = 3
         case finished = 4
@@ -44,8 +47,8 @@ package struct StatementMailing: Record, Hashable {
     /// The status that staff see.
     package var isFinished: Bool { phase == .finished || isPastNamedDonors }
 
-    /// Returns whether this mailing may start after `last`. A year's statements can be emailed again after a day, for
-    /// example to include a late correction.
+    /// Returns whether this mailing may start after `last`. Once a mailing has finished, its year can be emailed again
+    /// a day after its start, for example to include a late correction.
     func mayFollow(_ last: StatementMailing) -> Bool {
         last.phase == .finished && startedAt >= last.startedAt.advanced(by: .days(1))
     }
@@ -114,6 +117,7 @@ extension Snapshot {
 struct StatementRecipient: Record, Hashable {
     /// The id of a user, or of a donor record.
     let donor: UInt64
+    /// Whether ``donor`` is a donor record rather than a user.
     let isContact: Bool
     var unknownFields = UnknownFields()
 

@@ -17,7 +17,7 @@ struct StatementMailingStep: Job {
     var unknownFields = UnknownFields()
 
     private static let pageSize = 200
-    /// The number of emails that are queued each second. Each email renders a PDF, and shares its lane with receipts.
+    /// The most emails that are queued each second. Each email renders a PDF, and shares its lane with receipts.
     private static let mailsPerStep = 10
 
     init(_ mailing: StatementMailing) {
@@ -90,6 +90,7 @@ struct StatementMailingStep: Job {
         let isPast = !page.items.isEmpty && page.items.allSatisfy { $0.at.instant < earliest }
         mailing.cursor = isPast ? nil : page.next
         if mailing.cursor == nil { mailing.event = nil }
+        // This byte orders the emails. Donor records have 1, so anonymous payers come last.
         let prefix = mailing.recipients.appending(byte: mailing.isByDonorRecord ? 2 : 0)
         let gifts = page.items.filter { $0.entry.kind == .donation && $0.at.instant >= earliest }
         let donors = gifts.filter { $0.entry.isAnonymous || !mailing.isByDonorRecord }.compactMap {
@@ -139,6 +140,8 @@ struct StatementMailingStep: Job {
 
     // MARK: Sending
 
+    /// Queues the emails for a page of recipients. While the author is no longer a manager, or the organization may not
+    /// address the public, the recipients are deleted without an email.
     private static func send(
         _ mailing: inout StatementMailing,
         _ notifier: Notifier,

@@ -61,7 +61,7 @@ package struct YearEnd: Record, Hashable {
     /// The counters of a year end. All except ``taxReceipts`` count donors. The raw values are indexes into the stored
     /// list.
     package enum Count: Int, Sendable, CaseIterable {
-        /// Donors with a named gift in the year. Until the review, this includes donors whose gifts were all returned.
+        /// Donors with a named gift in the year. A gift that was returned in full does not count.
         case donors
         case reviewed
         /// Donors who lack a document and can be emailed.
@@ -84,9 +84,10 @@ package struct YearEnd: Record, Hashable {
     package let year: Int
     package internal(set) var task = Task.check
     var phase = Phase.finished
-    /// The number of completed steps, over all tasks. Zero before the first check.
+    /// Increases when a task starts and with each of its steps. Zero before the first task.
     package internal(set) var step: UInt64 = 0
     var cursor: [UInt8]?
+    /// The manager who started the task. Its steps use this user's permission and email quota.
     var author: UserID
     package internal(set) var updatedAt: Instant
     /// The start of a mailing from the time before statements recorded their delivery.
@@ -212,11 +213,14 @@ package struct YearEndTotals: Record, Hashable {
 package struct YearEndRow: Record, Hashable {
     /// The raw values are persisted.
     package enum Statement: UInt64, Hashable, Sendable, CaseIterable {
+        /// The donor has the current statement.
         case held = 1
         case missing = 2
+        /// The register's statement must be replaced. If the register has none, the statement is `missing`.
         case outdated = 3
         /// The statement is issued, but has not reached the donor.
         case undelivered = 4
+        /// The donor has more gifts than one statement can list.
         case tooLong = 5
 
         package var name: String { self == .tooLong ? "too-long" : "\(self)" }

@@ -6,7 +6,8 @@ import DomainNotifications
 import KVStore
 
 /// Finds the documents that one donor lacks. For the task `issue`, it also issues them and prepares the email or
-/// letter.
+/// letter. That task only checks if its author is no longer a manager or the organization is hidden, and it sends no
+/// email for an organization that is not approved.
 struct YearEndReviewer {
     struct Result {
         var row: YearEndRow
@@ -45,7 +46,8 @@ struct YearEndReviewer {
         mailer = StatementMailer(builder, year: state.year, by: state.author, notifier, receipts, run)
     }
 
-    /// Returns nil for a donor who has been deleted, or merged into another donor, since the gifts were collected.
+    /// Returns nil for a donor who has been deleted, or merged into another donor, since the gifts were collected, or
+    /// whose gifts have all been returned since.
     func review(_ id: DonorID) async throws -> Result? {
         let snapshot = builder.snapshot
         guard let donor = try await snapshot.donor(id, of: state.organization), donor.id == id else { return nil }
@@ -98,6 +100,8 @@ struct YearEndReviewer {
         return result
     }
 
+    /// Returns whether a document has reached the donor. A document that was emailed has not if the last email to the
+    /// donor has failed since the document was issued.
     private func holds(_ donor: Donor, _ document: Receipt, lastMail: MailStatus?) -> Bool {
         guard let issuedAt = document.issuedAt else { return false }
         // The document may have gone to a record that has since been separated from this donor.

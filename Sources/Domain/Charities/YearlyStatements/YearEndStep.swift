@@ -173,8 +173,8 @@ struct YearEndStep: Job {
         }
     }
 
-    /// Starts the mailing for anonymous donors, at most once a day. The limit is a fixed time rather than the end of
-    /// the last mailing, because the length of a mailing would reveal the number of its donors.
+    /// Starts the mailing for anonymous donors, at most once a day. The last mailing must have finished. The day counts
+    /// from its start rather than its end, because the length of a mailing would reveal the number of its donors.
     private static func mailAnonymousStatements(after state: YearEnd, _ run: JobRun) -> JobChanges {
         { txn in
             var mailing = StatementMailing(state.organization, year: state.year, startedAt: try await txn.now())

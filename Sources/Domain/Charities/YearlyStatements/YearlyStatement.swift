@@ -24,6 +24,7 @@ package struct YearlyStatement: Sendable {
     }
 
     package static let years = 1970...9_998
+    /// The most gifts on one statement.
     package static let lineLimit = 5_000
 
     package var lines: [ReceiptLine] { parts.flatMap(\.document.lines) }
@@ -45,7 +46,8 @@ extension Receipts {
         return [builder.statement(year, of: user.rawValue, to: recipient, [])]
     }
 
-    /// Returns the statement from the organization's register, if that has exactly the user's name and gifts.
+    /// Returns the statement from the organization's register, if that has exactly the user's name and gifts. For a
+    /// year that is over, the method issues or replaces that statement first if necessary.
     private func registered(
         _ part: YearlyStatement.Part,
         for user: UserID,

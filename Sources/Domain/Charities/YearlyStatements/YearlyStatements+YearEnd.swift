@@ -29,7 +29,7 @@ extension YearlyStatements {
         return page.map { ($0, donors.removeFirst()) }
     }
 
-    /// Returns the valid documents of each letter, with the letter's language.
+    /// Returns the valid documents of each letter, with the letter's language. Records the export in the activity log.
     ///
     /// - Parameter file: The number of the file, counted from 1.
     package func letters(
@@ -59,7 +59,7 @@ extension YearlyStatements {
         return letters
     }
 
-    /// Starts a task.
+    /// Starts a task, which jobs then run. A year's earlier task must have finished or stalled.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-hidden`, `year-end-running`, `year-end-changed`,
     ///   `upgrade-not-finished`, or a store error.

@@ -26,7 +26,7 @@ package struct YearlyStatements: Sendable {
         self.hasMail = hasMail
     }
 
-    /// Returns the latest mailing of each year, newest year first. Requires a manager.
+    /// Returns the latest mailing of each year, newest year first. Requires a manager or an admin.
     package func mailings(
         of id: OrganizationID,
         _ page: PageRequest,
@@ -44,7 +44,7 @@ package struct YearlyStatements: Sendable {
         )
     }
 
-    /// Starts a mailing. Requires a manager of an approved organization.
+    /// Starts a mailing. Requires a manager or an admin, and an organization that is approved and not hidden.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-not-approved`, `no-mail-server`,
     ///   `mailed-recently`, `upgrade-not-finished`, or a store error.
