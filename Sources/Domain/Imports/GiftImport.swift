@@ -40,14 +40,16 @@ package struct GiftImport: Record, Hashable {
     /// Nil until the first part of the file has arrived.
     package internal(set) var layout: ImportLayout?
     package internal(set) var preview = ImportPreview()
-    /// An earlier import of the same file to the same event. If there is one, this import books nothing.
+    /// An earlier import of the same file to the same event, with the same rows ticked. If there is one, this import
+    /// books nothing.
     package internal(set) var duplicateOf: GiftImportID?
     /// The next row to book.
     var position = CSVRows.Position()
-    /// The gifts that this import has booked and not undone, and their sum.
+    /// The number of gifts that this import has booked and not undone, and their sum after refunds, in minor units.
+    /// Later corrections of the gifts do not change these figures.
     package internal(set) var booked = 0
     package internal(set) var bookedSum: Int64 = 0
-    /// The rows that earlier imports had booked.
+    /// The number of rows that booked nothing because they were already imported, decided or recorded.
     package internal(set) var skipped = 0
     /// The position that the undo has reached in the list of offline gifts.
     var undoCursor: [UInt8]?
@@ -62,7 +64,8 @@ package struct GiftImport: Record, Hashable {
     var undoesInAllCauses = false
     /// The time of the confirmation. Only a planned import stores it.
     var confirmedAt: Instant?
-    /// The user who confirmed or undid the import. This member and those below need ``FeatureLevel/lineDecisions``.
+    /// The user in whose name payments are booked or reversed: who confirmed or undid the import. Nil if the import
+    /// makes no decisions. This member and those below need ``FeatureLevel/lineDecisions``.
     var actor: UserID?
     /// Whether any of its lines has a ``LineDecision``.
     package internal(set) var hasDecisions = false
@@ -71,7 +74,7 @@ package struct GiftImport: Record, Hashable {
     package internal(set) var unpaid = 0
     /// Whether the undo has finished with the gifts, so that only decisions remain.
     var hasUndoneGifts = false
-    /// The number of items that the undo has kept, and the first few of those items.
+    /// The number of items that the undo has left in the books, and the first ``KeptMoney/maxListed`` of them.
     package internal(set) var keptCount = 0
     package internal(set) var kept: [KeptMoney] = []
     /// The days from the first to the last line of a reconciled statement.
@@ -81,9 +84,12 @@ package struct GiftImport: Record, Hashable {
     var key: DomainKey { ImportKeys.giftImport(id) }
     var linksKey: DomainKey { DomainKey(ImportLinks.number, in: Bucket(of: id)).appending(id) }
     var partCount: Int { (size + Self.partBytes - 1) / Self.partBytes }
+    /// Whether the preview compares the rows with the books. See ``ImportPlan``.
     package var isPlanned: Bool { layout?.rules?.isPlanned == true }
     package var keepsDecisions: Bool { layout?.rules?.keepsDecisions == true }
+    /// Whether confirming only stores the lines, which staff then decide one by one.
     package var isReconciled: Bool { layout?.rules?.reconciles == true }
+    /// Whether the file is from a bank. A statement that is not reconciled is booked like a list of gifts.
     package var isStatement: Bool { layout.map { StatementColumns($0).isStatement } ?? false }
     var statementDays: ClosedRange<CalendarDate>? { days ?? preview.forecast?.days }
     package var isBusy: Bool { status == .running || status == .undoing }

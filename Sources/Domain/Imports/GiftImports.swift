@@ -28,6 +28,8 @@ package import KVStore
 /// The feature level at the time of the upload fixes how a file is treated. The import may have ``ImportRules``, it may
 /// also be *planned* (compared with the books in the preview), and it may also *keep decisions*. A *reconciled* import
 /// is a bank statement whose lines staff decide one by one: see ``StatementRow``.
+///
+/// *Staff* are the organization's managers and owners. Door staff get `forbidden`, and all other users `not-found`.
 package struct GiftImports: Sendable {
     let context: DonorContext
 
@@ -81,6 +83,7 @@ package struct GiftImports: Sendable {
         }
     }
 
+    /// Moves a completely stored upload to `preview`, which makes it visible to staff.
     private func publish(
         _ staged: GiftImport,
         _ links: ImportLinks,
@@ -170,7 +173,8 @@ package struct GiftImports: Sendable {
 
     // MARK: Booking
 
-    /// Starts booking the preview's rows. Confirming again changes nothing.
+    /// Starts booking the preview's rows. Confirming again changes nothing. The pages pass `seen`. The API does not, so
+    /// each unanswered doubt about a row gets its default: see ``ImportDoubt/choices``.
     ///
     /// - Parameters:
     ///   - seen: The version whose preview the caller has seen. With it, each ``ImportDoubt`` needs an answer.
@@ -324,6 +328,9 @@ package struct GiftImports: Sendable {
         }
     }
 
+    /// Makes the import its organization's active import, schedules its ``ImportJob`` and logs the action.
+    ///
+    /// - Throws: `import-running` if another import is active.
     private func start(
         _ upload: GiftImport,
         _ action: ActivityAction,

@@ -15,6 +15,7 @@ enum ImportKeys {
         imports(of: upload.organization).appendingNewestFirst(upload.id)
     }
 
+    /// The key of the entry by which a later upload of the same file is found to be a duplicate.
     static func file(_ upload: GiftImport) -> DomainKey {
         DonorKeys.rows(.importIndexes, of: upload.organization).appending(byte: 1).appending(upload.event)
             .appending(upload.digest)
@@ -28,5 +29,6 @@ enum ImportKeys {
         DonorKeys.rows(.importIndexes, of: upload.organization).appending(byte: 3).appending(upload.id)
     }
 
+    /// The key of a user's daily upload allowance, which applies only below the feature level of quotas.
     static func uploads(of user: UserID) -> DomainKey { Table.donorUsage.rows(of: user).appending(byte: 1) }
 }

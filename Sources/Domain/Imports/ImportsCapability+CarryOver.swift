@@ -1,5 +1,6 @@
 import DomainCore
 
+/// No import is carried from a rehearsal into the live cluster. The operator is told only about the saved layouts.
 extension ImportsCapability: CarryOverProvider {
     package static let tablesToSetUpAgain = ["import-layouts": "saved column layouts"]
 

@@ -23,7 +23,9 @@ struct BankLayoutPages: SimplePageGroup {
         let layout: ImportLayoutView
         let repeatedLines: [RepeatedLineView]
         let importLink: String
+        /// Whether the statement is still unconfirmed.
         let isOpen: Bool
+        /// Whether staff can still say that the file is not a bank statement, and continue on the importer's page.
         let mayBeGiftList: Bool
     }
 
@@ -103,6 +105,7 @@ struct BankLayoutPages: SimplePageGroup {
         var stored = Form(for: .nobody)
         fill(&stored, with: layout)
         let names = uses(in: layout).map(\.name) + ["outgoing", "dateOrder", "decimalMark", "encoding"]
+        // `isTicked` is true for any field that has a value, not only for a tick box.
         let changesLayout = names.contains {
             form.isTicked($0) && form.isChanged($0) && form.text($0) != stored.text($0)
         }
@@ -158,7 +161,8 @@ struct BankLayoutPages: SimplePageGroup {
 }
 
 extension PageCall {
-    /// Adds a statement's lines to the table, unless it leaves a question.
+    /// Confirms a statement, which stores its lines as undecided and books no money, and leads to the bank's table. If
+    /// a question remains, it leads to the layout page instead.
     func reconcile(_ upload: GiftImport, _ imports: GiftImports) async throws -> PageReply {
         guard upload.preview.questions.isEmpty, !upload.asksAboutRepeatedLines else {
             return redirectToLayout(of: upload)
@@ -174,7 +178,8 @@ extension PageCall {
 }
 
 extension Form {
-    /// Fills in the partial `bank-certification` with the latest answer.
+    /// Prefills the question whether the gifts got tax receipts or Gift Aid elsewhere, with the latest statement's
+    /// answer.
     mutating func suggestCertification(like statements: [GiftImport]) {
         let latest = statements.compactMap { $0.layout?.rules?.certifiedElsewhere }.first
         suggest(latest == true ? "yes" : "no", for: "certifiedElsewhere")

@@ -5,6 +5,10 @@ import APISiteServices
 import KVStore
 
 /// The table of undecided statement lines, with the form that uploads a statement.
+///
+/// Any user reaches the route, but ``GiftImports`` admits only the organization's managers and owners. An upload goes
+/// to ``BankLayoutPages`` first, unless its layout is known and it leaves no question. Submitting the table books each
+/// answered line on its own, so some lines may be booked while others are refused.
 struct BankPages: SimplePageGroup {
     static let path = "/organizations/{organization}/bank"
     private static let rowsPerPage = 50
@@ -25,8 +29,10 @@ struct BankPages: SimplePageGroup {
 
     private struct View {
         let causes: [SelectOption]
+        /// Whether the upload form is unfolded.
         let isUploading: Bool
         let uploaded: Uploaded?
+        /// The number of lines that the previous request has confirmed, as text.
         let decided: String?
         let action: String
         let rows: [BankRowView]

@@ -39,6 +39,7 @@ struct BankRemaindersView: Sendable {
     let missing: [Warning]
     /// False if the only warnings are about accounts that may have had no payment.
     let advisesUpload: Bool
+    /// Each list is nil if it is empty. ``BankRemainders`` defines them; `unexplained` has its `movements`.
     let undecided: List?
     let unexplained: List?
     let outdated: List?

@@ -3,7 +3,8 @@ import APISiteServices
 
 /// The fields of one row of the bank's table. A field that the row's decision hides has no effect.
 struct BankRowFields {
-    /// The values of ``decision`` and ``rest`` that are no ``LineOption``. An empty value means "decide later".
+    /// The values of ``decision`` and ``rest`` that are not the id of a ``LineOption``. An empty decision means "decide
+    /// later". With `several`, the options are the ticked fields under ``partPrefix``.
     enum Choice: String {
         case gift, ignored, overpayment, several
     }
@@ -71,6 +72,7 @@ struct BankRowFields {
 
     /// Fills in a row's preselection, unless the row has been submitted.
     func suggest(_ row: StatementRow, in form: inout Form) {
+        // The label is a hidden field, which has a value in every submitted row.
         if form.isTicked(label) { return }
         form.suggest(row.preselectedValue, for: decision)
         form.suggest(row.cause.description, for: cause)

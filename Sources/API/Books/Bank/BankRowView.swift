@@ -2,13 +2,14 @@ import APIGiving
 import APIPageFramework
 import APISiteServices
 
-/// The view of the partial `bank-row`.
+/// The view of the partial `bank-row`: one undecided line of a bank statement, with the fields that decide it.
 struct BankRowView: Sendable {
     struct Option: Sendable {
         let value: String
         let text: String
         /// Its amounts for each of ``BankSum/Kind/ofOptions``, in minor units.
         let shares: String
+        /// Whether the option covers less than the line's amount.
         let isPartial: Bool
         let isChosen: Bool
         /// Its tick box, for a line with several parts.
@@ -22,6 +23,7 @@ struct BankRowView: Sendable {
     let day: String
     let bankText: String
     let amount: String
+    /// For `bank.js`: the line's unsigned amount in minor units, and its direction and currency.
     let lineUnits: String
     let group: String
     let isIncoming: Bool
@@ -31,11 +33,13 @@ struct BankRowView: Sendable {
     let donorOptions: [SelectOption]
     let canSplit: Bool
     let rest: FormField
+    /// The label of the choice that adds the rest to a payment. Nil if no option pays an invoice or a Gift Aid claim.
     let overpayment: String?
     let donor: DonorField
     let rowCauses: [SelectOption]
     let remember: FormField?
     let forget: FormField?
+    /// Why the decision is preselected. Nil if there is no preselection, or if staff have chosen something else.
     let reason: String?
     let doubt: String?
     let hasSubstituteText: Bool

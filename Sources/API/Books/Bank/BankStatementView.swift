@@ -14,6 +14,7 @@ struct BankStatementView: Sendable {
         let decision: String
         let isOpen: Bool
         let canReopen: Bool
+        /// Whether the line has booked money that staff have probably recorded again.
         let mayBeDuplicate: Bool
     }
 
@@ -23,6 +24,7 @@ struct BankStatementView: Sendable {
     let state: String?
     let hasLines: Bool
     let statementLines: [Line]
+    /// The address of the next page of lines, if there is one.
     let more: String?
 
     static func page(of found: Stored<GiftImport>, _ call: PageCall, _ platform: Platform) async throws -> PageReply {

@@ -1,9 +1,11 @@
 import APIPageFramework
 import APISiteServices
 
-/// The sum of one kind of decision, in one currency and direction. `bank.js` keeps it up to date by the same rule.
+/// The sum of one kind of decision, in one currency and direction. `bank.js` keeps it up to date by the same rule. The
+/// sums appear below the bank's table, and cover only the form's choices for the rows on this page.
 struct BankSum: Sendable {
     enum Kind: String, CaseIterable {
+        /// `movement` is a new deposit, bounce or refund. `later` is the amount that has no decision yet.
         case recorded, payment, movement, gift, overpayment, ignored, later
 
         /// In the order in which they take their share of a line.

@@ -2,7 +2,8 @@ import APIGiving
 import APIPageFramework
 import APISiteServices
 
-/// A line that equals one of an adjacent statement, with the tick box that makes it another payment.
+/// A line that equals one of an adjacent statement, with the tick box that makes it another payment. A line that stays
+/// unticked counts as the payment that the other statement already has.
 struct RepeatedLineView: Sendable {
     static let maxCount = 100
 

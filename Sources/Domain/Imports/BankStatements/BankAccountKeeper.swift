@@ -16,12 +16,14 @@ package protocol BankAccountKeeper: MoneyProvider {
         in snapshot: Snapshot
     ) async throws -> [MoneyItem]
 
+    /// Records one deposit of cheques and cash in hand, on the line's day, and returns that deposit.
     static func deposit(
         _ items: [MoneyReference],
         _ clerk: BankClerk,
         in txn: Transaction
     ) async throws -> MoneyReference
 
+    /// Records a bounce, a refund or the payment of a Gift Aid claim, in the transaction that decides the line.
     static func book(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws
 
     /// Reverses a part. It checks no permission, because an undo must finish. Returns false, and keeps the record, if

@@ -6,6 +6,7 @@ import KVStore
 
 /// A movement of the account `bank` that the books have, or that a line can record.
 package struct BankEntry: Sendable {
+    /// `match` ties a line to a movement that the books already have. The other actions record a new movement.
     package enum Action: Sendable { case match, pay, deposit, bounce, refund }
 
     package let action: Action
@@ -45,16 +46,20 @@ package struct BankEntry: Sendable {
 ///
 /// The book is derived from the payments and the decisions each time, so a correction of either shows at once.
 struct BankBook {
-    /// Bounds the reading: a record is offered to the lines within this many days.
+    /// Bounds the reading: a record is offered to the lines within this many days. Money that is still due is offered
+    /// at any age.
     static let maxDays = 183
 
     /// Every entry that a line may still match or record.
     private(set) var entries: [BankEntry] = []
+    /// The movements that a decided line explains, in full or in part.
     private(set) var explained: [BankEntry] = []
     /// For each decided line, the amount for which the books have movements.
     private(set) var covered: [LineID: Int64] = [:]
+    /// The decided lines of statements that account for each record.
     private var claims: [MoneyReference: [LineDecision]] = [:]
 
+    /// The recorded movements that a statement should show, and that no line explains.
     var unexplained: [BankEntry] { entries.filter { $0.action == .match && $0.deposit == nil && !$0.isElsewhere } }
     var explainingLines: [LineDecision] { explained.flatMap { lines(explaining: $0.item) } }
 

@@ -3,6 +3,7 @@ import DomainDonors
 
 extension BatchPlanner {
     /// Stores a statement's line as undecided, unless it has a decision or an import without decisions has booked it.
+    /// In the latter case, the line is stored as `recorded`. No money is booked here.
     mutating func planOpenLine(_ candidate: ImportCandidate) async throws {
         let payment = candidate.payment
         let stored = candidate.id.flatMap { decisions[$0] }

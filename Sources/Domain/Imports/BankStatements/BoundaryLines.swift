@@ -9,6 +9,8 @@ import KVStore
 ///
 /// Without balances or transaction ids, these may be one payment or two, so staff are asked. Files that share more than
 /// that day have the same part of it, and need no question.
+///
+/// ``ImportComparison`` uses this type for the preview of a reconciled statement.
 struct BoundaryLines {
     private static let maxEqualLines = 100
 

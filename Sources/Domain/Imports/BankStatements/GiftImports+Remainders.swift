@@ -5,6 +5,7 @@ import KVStore
 
 /// The differences between the statements and the books, each list oldest first.
 package struct BankRemainders: Sendable {
+    /// The undecided lines.
     package fileprivate(set) var lines: [LineDecision] = []
     /// The movements on covered days that no line explains.
     package fileprivate(set) var movements: [BankEntry] = []

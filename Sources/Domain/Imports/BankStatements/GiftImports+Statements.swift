@@ -6,10 +6,10 @@ package import KVStore
 extension FeatureLevel {
     /// A statement's lines are stored undecided, and a decision has parts.
     package static let bankLines: FeatureLevel = 7
-    /// A remembered payer has an amount and outlasts its line's decision, a booked line keeps its text, a line can match
-    /// money that was received elsewhere, and staff can choose a column of directions. An earlier node would miss or
-    /// misread the memory, keep such a text after its donor's erasure, list the match as outdated, and read the amounts
-    /// with the wrong sign.
+    /// A remembered payer has an amount and outlasts its line's decision, a booked line keeps its text, a line can
+    /// match money that was received elsewhere, and staff can choose a column of directions. An earlier node would miss
+    /// or misread the memory, keep such a text after its donor's erasure, list the match as outdated, and read the
+    /// amounts with the wrong sign.
     package static let bankProof: FeatureLevel = 8
 }
 
@@ -29,7 +29,7 @@ extension GiftImports {
         try await advance(id)
     }
 
-    /// Returns the imports that are bank statements, newest first.
+    /// Returns the imports that are bank statements, newest first, including unconfirmed and undone ones.
     package func statements(of organization: OrganizationID, for user: UserID) async throws -> [GiftImport] {
         try await context.snapshot(for: user, of: organization).statements(of: organization)
     }

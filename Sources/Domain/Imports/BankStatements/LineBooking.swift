@@ -8,6 +8,9 @@ import KVStore
 extension GiftImports {
     /// Books each line in its own commit, with all of its parts or none. Idempotent.
     ///
+    /// A refused line does not affect the others. Each line is refused while an import of the organization is running
+    /// or being undone. A line that already has the same answer counts as booked.
+    ///
     /// - Returns: A sentence for each line that was refused.
     package func decide(
         _ answers: [(line: LineID, answer: LineAnswer)],
@@ -48,11 +51,14 @@ extension GiftImports {
     }
 }
 
-/// Divides a line among what staff have chosen, and books the parts as if staff had recorded them.
+/// Divides a line among what staff have chosen, and books the parts as if staff had recorded them. A *share* is an
+/// amount that a chosen entry takes. Entries that must be taken whole come first, and then payments and refunds, which
+/// may be partial.
 private struct LineBooking {
     private static let changed = refusal("The books have changed, or another line has taken this money. Choose again.")
 
     var memory: PayerMemory?
+    /// The digest of the answer, by which a retry is recognized.
     var fingerprint: UInt64?
     private let line: LineDecision
     private let answer: LineAnswer
@@ -233,7 +239,7 @@ private struct LineBooking {
 }
 
 extension Transaction {
-    /// Adds the gifts and payments of a line's parts to the figures of a statement.
+    /// Adds the gifts and payments of a line's parts to the figures of a statement. A `sign` of -1 subtracts them.
     func count(_ decision: LineDecision, in id: GiftImportID, sign: Int) async throws {
         guard !decision.bookedParts.isEmpty,
             let old = try await record(GiftImport.self, at: ImportKeys.giftImport(id))?.record

@@ -16,12 +16,14 @@ package struct LineOption: Sendable {
     let evidence: Evidence
     /// Whether the entries have exactly the line's amount.
     let fits: Bool
+    /// The most days between the line and one of the entries.
     let distance: Int
 
     package var id: String { String(importHash(entries.map(\.key).sorted().joined(separator: ",")), radix: 36) }
 
     var action: BankEntry.Action { entries[0].action }
 
+    /// The order of options. A lower rank is likelier.
     fileprivate var rank: (Int, Evidence, Int, Int) {
         // A refund needs evidence, because many gifts have the amount of some bill and hardly any gift is refunded.
         let isLikely = fits && (action != .refund || evidence < .nothing)

@@ -47,6 +47,7 @@ struct LineWords {
         return Self.has(label.reference, in: words) || words.contains(label.reference.joined())
     }
 
+    /// Returns how strongly the line's text points to an entry. `label` must be that of the entry's item.
     func evidence(for entry: BankEntry, _ label: MoneyLabel) -> LineOption.Evidence {
         let item = entry.item
         let isNamed = hasName(of: label)

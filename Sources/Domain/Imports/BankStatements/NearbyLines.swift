@@ -98,5 +98,6 @@ struct NearbyLines {
 }
 
 extension LineDecision {
+    /// Whether the line is decided and not left out.
     var isInBooks: Bool { kind != .open && kind != .ignored }
 }

@@ -35,6 +35,7 @@ struct PayerMemory {
         line.formerAnswer = nil
     }
 
+    /// Returns the remembered decision for each line that has one.
     func answers(
         for lines: [LineDecision],
         of organization: OrganizationID,

@@ -1,7 +1,7 @@
 import DomainCore
 
 /// Preselects a decision only if there is proof for it and nothing else is likely. A nearer day never decides between
-/// two options.
+/// two options. A preselection only fills in the form: nothing is booked until staff confirm it.
 ///
 /// | decision | proof |
 /// | --- | --- |
@@ -69,6 +69,7 @@ struct Preselection {
         return row.money.amount < 0 && row.doubt == nil ? (LineAnswer(rest: .ignored), .expense) : nil
     }
 
+    /// Returns the options that have the line's amount and its reference or, if there is none, its name.
     private func likelyOptions(of row: StatementRow) -> [LineOption] {
         if row.mayBeRepetition { return [] }
         let all = row.options.filter { option in

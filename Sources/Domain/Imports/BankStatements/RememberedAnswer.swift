@@ -6,6 +6,7 @@ import KVStore
 struct RememberedAnswer: Record, Hashable {
     /// Nil if the line is left out.
     let cause: EventID?
+    /// Nil for a gift without a donor, and if the line is left out.
     let donor: DonorID?
     var unknownFields = UnknownFields()
 

@@ -5,6 +5,7 @@ extension StatementRow {
     /// For this many days after a cheque's deposit, a line that only has the cheque's amount may be its bounce.
     private static let maxDaysToBounce = 31
 
+    /// Sets at most one ``doubt``. ``Preselection`` runs afterwards, and may clear or replace it.
     mutating func findDoubt(_ book: BankBook, _ nearby: NearbyLines) {
         let originals = nearby.originals(of: line)
         isProvenRepetition = originals.contains { $0.isInBooks && $0.balances.contains(where: line.balances.contains) }

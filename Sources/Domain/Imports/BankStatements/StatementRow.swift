@@ -66,7 +66,8 @@ extension DonorChoice {
 /// amount. That transaction checks that no other line has taken the matched money. Rows, options, preselections and
 /// coverage are never stored: each request derives them from the decisions and the books.
 package struct StatementRow: Sendable {
-    /// Why a decision is preselected.
+    /// Why a decision is preselected. `payer` is a remembered payer, and `expense` is outgoing money that nothing marks
+    /// as a refund or a bounce.
     package enum Reason: Sendable { case name, reference, payer, expense, repetition }
 
     /// Why staff must look at a line.
@@ -93,7 +94,9 @@ package struct StatementRow: Sendable {
     package internal(set) var preselection: LineAnswer?
     package internal(set) var reason: Reason?
     package internal(set) var doubt: Doubt?
+    /// Whether staff can ask to remember the decision: the money came in, and the text names a payer.
     package internal(set) var canRemember = false
+    /// The decision that staff have asked to remember for this payer and amount.
     var remembered: LineAnswer.Rest?
     /// Whether a booked line of another file also has the same running balance.
     var isProvenRepetition = false

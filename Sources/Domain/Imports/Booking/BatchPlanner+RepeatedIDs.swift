@@ -64,6 +64,7 @@ extension BatchPlanner {
         guard self[key].source?.gift != old.source?.gift else { return }
         if !self[key].isClaimed(by: id) { self[key].meet(in: id) }
         if vacated != nil {
+            // For a slot, `booked` counts references: one for its gift, and one for the slots that may follow it.
             self[key].booked = 2
             return
         }

@@ -8,10 +8,14 @@ import KVStore
 ///
 /// An update adds a refund, corrects an amount, or voids the gift and books a replacement. The replacement belongs to
 /// the import of the voided gift. In a *trial*, which the preview runs, the planner only returns verdicts.
+///
+/// The planner reads one snapshot and writes nothing. ``ImportJob`` commits its batch. Rows of earlier imports are
+/// found by digest: see ``ImportedRow`` for *copies* of a row, and ``TransactionSlots`` for the *slots* of an id.
 struct BatchPlanner {
     /// The result of planning one row. A row is new unless its transaction id or its content identifies a gift.
     struct Verdict {
         var standing = ImportStanding.new
+        /// The id of the earlier gift that the row is about, if it is known.
         var gift: UInt64?
         var addsRefund = false
     }
@@ -25,11 +29,13 @@ struct BatchPlanner {
     /// The estimated number of operations in the commit.
     var operations = 0
     private let snapshot: Snapshot
+    /// An unused gift id for each candidate. A trial uses line numbers instead.
     private var ids: ArraySlice<UInt64>
     private(set) var storedRows: [DonorDigest: ImportedRow] = [:]
     var gifts: [OfflineGiftID: OfflineGift] = [:]
     let decisions: [LineID: LineDecision]
     private var days: [DomainKey: [OfflineGiftID]] = [:]
+    /// The gifts in the books whose ids the file lists, because the file is this platform's own export.
     private var exported: Set<UInt64> = []
     /// The slots of the transaction ids that may belong to several gifts.
     var slots: [TransactionSlots.Name: TransactionSlots] = [:]
@@ -41,6 +47,7 @@ struct BatchPlanner {
     var verdict = Verdict()
     var oldRows: [DonorDigest: ImportedRow] = [:]
     private var oldGift: OfflineGift?
+    /// Whether the current row has been tied to recorded money, because staff have confirmed the match.
     var hasAdopted = false
 
     var upload: GiftImport { batch.upload }
@@ -124,6 +131,7 @@ struct BatchPlanner {
         for case let gift? in try await snapshot.optionalRecords(OfflineGift.self, at: keys) { gifts[gift.id] = gift }
     }
 
+    /// The record of a row as the batch would leave it. A row that was never stored has no booked copy.
     subscript(digest: DonorDigest) -> ImportedRow {
         get { batch.rows[digest] ?? storedRows[digest] ?? ImportedRow(upload.id) }
         set {
@@ -134,6 +142,7 @@ struct BatchPlanner {
         }
     }
 
+    /// Plans the next row of the file.
     @discardableResult
     mutating func add(_ candidate: ImportCandidate) async throws -> Verdict {
         let before = upload.booked + upload.updated
@@ -188,6 +197,7 @@ struct BatchPlanner {
         batch.rows[key] = row
     }
 
+    /// Counts the current row as one of the copies that earlier imports have booked.
     mutating func meetBookedCopy(_ content: DonorDigest) {
         hold(content)
         self[content].meet(in: upload.id)
@@ -316,6 +326,7 @@ struct BatchPlanner {
         batch.upload.bookedSum += gift.net.amount
     }
 
+    /// Records in a slot which gift has the transaction id, and what the file says about it.
     mutating func register(_ gift: OfflineGift, _ candidate: ImportCandidate, as transaction: DonorDigest) {
         var source = ImportedRow.Source(
             gift: gift.id,

@@ -65,6 +65,8 @@ extension GiftImports {
         )
     }
 
+    /// Commits up to ``batchesPerJob`` batches of a running import or an undo. The job calls it, and so does the
+    /// request that confirms a reconciled statement.
     func advance(_ id: GiftImportID) async throws {
         var pending: PendingRows?
         var operations = Self.batchOperations
@@ -152,6 +154,7 @@ extension GiftImports {
         }.value
     }
 
+    /// Lets the organization start another import, in the last commit of an import or an undo.
     private func release(_ upload: GiftImport, in txn: Transaction) async throws {
         let bookKey = DonorKeys.book(of: upload.organization)
         if var book = try await txn.record(ContactBook.self, at: bookKey)?.record {

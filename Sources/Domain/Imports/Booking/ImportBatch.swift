@@ -3,11 +3,12 @@ import DomainDonors
 import DomainTickets
 import KVStore
 
-/// The writes of one commit of an import.
+/// The writes of one commit: a batch of an import or of its undo, or staff's change of one line's decision.
 struct ImportBatch {
-    /// Staff have changed a gift since the batch was planned.
+    /// Staff have changed a gift or a sale since the batch was planned. The job then plans the batch again.
     struct Overtaken: Error {}
 
+    /// The import with its figures and position after this batch.
     var upload: GiftImport
     var added: [(gift: OfflineGift, donor: ContactDetails?)] = []
     var changed: [OfflineGiftID: (old: OfflineGift, new: OfflineGift)] = [:]
@@ -38,7 +39,7 @@ struct ImportBatch {
         if let digest = gift.row { rows[digest]?.booked -= 1 }
     }
 
-    /// Returns the import as it is to be stored.
+    /// Writes everything except the import itself, and returns the import as it is to be stored.
     func write(in txn: Transaction, _ context: DonorContext) async throws -> GiftImport {
         let book = try await DonorBook(of: upload.organization, in: txn, context)
         try await book.update(ids: changed.keys.sorted()) { gift in
@@ -146,6 +147,7 @@ struct ImportBatch {
         }
     }
 
+    /// Saves the earlier details of the known donors that this batch has changed, so that an undo can restore them.
     private func rememberDonors(of gifts: [OfflineGift], in book: DonorBook) -> [ImportChange] {
         var change = ImportChange(line: upload.position.line)
         for id in Set(gifts.compactMap(\.contact)).sorted() {

@@ -3,7 +3,8 @@ import DomainCore
 import DomainDonors
 
 /// Counts how often imports have booked a row. The key is a digest of the event and the row's transaction id or, if
-/// there is no id, of the row's donor, day, amount and reference.
+/// there is no id, of the event and the row's donor, day, amount and reference. A planned import usually omits the
+/// event for a gateway's id.
 ///
 /// A file books its n-th copy of a row only if fewer than n are booked. So two equal gifts in one file are two gifts,
 /// while a file that was corrected, extended or saved in another way adds only what is new.
@@ -75,6 +76,8 @@ struct ImportedRow: Record, Hashable {
         secrets.donorDigest(of: Array("same \(money)".utf8), after: content)
     }
 
+    /// The imports whose files contain the row, oldest first. An undo passes the row's gift to one of them instead of
+    /// deleting it.
     var allHolders: [Holder] { source == nil ? holders + [Holder(upload: lastImport, copies: seen)] : holders }
 
     /// Records that an import has found the row booked. Call it before ``meet(in:)``, which replaces the last import.

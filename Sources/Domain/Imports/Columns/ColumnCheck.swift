@@ -1,6 +1,7 @@
 import DomainCore
 
-/// Checks the columns that were guessed from their headers against the first rows.
+/// Checks the columns that were guessed from their headers against the first rows. ``ImportComparison`` runs it unless
+/// staff have chosen the columns, and a misfit becomes the doubt ``ImportDoubt/columns``.
 struct ColumnCheck {
     static let sampleRows = 200
 

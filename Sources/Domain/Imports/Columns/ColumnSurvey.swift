@@ -4,9 +4,15 @@ import DomainCore
 ///
 /// Judging the shape needs no vocabulary. Under an unknown header, a few words that repeat may be a status, and amounts
 /// that only some rows have may be refunds.
+///
+/// ``ImportAnalysis`` passes each row to `note` in its first pass. `conclude` then makes each such column an
+/// ``ImportFilter``.
 struct ColumnSurvey {
+    /// The most values that the preview lists for one column, and for all columns. A column that exceeds either limit
+    /// has its values grouped by their meaning.
     private static let maxValuesOfColumn = 50
     private static let maxValues = 300
+    /// The most distinct values of a column that is taken for a status or a type because of its values.
     private static let maxCategories = 12
 
     private struct Column {

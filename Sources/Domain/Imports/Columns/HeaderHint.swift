@@ -2,11 +2,13 @@ import DomainCore
 
 /// What the header of a column without another use suggests.
 enum HeaderHint: Equatable {
+    /// The column's values may show that a row is not a gift.
     case filter(ImportFilter.Kind)
     /// Labels or prose, which matter only if they have known words.
     case text
     /// The column describes the donor, the card or something similar.
     case irrelevant
+    /// The header suggests nothing, so ``ColumnSurvey`` judges the column by its values.
     case unknown
 
     /// Words for payments that can be cancelled, refunded or pending without any effect on the gift.

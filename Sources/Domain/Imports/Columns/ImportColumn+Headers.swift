@@ -89,6 +89,7 @@ extension ImportColumn {
         .region, .postalCode, .country,
     ]
 
+    /// Recognizes a further or a basic header. A lower rank is a better match.
     private static func recognizingFurther(_ header: String) -> (column: ImportColumn, rank: Int)? {
         guard header.utf8.count <= 100 else { return nil }
         // Unlike `recognizing`, this also ends at a full-width bracket.

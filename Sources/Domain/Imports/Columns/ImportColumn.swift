@@ -1,6 +1,11 @@
 import DomainCore
 
 /// What a column of an imported file holds. The raw values are persisted.
+///
+/// Some names need an explanation. `relatedTransactionId` is the payment that a refund belongs to. `refunded` and
+/// `disputed` are amounts to deduct. `giftPart` is a gift that was added to a purchase, and replaces the row's amount.
+/// `debit` is outgoing money in a column of its own. `fund` selects the cause. `benefit` and `valueReceived` describe
+/// what the donor got in return.
 package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
     case name = 1
     case firstName, lastName, email, amount, date, currency, method, reference, note, address, anonymous, allowsContact
@@ -75,7 +80,7 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
         }
     )
 
-    /// Recognizes a header such as `E-Mail`, `donor_name` or `Amount (USD)`.
+    /// Recognizes a header such as `E-Mail`, `donor_name` or `Amount (USD)`. A lower rank is a better match.
     static func recognizing(_ header: String) -> (column: ImportColumn, rank: Int)? {
         guard header.utf8.count <= 100 else { return nil }
         let words = String(header.prefix { $0 != "(" && $0 != "[" }).searchWords

@@ -23,13 +23,15 @@ package struct ImportLayout: Record, Hashable {
     package internal(set) var columns: [ImportColumn: Int]
     /// Whether the organizer has set the columns.
     var hasChosenColumns = false
-    /// The organizer's answers, or what the file's other rows prove.
+    /// The organizer's answers, the answers for the bank's earlier files, or what the file's other rows prove. While
+    /// one is nil, a row is read only if its date or amount has a single meaning.
     package internal(set) var dateOrder: ImportDate.Order?
     package internal(set) var decimalMark: DecimalMark?
     /// Nil if the file was uploaded below ``FeatureLevel/importRules``. Every node then reads the file in the basic
     /// way.
     package internal(set) var rules: ImportRules?
-    /// Nil if the file begins in UTF-8, or is not planned.
+    /// The encoding of cells that are not valid UTF-8. Nil means Windows-1252, and is the value if the file begins in
+    /// UTF-8 or the import is not planned.
     package internal(set) var encoding: LegacyEncoding?
     /// The columns of text that staff chose for a statement. See ``textColumns``.
     var chosenTextColumns: TextColumns?

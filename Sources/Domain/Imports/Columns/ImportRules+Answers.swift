@@ -6,6 +6,8 @@ extension ImportRules {
     static let maxNamedDonors = 500
     private static let maxRecalledLines = 20_000
 
+    /// Applies the answers about single rows. A row that is still unanswered then gets its proposal, if the correction
+    /// accepts proposals, or else the correction's answer for its kind of doubt.
     mutating func answer(
         _ correction: GiftImports.Correction,
         _ questions: [Int: ImportPlan.Question],
@@ -95,6 +97,7 @@ extension ImportRules {
         }
     }
 
+    /// Applies the ticks of values and rows. `listed` has the values that the preview shows.
     mutating func choose(
         _ correction: GiftImports.Correction,
         listed: [ImportValue],

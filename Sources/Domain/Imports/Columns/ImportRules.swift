@@ -7,13 +7,15 @@ extension FeatureLevel {
     package static let importRules: FeatureLevel = 4
 }
 
-/// Decides which rows of a file are gifts: the columns that may say otherwise, and the organizer's choices.
+/// Decides which rows of a file are gifts: the columns that may say otherwise, and the organizer's choices. It also
+/// holds the answers about single rows, and the flags that the feature level fixed at the upload.
 package struct ImportRules: Record, Hashable {
     package static let maxExcludedLines = 2_000
 
     var filters: [ImportFilter] = []
     /// Whether to include the rows with a value, by ``ImportValue/id``. Only answers and changed defaults are stored.
     var choices: [UInt64: Bool] = [:]
+    /// The lines that staff have unticked, or that an earlier decision has left out.
     package internal(set) var excludedLines: Set<Int> = []
     /// The organization's zone. Without one, days are taken as written.
     var timeZone: String?
@@ -28,13 +30,15 @@ package struct ImportRules: Record, Hashable {
     var answers: [Int: ImportAnswer] = [:]
     /// The cause of each fund, by ``ImportForecast/Fund/number``. Other rows go to the import's own cause.
     var funds: [UInt64: EventID] = [:]
-    /// Whether a row may void a gift only if staff have answered so. A confirmation on the pages sets this.
+    /// Whether a row may void a gift only if staff have answered so. A confirmation on the pages sets this. After a
+    /// confirmation by the API, an unanswered row voids the gift that it contradicts.
     var asksFirst = false
     /// Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere. Nil if nobody has said.
     package internal(set) var certifiedElsewhere: Bool?
     /// Whether the file was uploaded at ``FeatureLevel/lineDecisions`` or later. The members below require this.
     var keepsDecisions = false
-    /// Whether the file is a statement of the organization's bank account. Nil if nobody has said.
+    /// Whether the file is a statement of the organization's bank account. Nil if nobody has said, about this file or
+    /// an earlier one with the same headers.
     package internal(set) var isBank: Bool?
     /// The lines that staff have ticked again, whatever earlier imports have decided.
     var retickedLines: Set<Int> = []

@@ -11,6 +11,7 @@ struct NotationSurvey {
     private var orders = ImportDate.Order.allCases
     /// For each pair of orders, the first date that they read differently.
     private var disputedDates: [(orders: [ImportDate.Order], line: Int, text: String)] = []
+    /// The decimal marks that unambiguous amounts imply. A mark is proven only if it is the only one.
     private var provenMarks: Set<ImportLayout.DecimalMark> = []
     /// The first ambiguous amount with each mark.
     private var disputedAmounts: [(mark: ImportLayout.DecimalMark, line: Int, text: String)] = []

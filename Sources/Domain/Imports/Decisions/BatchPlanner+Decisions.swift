@@ -87,7 +87,8 @@ extension BatchPlanner {
         )
     }
 
-    /// Returns false if the match is a gift whose import has been undone since the preview.
+    /// Ties a row to the recorded money that staff have confirmed, instead of booking a gift. Returns false if the
+    /// match is a gift whose import has been undone since the preview.
     private mutating func adopt(_ match: MoneyReference, _ candidate: ImportCandidate, as slot: DonorDigest?) -> Bool {
         if match.kind == .offlineGift {
             guard let gift = gifts[OfflineGiftID(match.id)] else { return false }

@@ -26,6 +26,10 @@ extension GiftImports {
     ///
     /// Repeating the present decision declines the line's alternatives, so that it is no longer listed as a duplicate.
     ///
+    /// `line` is the line's number in the import's file. The change is one transaction, and is refused while any import
+    /// of the organization is running or being undone. The kind `open` returns a statement's line to the undecided
+    /// lines, which only ``decide(_:of:by:)`` can decide.
+    ///
     /// - Throws: ``DomainError`` `not-found`, `invalid`, `import-running` or `import-changed-since`.
     package func decide(line: Int, of id: GiftImportID, _ new: NewDecision, by user: UserID) async throws {
         _ = try await context.database.transact { txn in
@@ -41,6 +45,7 @@ extension GiftImports {
             batch.upload.actor = user
             try await plan(new, replacing: current, &batch, snapshot)
             if batch.decisions == stored, batch.reassigned == nil { return }
+            // The batch counts a payment as unpaid if its amount is no longer due.
             guard try await batch.write(in: txn, context).unpaid == old.unpaid else { throw Self.unknownTarget }
             if batch.decisions.first?.parts.isEmpty != false { try await txn.count(current.decision, in: id, sign: -1) }
             try await txn.touchContactBook(of: organization)

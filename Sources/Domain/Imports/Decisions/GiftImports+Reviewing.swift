@@ -7,8 +7,10 @@ import KVStore
 package struct DecidedLine: Sendable {
     package let decision: LineDecision
     package let appearance: LineDecision.Appearance
-    /// The gift, sale or deposit that the line is.
+    /// The gift, sale or deposit that the line is; the last one if it has several. Nil if there is none, or if it has
+    /// been deleted or voided.
     package let subject: MoneyItem?
+    /// Other recorded money that the line may be, and invoices and promises that it may pay. Empty for outgoing money.
     package let alternatives: [MoneyItem]
     /// Whether the line has booked money that staff have probably recorded again.
     package let mayBeDuplicate: Bool

@@ -5,7 +5,8 @@ import KVStore
 /// The donor of a payer's latest line. The donor is read from that line's gift, and so reflects merges, undos and
 /// erasures.
 struct KnownPayer {
-    /// The number of latest lines that are compared. If they belong to several donors, the payer counts as unknown.
+    /// The number of latest lines that are compared. If they belong to several donors, the payer counts as unknown,
+    /// unless staff have moved the latest gift.
     fileprivate static let linesCompared = 3
 
     let donor: DonorID

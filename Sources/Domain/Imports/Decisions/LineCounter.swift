@@ -62,6 +62,7 @@ struct LineCounter {
         return result
     }
 
+    /// Numbers the rows in the file's order. Returns no lines if the organization has no ``LineKey``.
     private mutating func count(_ rows: [ImportAnalysis.ReadRow], _ reader: ImportRowReader, _ key: LineKey?) -> [Line]
     {
         var lines: [Line] = []
@@ -84,6 +85,9 @@ struct LineCounter {
         return !known.isEmpty && !known.contains(balance)
     }
 
+    /// Pairs equal lines with their decisions by balance. A line that is left over takes a remaining decision and is
+    /// doubtful, or gets a new occurrence if it is separate or no decision remains.
+    ///
     /// - Parameter separate: The lines that staff have said are further payments.
     private mutating func renumber(
         _ lines: [Line],

@@ -14,6 +14,7 @@ enum DecisionKeys {
         prefix(5, organization).appending(upload)
     }
 
+    /// The lines that account for some recorded money. These are not Gift Aid claims.
     static func claims(of money: MoneyReference, _ organization: OrganizationID) -> DomainKey {
         prefix(6, organization).appending(byte: UInt8(money.kind.rawValue)).appending(money.id)
     }
@@ -22,6 +23,8 @@ enum DecisionKeys {
         prefix(7, organization).appending(payer)
     }
 
+    /// The lines that have a gift, a payment or parts. A line that staff have left out in a reconciliation has a part
+    /// too.
     static func booked(by organization: OrganizationID) -> DomainKey { prefix(8, organization) }
 
     static func booked(on days: ClosedRange<CalendarDate>, by organization: OrganizationID) -> KeyRange {
@@ -164,8 +167,8 @@ extension Snapshot {
 
     /// Returns the earliest of some days that has a line which was decided at or after an instant.
     ///
-    /// The time of a decision is the version of the line's entry in the index of booked lines. Unlike the line's record,
-    /// that entry is not written again when a later file repeats the line.
+    /// The time of a decision is the version of the line's entry in the index of booked lines. Unlike the line's
+    /// record, that entry is not written again when a later file repeats the line.
     ///
     /// - Parameter limit: The most entries to read, latest day first.
     func firstDay(

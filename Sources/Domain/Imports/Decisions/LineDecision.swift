@@ -31,7 +31,8 @@ package struct LineDecision: Record, Hashable {
 
         package var name: String { "\(self)" }
 
-        /// Whether the decision accounts for the line's money.
+        /// Whether the decision settles the line's money, which includes ignoring it. Staff can still change a final
+        /// decision.
         package var isFinal: Bool { self != .refund && self != .unchanged && self != .open }
     }
 
@@ -65,7 +66,8 @@ package struct LineDecision: Record, Hashable {
     private(set) var balances: [Int64] = []
     /// The ids of recorded money that staff have said is another payment.
     var declined: [UInt64] = []
-    /// The imports that contain the line and are not undone, oldest first.
+    /// The imports that contain the line and are not undone, oldest first. Beyond ``maxAppearances``, those in the
+    /// middle are dropped.
     package internal(set) var appearances: [Appearance] = []
     /// The members below need ``FeatureLevel/bankLines``. A line with parts has no ``target``.
     package internal(set) var parts: [LinePart] = []
@@ -107,6 +109,8 @@ package struct LineDecision: Record, Hashable {
         return all.filter { $0.kind == wanted }
     }
 
+    /// Decides an open line. Its kind is `payment` if any part pays, else `gift` if any part is a gift, else `ignored`
+    /// if all parts are ignored, and otherwise `recorded`, even for a new deposit, bounce or refund.
     mutating func conclude(with parts: [LinePart]) {
         self.parts = parts
         let actions = Set(parts.map(\.action))

@@ -15,7 +15,10 @@ struct LinePayment {
     /// Whether the excess belongs to the invoice's payment and must be returned. Otherwise the excess is a gift.
     var returnsExcess = false
 
-    /// Books the payment and returns the completed decision. Returns nil, and writes nothing, if less is due by now.
+    /// Books the payment and returns the completed decision, which the caller saves.
+    ///
+    /// Returns nil, and books nothing, if less is due by now or an invoice refuses the payment. An order that awaits
+    /// payment through its link is different: its refusal is thrown.
     ///
     /// - Parameter book: The donor book, which the caller saves.
     func write(for upload: GiftImport, in book: DonorBook, _ context: DonorContext) async throws -> LineDecision? {

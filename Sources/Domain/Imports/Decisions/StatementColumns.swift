@@ -19,6 +19,7 @@ struct StatementColumns {
         """
     )
 
+    /// Whether the headers suggest a bank's file, whatever staff have said.
     private(set) var hasBankHeaders = false
     /// Whether staff have said that the file is their bank's or, until they answer, whether its headers suggest it.
     private(set) var isStatement = false

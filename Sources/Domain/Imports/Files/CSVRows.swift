@@ -1,6 +1,7 @@
 /// Splits text into rows and cells (RFC 4180), as it arrives. Lines end with LF, CRLF or CR.
 ///
-/// A quotation mark that is never closed properly spoils only its own line. Otherwise it would swallow the rows after it.
+/// A quotation mark that is never closed properly spoils only its own line. Otherwise it would swallow the rows after
+/// it.
 package struct CSVRows {
     package struct Row: Equatable {
         /// The number of the row's first line, counted from 1.
@@ -27,6 +28,7 @@ package struct CSVRows {
     private var buffer: [UInt8] = []
     /// The index of ``position`` in the buffer.
     private var start = 0
+    /// Whether the last bytes of the file have been appended.
     private(set) var isComplete = false
 
     package init(delimiter: UInt8, encoding: LegacyEncoding? = nil, at position: Position = Position()) {
@@ -67,6 +69,8 @@ package struct CSVRows {
 
     private func endsCell(_ byte: UInt8) -> Bool { byte == delimiter || Self.endsLine(byte) }
 
+    /// Parses the row at `start`. Returns nil if its quotation marks do not match, or if it does not end within the
+    /// limit.
     private func cells(upTo limit: Int) -> (cells: [String], end: Int)? {
         var cells: [String] = []
         var index = start

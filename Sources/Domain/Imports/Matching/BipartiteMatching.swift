@@ -4,6 +4,7 @@ struct BipartiteMatching {
     /// Bounds the search among a donor's equal gifts.
     private static let maxSteps = 64
 
+    /// The ids of the gifts that each row may match, the preferred one first.
     private let options: [[UInt64]]
     private var fixed: Set<Int> = []
     /// The row of each gift.

@@ -10,8 +10,10 @@ extension DonorFinder {
 
     struct Gift {
         let id: UInt64
+        /// Days since 1970.
         let day: Int
         let money: Money
+        /// Nil for an online gift.
         let offline: OfflineGift?
     }
 

@@ -1,7 +1,8 @@
 import DomainCore
 import DomainDonors
 
-/// What a line says about its payer and purpose.
+/// What a line says about its payer and purpose. The matching of lines with donors and with recorded money uses these
+/// facts.
 struct LineFacts {
     private static let bankWords = ImportVocabulary.set(
         """
@@ -101,6 +102,7 @@ struct LineFacts {
         }
     }
 
+    /// Whether the line looks like a purchase, a direct debit, a standing order or a charge, and so is not a refund.
     var mentionsExpense: Bool {
         let lastCell = description?.split(separator: " · ").last ?? ""
         return Self.hasExpenseWord(words) || Self.isExpenseType(String(lastCell))

@@ -3,7 +3,9 @@ import DomainDonors
 import DomainEvents
 import KVStore
 
-/// An organization's sales, deposits, invoices and promises in one currency, indexed for matching.
+/// An organization's sales, deposits, invoices and promises in one currency, indexed for matching. It has no gifts:
+/// ``MoneyMatcher`` finds those through their donors. Sales and deposits are *recorded*, and invoices and promises are
+/// *due*.
 struct MoneyCatalog {
     /// The most days between a record and its line, if the line quotes an invoice or deposits cheques that are in hand.
     static let maxDaysByReference = 31

@@ -74,6 +74,7 @@ package struct MoneyItem: Sendable {
     /// The donor, if the item is a gift.
     private(set) var donor: DonorID?
     var depositedOn: CalendarDate?
+    /// Whether the money is still expected: an invoice, a promise or an unpaid Gift Aid claim.
     package var isDue: Bool
     /// The gifts and sales in a deposit.
     package var contents: [MoneyReference] = []

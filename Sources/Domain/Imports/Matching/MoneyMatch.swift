@@ -8,10 +8,11 @@ struct MoneyMatch {
         /// A gateway's id, and an answer that was stored without a ``LineDecision``. Neither needs a question.
         case id, alias
         case reference, name
-        /// The money is a deposit, and the line is not from a known donor.
+        /// The money is a deposit and the line is not from a known donor, or the money is the payer's own bounced gift.
         case total
         /// Neither the line nor the money has a name.
         case anonymity
+        /// Only the amount and the day match, or a stronger match has been weakened.
         case amount
     }
 
@@ -24,6 +25,7 @@ struct MoneyMatch {
     /// Whether another line with the same layout already accounts for the money.
     var isClaimed = false
 
+    /// Whether the match is certain, so that staff are not asked.
     var isSettled: Bool { basis <= .alias }
     /// Whether the match is strong enough to be preselected.
     var isLikely: Bool { basis <= .total }
@@ -47,6 +49,7 @@ struct DueMatch {
     let id: MoneyReference
     /// The amount due, which is 0 for an invoice that is paid or cancelled.
     var amount: Int64
+    /// Whether the line quotes the invoice's number, or the paddle's number together with the payer's name.
     let isQuoted: Bool
 }
 

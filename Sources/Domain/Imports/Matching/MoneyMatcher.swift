@@ -53,6 +53,7 @@ final class MoneyMatcher {
         return catalog
     }
 
+    /// Returns the matches of each line, in the order of the lines. Several lines may match the same money.
     func matches(of lines: [LineFacts], _ snapshot: Snapshot) async throws -> [LineMatches] {
         guard let firstDay = lines.map(\.day).min() else { return [] }
         let catalog = try await catalog(from: firstDay, snapshot)

@@ -51,9 +51,11 @@ package struct MoneyQuery: Sendable {
     package let events: [EventID]
     /// Money that was received earlier can be omitted.
     package let since: CalendarDate
+    /// Whether to add items of the kind ``MoneyReference/Kind/undeposited``.
     package let includesUndeposited: Bool
 }
 
+/// The gifts that an undo must keep, each with the reason, and the donors that it must keep.
 package struct GiftReliance: Sendable {
     package var gifts: [OfflineGiftID: KeptMoney.Reason] = [:]
     package var donors: Set<DonorID> = []

@@ -20,6 +20,7 @@ struct ProposalList {
         let needsDonor: Bool
         let answer: ImportAnswer?
 
+        /// Whether staff have answered that the line is not the recorded money. The answer `skip` confirms the match.
         fileprivate var deniesMatch: Bool { answer != nil && answer != .skip }
     }
 

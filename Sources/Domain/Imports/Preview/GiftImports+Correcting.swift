@@ -19,9 +19,12 @@ extension GiftImports {
         /// Answers about single rows, and for each kind of doubt an answer for all rows that are still unanswered.
         package var answers: [(line: Int, answer: ImportAnswer)] = []
         package var otherAnswers: [ImportDoubt: ImportAnswer] = [:]
+        /// The cause for each ``ImportForecast/Fund/id``.
         package var funds: [(id: String, event: EventID)] = []
         package var encoding: LegacyEncoding?
         package var certifiedElsewhere: Bool?
+        /// Whether the file is a statement of the organization's bank account. A confirmation remembers this for files
+        /// with the same headers.
         package var isBank: Bool?
         /// Makes the file a statement whose lines staff decide one by one.
         package var reconciles = false

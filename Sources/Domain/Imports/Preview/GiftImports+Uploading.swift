@@ -86,7 +86,8 @@ extension GiftImports {
         }
     }
 
-    /// Completes the layout and the preview. The caller stores the links in the same commit.
+    /// Completes the layout and the preview. The caller stores the links in the same commit. `known` has the answers
+    /// for earlier files with the same headers.
     ///
     /// Earlier decisions become answers, and the file is read again with them.
     ///

@@ -2,6 +2,9 @@ import DomainCore
 import DomainDonors
 
 /// Reads a file up to three times: for its notation and columns, for the links between its rows, and for the preview.
+///
+/// It writes nothing. It stops after the first pass if the amount or the date has no column. `books` is nil unless the
+/// import is planned, and receives the rows of the last pass.
 struct ImportAnalysis {
     /// Calls its argument with the rows that are not blank, in pieces.
     typealias Pass = (([CSVRows.Row]) async throws -> Void) async throws -> Void

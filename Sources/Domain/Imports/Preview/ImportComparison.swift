@@ -11,7 +11,11 @@ import KVStore
 ///
 /// The trial is the code that later books the file, so the two agree. Matches are assigned at the end, because any row
 /// may turn out to be one of them by its id.
+///
+/// ``ImportAnalysis`` calls `compare` for each piece of the file, and then `conclude`. Neither writes anything. For a
+/// reconciled statement, the lines are only identified, because they are matched when staff decide them.
 final class ImportComparison {
+    /// `start` is a position at or before the row, and `net` is the row's amount after refunds.
     private typealias Row = (candidate: ImportCandidate, start: CSVRows.Position, net: Int64)
 
     /// The file's rules, with the answers that earlier decisions give.
@@ -170,6 +174,7 @@ final class ImportComparison {
         }
     }
 
+    /// Collects the matches and the possible donors of new rows. They become questions in `conclude`.
     private func propose(_ rows: [Row], _ snapshot: Snapshot) async throws {
         let known = try await snapshot.knownPayers(rows.compactMap(\.candidate.payer), of: upload.organization)
         let lines = rows.map { row in
@@ -293,6 +298,7 @@ final class ImportComparison {
         return (plan, forecast)
     }
 
+    /// Asks a proposal's question, and corrects the forecast, which has counted the row as a new gift.
     private func add(_ line: ProposalList.Line) {
         var question = line.question
         if !upload.keepsDecisions {
@@ -323,6 +329,8 @@ final class ImportComparison {
         funds[key] = fund
     }
 
+    /// Suggests for each fund the cause of the same name, and counts the funds that staff must assign. A suggestion has
+    /// no effect until staff choose it.
     private func suggestCauses(_ snapshot: Snapshot) async throws {
         if funds.isEmpty { return }
         let causes = try await snapshot.events(of: upload.organization).map(\.record).filter(upload.accepts)

@@ -51,13 +51,14 @@ package struct ImportForecast: Record, Hashable {
     package internal(set) var refunding = 0
     /// The new rows that pay an invoice or a promise, or may do so.
     package internal(set) var payments = 0
-    /// The number of gifts that confirming the import now would add, not counting replacements.
+    /// The number of gifts that confirming the import now would add, not counting replacements, and their sum after
+    /// refunds. A row that may be recorded money or a payment counts as a gift until staff answer otherwise.
     package internal(set) var bookable = 0
     package internal(set) var bookableSum: Int64 = 0
     /// The days from the first to the last row that is not known.
     package internal(set) var days: ClosedRange<CalendarDate>?
     package internal(set) var funds: [Fund] = []
-    /// The number of rows, funds or columns that lack an answer.
+    /// For each kind of doubt, the number of rows, funds or columns that lack an answer.
     package internal(set) var open: [ImportDoubt: Int] = [:]
     /// The rows that have a question, answered or not.
     package internal(set) var questioned = 0

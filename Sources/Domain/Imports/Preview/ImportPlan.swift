@@ -18,7 +18,11 @@ package enum ImportStanding: String, Sendable, CaseIterable {
 
 /// The organizer's decision about one row. The raw values are persisted.
 package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
+    /// The row books and changes nothing. For a row that resembles recorded money, it confirms that the row is that
+    /// money, and the row's refunds are then added to an offline gift.
     case skip = 1
+    /// `book` adds the row as a gift of its own. `replace` applies the row to the gift that it contradicts, which voids
+    /// or corrects that gift. `deduct` treats the row as a refund.
     case book, replace, deduct
     /// The row pays the proposed invoice or promise.
     case pay
@@ -34,8 +38,8 @@ package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
     var isPayment: Bool { self == .pay || self == .overpay }
 }
 
-/// A kind of question that the pages ask before they confirm an import. The API only warns of these questions. The raw
-/// values are persisted.
+/// A kind of question that the pages ask before they confirm an import. The API only warns of these questions.
+/// ``ImportForecast/text(of:)`` has the wording of each. The raw values are persisted.
 package enum ImportDoubt: UInt64, Hashable, Sendable, CaseIterable {
     case columns = 1
     case funds, probablyKnown, replacing, refund, size, giftAid
@@ -48,7 +52,8 @@ package enum ImportDoubt: UInt64, Hashable, Sendable, CaseIterable {
 
     package var name: String { "\(self)" }
 
-    /// The answers that every row with this doubt accepts. The first applies if the API confirms without an answer.
+    /// The answers that every row with this doubt accepts. The first applies if the API confirms without an answer,
+    /// except that a bank's line is never deducted without one.
     package var choices: [ImportAnswer] {
         switch self {
         case .probablyKnown, .giftAid: [.book, .skip]
@@ -165,6 +170,7 @@ struct ImportPlan: Record, Hashable {
 
     /// The questions by line number.
     var questions: [Int: Question] = [:]
+    /// The lines that an earlier import has booked or decided, or that list a gift of this platform's own export.
     var known = Lines()
     /// The lines that are charges of this site. The plan does not record whether a charge is a gift, or which gift.
     var ownCharges = Lines()

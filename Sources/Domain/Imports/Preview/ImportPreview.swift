@@ -1,7 +1,10 @@
 package import DomainCore
 import DomainDonors
 
-/// What confirming an import would book.
+/// How the rows of a file read: as gifts, as rows to leave out, or as errors.
+///
+/// The figures include rows that earlier imports have booked. ``forecast`` says what confirming would add. In a
+/// reconciled statement, each readable line counts as a gift, even if its money went out.
 package struct ImportPreview: Record, Hashable {
     package static let maxErrors = 100
     package static let maxSamples = 10
@@ -9,7 +12,8 @@ package struct ImportPreview: Record, Hashable {
     /// The number of rows that are gifts, and their sum after refunds, in minor units.
     package internal(set) var rows = 0
     package internal(set) var sum: Int64 = 0
-    /// The number of rows that have errors, and the first few errors.
+    /// The number of rows that have errors, and the first ``maxErrors`` errors. Such rows are not booked, and do not
+    /// prevent a confirmation.
     package internal(set) var errorCount = 0
     package internal(set) var errors: [LineError] = []
     /// The open questions. An import can be confirmed only if there are none.
@@ -59,7 +63,7 @@ package struct ImportPreview: Record, Hashable {
         }
     }
 
-    /// Removes the copies of donors' data, which deleting a contact would not reach.
+    /// Removes the copies of donors' data, which deleting a contact would not reach. Confirming the import calls this.
     mutating func removePersonalData() {
         samples = []
         firstRow = []

@@ -4,6 +4,8 @@ import KVStore
 
 /// A row of a file, and what confirming the import would do with it.
 package struct ImportLine: Sendable {
+    /// How the row reads. A `gift` may be in the books already: see ``ImportLine/standing``. In a reconciled statement,
+    /// every readable line is a `gift`.
     package enum Outcome: String, Sendable, CaseIterable {
         case gift, error, undecided
         case leftOut = "left-out"
@@ -30,6 +32,7 @@ package struct ImportLine: Sendable {
     package let hasEffect: Bool
     /// Nil if the import is not planned, or if the row neither is a gift nor concerns one.
     package let standing: ImportStanding?
+    /// Whether the row is a card payment that was made on this site. Such a row is never booked.
     package let isOwnCharge: Bool
     package let doubt: ImportDoubt?
     package let answer: ImportAnswer?
@@ -45,6 +48,7 @@ package struct ImportLine: Sendable {
     package fileprivate(set) var assignedDonor: DonorChoice?
     fileprivate let question: ImportPlan.Question?
 
+    /// The likely answer to the row's question. It applies only if staff accept it.
     package var proposal: ImportAnswer? { question?.proposal }
     /// The part of the row that would pay ``due``.
     package var dueAmount: Int64 { question?.dueAmount ?? 0 }

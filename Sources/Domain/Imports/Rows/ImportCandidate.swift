@@ -19,6 +19,7 @@ struct ImportCandidate {
     let action: Action
     let payment: ImportedPayment
     var refunds: [ImportLinks.Refund]
+    /// The digest of the donor as the row names them, or zero if the row names nobody.
     let donor: DonorDigest
     /// The key of the row's slot, given by the row's position among the file's gifts with the same id.
     var transaction: DonorDigest?
@@ -29,18 +30,23 @@ struct ImportCandidate {
     let repeatableID: String?
     /// Whether the file has other gifts with this id.
     let isRepeated: Bool
-    /// The digest of the row's content, followed by the digests that earlier imports may have given the row.
+    /// The digest of the row's content, followed by the digests that earlier imports may have given the row. Empty if
+    /// the content must not identify a gift: for a refund, and for a failed or returned payment that has a twin among
+    /// the file's gifts.
     let contents: [DonorDigest]
     let answer: ImportAnswer?
     let question: ImportPlan.Question?
+    /// Whether the row is a card payment that was made on this site.
     let isOwnCharge: Bool
-    /// Nil if the organization or the import has no decisions.
+    /// Nil if the organization or the import has no decisions, or if the file has too many equal lines to number this
+    /// one.
     let id: LineID?
     /// The ``ImportLayout/fingerprint``.
     let layout: UInt64
     let isInStatement: Bool
     /// A keyed digest of a statement's ``LineFacts/payer``.
     let payer: UInt64?
+    /// A keyed digest of the direction and the ``LineFacts/standingOrder``. Only a reconciled line has one.
     let standingOrder: UInt64?
     /// Replaces the donor that the row names.
     let assignedDonor: DonorChoice?
@@ -135,6 +141,7 @@ struct ImportCandidate {
             return LineID(digest: key.digest(of: content), occurrence: plan.occurrences[row.line] ?? 0)
         }
 
+        /// Returns nil for a row that neither books nor changes a gift, and has no answer to store.
         func read(_ row: CSVRows.Row, _ reading: RowClassifier.Reading, as lineID: LineID?) -> ImportCandidate? {
             guard let payment = reading.payment, let cells = row.cells,
                 let action = Self.action(reading, payment) ?? (lineID == nil ? nil : answeredAction(reading))

@@ -21,6 +21,7 @@ struct ImportLinks: Record, Hashable {
         /// A hash that identifies the row in a later file.
         let id: UInt64
         let amount: Int64
+        /// Days since 1970.
         let day: Int
         var unknownFields = UnknownFields()
 
@@ -48,7 +49,7 @@ struct ImportLinks: Record, Hashable {
         /// For a gift: its refunds, and the number of earlier gifts with the same transaction id.
         var refunds: [Refund] = []
         var repetition = 0
-        /// For a refund: the line of its gift, and whether staff must confirm the deduction.
+        /// For a refund: the line of its gift, or 0 if it has none, and whether staff must confirm the deduction.
         var giftLine = 0
         var isDoubtful = false
         /// Whether only the donor and the amount suggest a refund. See ``ImportRules/isPresumedRefund(_:)``.
@@ -86,6 +87,7 @@ struct ImportLinks: Record, Hashable {
     }
 
     private var links: [Int: Link] = [:]
+    /// The comparison with the books. It is empty unless the import is planned.
     var plan = ImportPlan()
     var unknownFields = UnknownFields()
 

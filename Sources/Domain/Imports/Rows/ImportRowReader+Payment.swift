@@ -39,6 +39,7 @@ struct ImportedPayment {
 
 /// Reads the cells of a file that has ``ImportRules``.
 extension ImportRowReader {
+    /// Reads a row. It throws ``Invalid`` for a bad cell, and another error if a date or an amount is ambiguous.
     func payment(_ cells: [String]) throws -> ImportedPayment {
         try checkWidth(cells)
         try checkCurrency(cells)
@@ -100,7 +101,8 @@ extension ImportRowReader {
         return (String(text[..<sign] + text[sign...].dropFirst()), text[sign] != "+")
     }
 
-    /// Reads a signed amount before the file's notation is known.
+    /// Reads a signed amount before the file's notation is known. An ambiguous amount gets one of its readings, so the
+    /// result must not be booked.
     func roughAmount(_ text: String) -> Int64? {
         let (digits, isNegative) = Self.unsigned(text)
         switch TypedAmount.parse(digits, in: currency) {
@@ -132,6 +134,7 @@ extension ImportRowReader {
         return layout.rules?.hasSerialDates == true ? SpreadsheetNumber.date(text) ?? text : text
     }
 
+    /// Converts the day to the organization's time zone. It stays as written unless the file gives a time and its zone.
     private func localDay(_ written: CalendarDate, _ cells: [String]) -> CalendarDate {
         guard let zone, let time = ImportTime(in: dateCell(.date, cells)) ?? ImportTime(in: cell(.time, cells)),
             let source = time.zone ?? ImportTime.Zone(in: cell(.timeZone, cells)) ?? headerZone
@@ -156,7 +159,7 @@ extension ImportRowReader {
     }
 
     /// Reads the donor. The anonymous flag is ignored, because it only hides a name from the public, and the public
-    /// never sees imported names.
+    /// never sees imported names. Returns nil if the row names nobody, or has a name such as `Anonymous`.
     private func details(_ cells: [String]) throws -> ContactDetails? {
         let first = cell(.firstName, cells)
         let last = cell(.lastName, cells)

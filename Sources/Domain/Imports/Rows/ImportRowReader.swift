@@ -3,7 +3,11 @@ import DomainCalendar
 import DomainCore
 import DomainDonors
 
-/// Reads the cells of a row.
+/// Turns the cells of a row into a payment, according to the file's ``ImportLayout``. ``RowClassifier`` decides whether
+/// the payment is a gift.
+///
+/// This file has the *basic* reading, for an import without ``ImportRules``, and the parsers of single cells. An import
+/// with rules uses ``payment(_:)`` instead of the basic reading.
 struct ImportRowReader {
     struct Invalid: Error {
         let column: ImportColumn?
@@ -157,6 +161,7 @@ struct ImportRowReader {
         return value.isEmpty ? nil : value
     }
 
+    /// The texts that stand for an empty cell.
     static let blanks: Set<String> = ["", "-", "--", "—", "–", "n/a", "#n/a", "null", "none"]
     static let anonymousNames: Set<String> = [
         "anonymous", "anonymous donor", "anon", "anonym", "anonimo", "anonyme",
@@ -183,6 +188,8 @@ struct ImportRowReader {
         )
     }
 
+    /// Returns nil for a blank cell. An invalid address is an error, except in a reconciled statement, which ignores
+    /// it.
     func email(_ text: String) throws -> String? {
         var address = text
         if address.utf8.last == UInt8(ascii: ">"), let start = address.lastIndex(of: "<") {

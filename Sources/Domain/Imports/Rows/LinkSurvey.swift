@@ -11,8 +11,10 @@ struct LinkSurvey {
         /// Hashes of the transaction id and of the donor. Each is 0 if the row has none.
         let id: UInt64
         let donor: UInt64
+        /// Days since 1970.
         let day: Int
         let amount: Int64
+        /// The amount less the refunds that have been linked so far.
         var remaining: Int64
         let role: RowClassifier.Role
 
@@ -65,6 +67,7 @@ struct LinkSurvey {
         throw DomainError.invalid("/file", "too-many-rows", rule)
     }
 
+    /// Numbers the gifts that share a transaction id, and marks the failed and returned payments that resemble a gift.
     private mutating func linkRepetitions() throws {
         let ended = payments.filter { $0.role == .unpaid || $0.role == .returned }
         var unmatched = Set(ended.map(\.twinKey))
@@ -86,6 +89,8 @@ struct LinkSurvey {
         }
     }
 
+    /// Links each refund or outgoing row to a payment: by the id that it refers to, else by its own id, else by its
+    /// donor.
     private mutating func linkRefunds(_ rules: ImportRules) throws {
         let wanted = Set(refunds.flatMap { [$0.relatedID, $0.row.id, $0.row.donor] }).subtracting([0])
         var indexes: [UInt64: [Int]] = [:]

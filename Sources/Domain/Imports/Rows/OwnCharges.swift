@@ -4,7 +4,8 @@ import DomainDonors
 import DomainPayments
 import KVStore
 
-/// Recognizes the rows of a Stripe export that are charges of this site.
+/// Recognizes the rows of a Stripe export that are charges of this site. Those are in the books already, so an import
+/// never books them.
 ///
 /// It does not say which gift a charge is. The row has the payer's name, so that would reveal an anonymous donor.
 struct OwnCharges {
@@ -17,6 +18,7 @@ struct OwnCharges {
 
     init(of organization: OrganizationID) { self.organization = organization }
 
+    /// Returns the line numbers of the rows that have the id of such a charge in any cell.
     mutating func lines(among rows: [ImportAnalysis.ReadRow], _ snapshot: Snapshot) async throws -> Set<Int> {
         let ids: [(line: Int, day: Int, id: String)] = rows.flatMap { row, reading in
             guard let day = reading.payment?.entry.date.daysSince1970 else { return [(Int, Int, String)]() }

@@ -4,9 +4,14 @@ import DomainDonors
 /// Decides what becomes of each row. The preview and the booking both use this type, so they agree.
 ///
 /// A row is a gift only if each of its values is known to mean a gift, or has been ticked by staff.
+///
+/// A reconciled statement is not classified. ``StatementReader`` reads it, and each readable line has the outcome
+/// `gift`.
 struct RowClassifier {
     /// What a row is, without regard to the other rows.
     enum Role {
+        /// `returned` is a payment that has since been refunded, and `refund` is the refund itself. `other` is left out
+        /// without any effect on a gift.
         case gift, unpaid, returned, refund, other
         /// Money went out, and nothing says why.
         case outgoing
@@ -142,6 +147,7 @@ struct RowClassifier {
         "stripe paypal gocardless sumup adyen justgiving betterplace helloasso"
     )
 
+    /// Returns a doubt if a row without an email address looks like a total or like a payment service's payout.
     private static func doubt(about payment: ImportedPayment, _ cells: [String]) -> ImportFilter.Value? {
         guard payment.entry.donor?.email == nil, !payment.isNegative else { return nil }
         for text in payment.entry.donor.map({ [$0.name] }) ?? cells {
@@ -158,7 +164,7 @@ struct RowClassifier {
 
     // MARK: Roles
 
-    /// Returns the reason if the row is left out, whatever other rows say.
+    /// Sets the row's role. Returns the reason if the row is left out, whatever other rows say.
     private func assignRole(_ reading: inout Reading, _ rules: ImportRules) -> String? {
         let meanings = reading.values.map { meaning(of: $0, rules) }
         reading.unknown = zip(reading.values, meanings).filter { $1 == .unknown }.map(\.0)

@@ -5,15 +5,19 @@ import DomainTickets
 import KVStore
 
 /// Plans the undo of an import. The undo reverses the import's changes to other records, last first, and then deletes
-/// the import's gifts and decisions.
+/// the import's gifts and decisions. ``ImportJob`` commits one planned batch at a time.
 ///
-/// A record that has ``ImportDependents`` stays. A gift that another import also contains passes to that import.
+/// A record that has ``ImportDependents`` stays. A gift that another import also contains passes to that import. A
+/// change to an earlier gift cannot stay in this way, so `checkReversible` refuses the whole undo before it starts if
+/// such a change can no longer be reversed.
 extension GiftImports {
     /// The usual number of operations that delete a gift, its contact and their index entries.
     private static let operationsPerRemoval = 25
     /// The most pages of other imports' gifts that one batch may skip.
     private static let maxPagesPerBatch = 20
 
+    /// Plans the next batch. The order is: changes to earlier records, the parts of lines that the
+    /// ``BankAccountKeeper`` has booked, the import's gifts, and its decisions with their sales.
     func planUndo(_ upload: GiftImport, operations: Int, _ snapshot: Snapshot) async throws -> ImportBatch {
         let count = max(1, operations / Self.operationsPerRemoval)
         if upload.changeCount > 0 { return try await planReversal(upload, count: count, snapshot) }
@@ -234,6 +238,7 @@ extension GiftImports {
         }
     }
 
+    /// Describes, for an error message, what has happened to a gift since a change. Returns nil if nothing has.
     private static func laterEvent(of gift: OfflineGift, after change: ImportChange) -> String? {
         if gift.refunded != change.refunded { return "refunded, or its refund reversed," }
         if gift.isCorrected, change.replacement != nil || change.oldAmount != nil { return "corrected" }

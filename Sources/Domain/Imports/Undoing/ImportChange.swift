@@ -9,6 +9,7 @@ struct ImportChange: Record, Hashable {
     /// A change to an ``ImportedRow``. The count is stored as a difference, because later imports also change it.
     struct Row: Record, Hashable {
         let digest: DonorDigest
+        /// The change of ``ImportedRow/booked``, which may be negative.
         let added: Int64
         let oldSource: ImportedRow.Source?
         /// The gift of the new source.
@@ -39,17 +40,18 @@ struct ImportChange: Record, Hashable {
 
     /// The row's line or, for a change of donors, the line after the batch.
     let line: Int
+    /// The earlier gift that the row has changed. Nil if only rows or donors have changed.
     var gift: OfflineGiftID?
     var oldRow: DonorDigest?
     var addedRefunds: [OfflineRefund] = []
     var isVoided = false
     var replacement: OfflineGiftID?
-    /// The refunds of the replacement, or else of the gift, after the change.
+    /// The refunded amount of the replacement, or else of the gift, after the change.
     var refunded: Int64 = 0
     var rows: [Row] = []
     /// The changed donors. Their earlier details are kept in their own records, so that deleting a donor removes them.
     var donors: [DonorID] = []
-    /// Set if the gift was corrected in place, which needs ``FeatureLevel/lineDecisions``.
+    /// The gift's earlier amount, if it was corrected in place, which needs ``FeatureLevel/lineDecisions``.
     var oldAmount: Int64?
     var unknownFields = UnknownFields()
 

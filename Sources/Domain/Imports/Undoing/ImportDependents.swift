@@ -7,9 +7,11 @@ import KVStore
 struct ImportDependents {
     /// The gifts that something other than an import relies on.
     private(set) var reasons: [OfflineGiftID: KeptMoney.Reason] = [:]
+    /// The donors that must stay even if they lose their last gift.
     private(set) var donors: Set<DonorID> = []
+    /// The decisions whose lines account for each gift. These are not Gift Aid claims.
     private(set) var claims: [OfflineGiftID: [LineDecision]] = [:]
-    /// The other imports that are not undone, with the time of their confirmation.
+    /// The other finished imports that contain one of the gifts, with the time of their confirmation.
     private(set) var imports: [GiftImportID: Instant] = [:]
 
     init(

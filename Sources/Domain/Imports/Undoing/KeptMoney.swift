@@ -19,6 +19,7 @@ package struct KeptMoney: Record, Hashable {
     package static let maxListed = 100
 
     package let id: MoneyReference
+    /// In minor units of the import's currency.
     package let amount: Int64
     package let date: CalendarDate
     package let reason: Reason

@@ -1,12 +1,15 @@
 package import DomainCore
 import DomainDonors
 
-/// A line of the preview with a tick box: the rows that have one value in one column.
+/// A line of the preview with a tick box: the rows that have one value in one column. Staff tick it to include those
+/// rows. ``RowClassifier`` may still leave a row out because of its other values.
 package struct ImportValue: Record, Hashable {
+    /// The ``ImportFilter/Value/id``, under which ``ImportRules/choices`` stores the answer.
     let number: UInt64
     /// The index of the column. Nil for a doubt about whole rows, such as those that look like totals.
     package let column: Int?
     package let label: String
+    /// The number of rows that have the value.
     package internal(set) var count = 0
     /// The signed sum of the amounts that can be read.
     package internal(set) var sum: Int64 = 0

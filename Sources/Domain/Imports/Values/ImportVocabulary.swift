@@ -14,11 +14,12 @@ enum ValueMeaning: Hashable {
     case refund
     /// The amount has left the account, whatever its sign.
     case outgoing
+    /// The words are not known, or conflict. Staff must say whether to include the row.
     case unknown
 }
 
 /// The folded words of statuses and types. Add only words with a single meaning: a missing word only causes a question,
-/// but a wrong word books a wrong gift.
+/// but a wrong word books a wrong gift. Folded words are in lower case and have no accents.
 enum ImportVocabulary {
     static func set(_ words: String) -> Set<String> { Set(words.split(separator: " ").map { String($0) }) }
 

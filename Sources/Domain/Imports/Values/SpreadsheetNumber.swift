@@ -19,7 +19,8 @@ enum SpreadsheetNumber {
         return "\(sign)\(digits.prefix(point))" + (decimals.isEmpty ? "" : "\(mark)\(decimals)")
     }
 
-    /// Returns `2025-11-13 15:00` for the serial number `45974.625`.
+    /// Returns `2025-11-13 15:00` for the serial number `45974.625`. Returns nil unless the number has five whole
+    /// digits and its day is not before 1970.
     static func date(_ text: String) -> String? {
         guard let (whole, _, fraction) = parts(of: text[...]), whole.count == 5, let day = Int(whole), day >= epoch,
             let billionths = Int((fraction + "000000000").prefix(9))
