@@ -6,7 +6,7 @@ import DomainNotifications
 import KVStore
 
 /// Finds the documents that one donor lacks. For the task `issue`, it also issues them and prepares the email or
-/// letter. That task only checks if its author is no longer a manager or the organization is hidden, and it sends no
+/// letter. That task issues nothing once its author is no longer a manager, or the organization is hidden. It sends no
 /// email for an organization that is not approved.
 struct YearEndReviewer {
     struct Result {
@@ -100,7 +100,7 @@ struct YearEndReviewer {
         return result
     }
 
-    /// Returns whether a document has reached the donor. A document that was emailed has not if the last email to the
+    /// Returns whether a document has reached the donor. An emailed document does not count if the last email to the
     /// donor has failed since the document was issued.
     private func holds(_ donor: Donor, _ document: Receipt, lastMail: MailStatus?) -> Bool {
         guard let issuedAt = document.issuedAt else { return false }
