@@ -38,7 +38,7 @@ package final class DonorContext: Sendable {
 
     package var database: Database { services.database }
 
-    /// Checks that the user is a manager or an owner of the organization. Not even admins may see donors' data.
+    /// Checks that the user is a manager or an owner of the organization. The admin role does not count.
     ///
     /// - Throws: `forbidden` for door staff, and `not-found` for everybody else.
     package func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
@@ -54,6 +54,7 @@ package final class DonorContext: Sendable {
         return snapshot
     }
 
+    /// Throws `upgrade-not-finished` below feature level 3.
     @inline(never) package func requireLevel() throws {
         guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
     }

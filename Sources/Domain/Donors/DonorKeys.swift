@@ -2,6 +2,7 @@ package import DomainCore
 
 /// The keys of offline gifts, contacts and messages. Each key is in the bucket of its organization.
 package enum DonorKeys {
+    /// The value of a row that records that a message has been queued for an address.
     static let marker: [UInt8] = [1]
 
     package static func rows(_ table: Table, of organization: OrganizationID) -> DomainKey {
@@ -58,6 +59,7 @@ package enum DonorKeys {
         contacts(of: organization).appendingNewestFirst(id)
     }
 
+    /// The key of the ``ContactBook``.
     package static func book(of organization: OrganizationID) -> DomainKey {
         rows(.contactIndexes, of: organization).appending(byte: 0)
     }
@@ -80,6 +82,7 @@ package enum DonorKeys {
         rows(.organizerMessages, of: organization).appending(byte: 1).appending(id)
     }
 
+    /// The key of the daily count of an organization's emails. ``messageCount(of:)`` counts its messages.
     static func mails(of organization: OrganizationID) -> DomainKey {
         rows(.donorUsage, of: organization).appending(byte: 0)
     }

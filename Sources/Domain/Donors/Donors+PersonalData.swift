@@ -34,12 +34,14 @@ extension DonorsCapability: PersonalDataProvider {
             if gift != stored.record { context.replace(stored, with: gift) }
         },
         IndexedDonation.erasure,
+        // The records that stand for the user as a donor, in any organization.
         .step("own-donor-records") { context in
             let page = try await context.snapshot.donorRecords(of: context.user, recordPage(context))
             let donors = context.registry[DonorDirectory.self].context
             for record in page.items { try await donors.eraseMentions(of: record) }
             return try await delete(page, context)
         },
+        // The records of other people who have given to the user's personal organization.
         .step("donor-records") { context in
             let list = DonorKeys.rows(.donorRecords, of: .personal(context.user))
             let page: Page<Stored<DonorRecord>> = try await context.snapshot.records(under: list, recordPage(context))

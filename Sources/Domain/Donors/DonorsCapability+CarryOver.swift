@@ -1,5 +1,6 @@
 package import DomainCore
 
+/// Only the first day of the books is carried from a rehearsal into the live cluster.
 extension DonorsCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         let books = CarriedTable("contact-books") { row, live in

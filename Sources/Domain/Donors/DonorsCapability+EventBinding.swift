@@ -2,6 +2,7 @@ import DomainCore
 package import DomainEvents
 package import KVStore
 
+/// Offline gifts and unfinished messages keep an event from moving to another organization.
 extension DonorsCapability: EventBindingProvider {
     package static func binding(of event: Event, in txn: Transaction) async throws -> String? {
         try await txn.hasRows(under: DonorKeys.gifts(to: event.id, of: event.organizationID)) ? "gifts" : nil

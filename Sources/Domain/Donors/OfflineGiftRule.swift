@@ -5,8 +5,8 @@ import KVStore
 /// Verifies the totals of offline gifts, which are kept outside the ledger:
 ///
 /// - An event's offline total is the net sum and the number of its gifts that are not void.
-/// - A contact has sums only if it has gifts.
-/// - Each contact has one identity.
+/// - A ``DonorContact`` (the format of feature level 3) has sums only if it has gifts.
+/// - Each such contact has one entry in the index of identities.
 ///
 /// An organization's rows share a bucket. They are compared by sums, so memory grows only with the number of events.
 struct OfflineGiftRule: GlobalVerificationRule {

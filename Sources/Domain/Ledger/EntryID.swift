@@ -8,7 +8,8 @@ public struct EntryID: Identifier {
 }
 
 extension Services {
-    /// Returns an entry id for a pending transfer that is about to be posted, newer than all existing entries.
+    /// Returns an entry id for a pending transfer that is about to be posted, so that its entries appear among the
+    /// newest of their histories.
     ///
     /// Call this right before the transaction that posts the transfer, and again before each retry.
     ///

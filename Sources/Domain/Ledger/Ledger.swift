@@ -7,9 +7,9 @@ public import KVStore
 ///     hold      debits, and writes a hold at both accounts and the pending transfer
 ///     resolve   deletes the holds; then either credits and writes both entries, or returns the debited amount
 ///
-/// **Histories** are in the order in which balances changed. An immediate transfer is ordered by its own id. A pending
-/// transfer gets a new ``EntryID`` when it is posted, because a reader that has passed its original position would miss
-/// it.
+/// **Histories** are ordered by id, which closely follows the order of the commits. An immediate transfer uses its own
+/// id. A pending transfer gets a new ``EntryID`` when it is posted, because a reader that has passed its original
+/// position would miss it.
 ///
 /// **Invariant.** An account's counter is the sum of its entries minus its pending debits. The counter is therefore the
 /// available balance, and its floor accounts for pending transfers. Additions commute, so transfers to one cause do not
@@ -33,8 +33,8 @@ package enum Ledger {
         try txn.insert(transfer, at: LedgerKeys.transfer(transfer.id, in: transfer.home))
     }
 
-    /// Reserves the amount in the debit account until the transfer is resolved. The caller must record
-    /// ``Transfer/home``.
+    /// Reserves the amount in the debit account until the transfer is resolved. The caller must store
+    /// ``Transfer/home``, because `resolve` needs it to find the transfer.
     package static func hold(_ transfer: Transfer, since begun: Instant, in txn: Transaction) throws(TransactionError) {
         var transfer = transfer
         transfer.state = .pending

@@ -1,6 +1,7 @@
 public import DomainCore
 
-/// A ledger account. It has a separate balance for each currency.
+/// A ledger account. It has a separate balance for each currency. A balance is the account's credits minus its debits,
+/// so that of an asset or an expense is normally negative.
 ///
 /// Users and events have their own accounts. A platform account would be a hot spot, so each is sharded into 64
 /// accounts, one per ``Home``, and its balance is their sum. A transfer uses the shard in the home of its own record.
@@ -58,8 +59,8 @@ public enum LedgerAccount: Hashable, Sendable {
         }
     }
 
-    /// The minimum balance: zero for wallets and event accounts. The other accounts may go negative, as long as the
-    /// value can be negated.
+    /// The minimum balance after a transfer that may not overdraw: zero for wallets and event accounts. The other
+    /// accounts may go negative, as long as the value can be negated.
     var floor: Int64 {
         switch self {
         case .wallet, .cause, .eventSales: 0

@@ -2,7 +2,8 @@ package import DomainCore
 package import KVStore
 
 extension RecordView {
-    /// Returns the available balance of an account other than a cause. For causes, see ``CauseAccount``.
+    /// Returns the balance of an account other than a cause, less its pending debits. It can be negative. For causes,
+    /// see ``CauseAccount``.
     package func balance(of account: LedgerAccount, _ currency: Currency) async throws(TransactionError) -> Int64 {
         try await count(at: LedgerKeys.balance(of: account, currency))
     }

@@ -3,8 +3,7 @@ package import KVStore
 
 /// A double-entry movement of money between two accounts. Immutable, except that a pending transfer is resolved once.
 ///
-/// The "transaction" of the platform's original design, `{amount, user, event, status, timestamp}`, is a transfer from
-/// a user's wallet to an event's cause.
+/// The API calls a transfer a *transaction*. A donation has one transfer for each of its causes.
 public struct Transfer: Record, Hashable {
     /// The id, which also encodes a ``Home``.
     public let id: TransferID
@@ -24,7 +23,8 @@ public struct Transfer: Record, Hashable {
     public internal(set) var begun: Instant?
     /// The id of the transfer's entries, if it differs from the transfer's id.
     private var settledAs: EntryID?
-    /// The donor, if the money does not come from a wallet.
+    /// The user who has paid, such as a donor or a ticket buyer, if the debit account is not their wallet. A refund
+    /// names the user who gets the money back.
     package var giver: UserID?
     /// The home of the cause's side, or nil for the event's own home.
     package let causeHome: Home?
@@ -40,13 +40,14 @@ public struct Transfer: Record, Hashable {
         case topUp = 1
         /// wallet or, by card, gateway-clearing → cause.
         case donation = 2
-        /// gateway-fees → gateway-clearing, or the reverse if the gateway refunds a fee.
+        /// gateway-fees → gateway-clearing, and then cause or event-sales → gateway-fees if an event bears the fee. A
+        /// refunded fee goes the other way.
         case gatewayFee = 16
         /// Back to the source: gateway-clearing or a wallet.
         case refund = 17
         /// gateway-clearing → suspense: money that matches nothing or arrived too late.
         case unmatched = 18
-        /// cause, event-sales or associate → bank.
+        /// cause, event-sales or associate → bank. The gateway's payouts have this kind too, with ``Label/settlement``.
         case payout = 19
         /// wallet → event-sales. Also any transfer that pays for an order or repays an associate's debt.
         case ticketSale = 20
@@ -78,7 +79,7 @@ public struct Transfer: Record, Hashable {
         case posted = 2
         /// The transfer was cancelled.
         case voided = 3
-        /// The transfer timed out while pending.
+        /// ``Ledger`` never sets this state: a pending transfer that times out is voided.
         case expired = 4
 
         /// The name used in the API.
@@ -192,7 +193,7 @@ public struct LedgerEntry: Record, Hashable {
     package internal(set) var postedAt: Timestamp?
     /// The transfer's id, if it differs from the entry's.
     private let settled: TransferID?
-    /// The donor, if the money did not come from a wallet.
+    /// See ``Transfer/giver``.
     package let giver: UserID?
     /// The transfer's home, if it differs from the one in its id. See ``Transfer/home``.
     let transferHome: Home?

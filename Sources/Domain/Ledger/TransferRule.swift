@@ -1,7 +1,8 @@
 import DomainCore
 
 /// Checks that each transfer has exactly the entries or holds that its state implies, and that each entry and hold
-/// belongs to a transfer.
+/// belongs to a transfer. If the scan has a ``LinkChecksum``, posted transfers add their links and entries subtract
+/// theirs, which replaces a lookup for each entry.
 struct TransferRule: VerificationRule {
     /// Links a posted transfer to one of its entries. The entry's key contains the entry id and the account's bucket.
     private struct Link: Hashable {

@@ -20,8 +20,9 @@ struct CauseHistories: Sendable {
         }
     }
 
-    /// Returns up to a page of donations. Fees fill half of a history or more, so this reads a second page of entries
-    /// to fill the result. Entries are far cheaper to read than the donations of another, larger page.
+    /// Returns up to a page of the entries that are donations. Fees fill half of a history or more, so this reads a
+    /// second page of entries to fill the result. Entries are far cheaper to read than the donations of another, larger
+    /// page.
     func donations(_ page: PageRequest) async throws -> Page<Posting> {
         let first = try await donations(among: page)
         let missing = page.limit - first.items.count

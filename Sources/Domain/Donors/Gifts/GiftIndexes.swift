@@ -54,6 +54,7 @@ extension IndexedDonation: TableRecord {
         record: key(listedIn:)
     )
 
+    /// The card gifts that were settled long after their charge. ``GiftTimeline`` needs them to find a period's end.
     static let late = TableIndex<IndexedDonation>(
         .lateDonations,
         "late-donations",

@@ -5,7 +5,8 @@ extension GiftReader {
     /// One page reads this many batches of up to a thousand gifts, and then returns a cursor.
     private static let maxScans = 24
 
-    /// Returns a page of gifts, latest first. A filtered page may be short or empty and still have a next page.
+    /// Returns a page of gifts, latest first, including void offline gifts unless the filter names a donor. A filtered
+    /// page may be short or empty and still have a next page.
     package func page(_ filter: ReceivedGiftFilter, _ page: PageRequest) async throws -> Page<ReceivedGift> {
         let search = try await GiftSearch(filter.search, filter.searchMode, self)
         let read = try await source(for: filter, search, after: page.after)

@@ -12,7 +12,8 @@ package import KVStore
 ///                                              ├─▶ ReceivedGift ◀─ donor, fee, returns, receipt
 ///     offline gifts ───────────────────────────┘
 ///
-/// The reader keeps no copy of the amounts. Its indexes only find gifts, and it scans while they are not readable.
+/// A *row* is a gift without its ``GiftDetails``, which `completed` adds. No copy of the amounts is stored. The indexes
+/// only find gifts, and the reader scans while they are not readable.
 package struct GiftReader: Sendable {
     package let zone: NamedTimeZone
 

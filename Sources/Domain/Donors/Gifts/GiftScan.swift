@@ -16,7 +16,7 @@ package actor GiftScan {
         package var returned = false
         /// The time and the day of the gift. A card gift's entry has only the time of its settlement.
         package var dates = false
-        /// Any other member.
+        /// Any other member of ``ReceivedGift``. The scan must then read every donation.
         package var records = false
 
         package init() {}

@@ -5,10 +5,10 @@ import KVStore
 
 /// Finds gifts by one of their numbers, or by words.
 ///
-/// Each word must be in the donor's details or in the gift's own texts. So for any subset of the words, a result has
-/// one of those words in its texts, or all of them in its donor's details. The search takes the words that are rare in
-/// texts, and reads both groups of gifts from their indexes. If there are too many candidates, results are common
-/// enough for a scan to find them.
+/// Words never find an anonymous gift. Each word must be in the donor's details or in the gift's own texts. So for any
+/// subset of the words, a result has one of those words in its texts, or all of them in its donor's details. The search
+/// takes the words that are rare in texts, and reads both groups of gifts from their indexes. If there are too many
+/// candidates, results are common enough for a scan to find them.
 struct GiftSearch {
     private static let rareWordGifts = 32
     private static let maxGifts = 2_000
@@ -18,6 +18,7 @@ struct GiftSearch {
 
     private let reader: GiftReader
     private let words: TextSearch
+    /// The gifts that have the typed text as one of their numbers.
     private let numbered: [ReceivedGift]
 
     private var snapshot: Snapshot { reader.snapshot }
@@ -55,6 +56,7 @@ struct GiftSearch {
         return GiftCandidates(numbered + indexed + latest.items)
     }
 
+    /// Returns the candidates from the indexes, or nil if they cannot narrow the search. `scale` multiplies the limits.
     private func indexedGifts(scale: Int) async throws -> [ReceivedGift]? {
         guard try await snapshot.state(of: .giftSearch) == .readable else { return nil }
         let maxGifts = scale * Self.maxGifts
@@ -91,6 +93,7 @@ struct GiftSearch {
         return found.next == nil ? found.items : nil
     }
 
+    /// Returns the donors' gifts, including void ones, or nil if there are too many.
     private func gifts(from donors: [DonorID], limit: Int) async throws -> [ReceivedGift]? {
         var found: [ReceivedGift] = []
         for donor in donors {

@@ -19,6 +19,7 @@ struct IndexedDonation: Record {
     /// The message and the tribute.
     var texts: [String] = []
     var gatewayID: String?
+    /// The times of the charge and of its settlement, if they are more than ``usualDelay`` apart.
     var delay: (given: Instant, settled: Instant)?
     var unknownFields = UnknownFields()
 
@@ -103,6 +104,7 @@ extension IndexedDonation {
             && (donation.payment != nil || donation.message != nil || donation.options.tribute != nil)
     }
 
+    /// Returns the records to add for those of the donations that have none yet and need one.
     private static func missing(for all: [Donation], in snapshot: Snapshot) async throws -> [IndexedDonation] {
         if all.isEmpty { return [] }
         let stored = try await snapshot.entries(at: all.map { key($0.id, of: $0.donor) })

@@ -9,7 +9,9 @@ import KVStore
 /// A gift as its organization sees it: one cause's share of a donation, or an offline gift. ``GiftReader`` creates
 /// these values.
 ///
-/// An anonymous donation shows no number except ``id``, because its other numbers would identify the donor.
+/// An anonymous donation shows no number except ``id``, because its other numbers would identify the donor. Amounts are
+/// in minor units. Some members, such as ``donor`` and ``fee``, stay empty unless the reader's ``GiftDetails`` ask for
+/// them.
 package struct ReceivedGift: Sendable {
     package enum Source: String, Hashable, Sendable, CaseIterable {
         case online, offline
@@ -46,7 +48,8 @@ package struct ReceivedGift: Sendable {
     package let refunded: Int64
     /// The part of the chargebacks that the cause bears.
     package internal(set) var chargedBack: Int64 = 0
-    /// The part of the chargebacks that the platform bore, below feature level 3.
+    /// The part of the chargebacks that the platform bore, because below feature level 3 a cause could not go into
+    /// debt.
     var absorbed: Int64 = 0
     /// Oldest first.
     package internal(set) var returns: [GiftReturn] = []
@@ -60,7 +63,7 @@ package struct ReceivedGift: Sendable {
     package internal(set) var donor: ListedDonor?
     /// The name that the donor has agreed to show.
     package internal(set) var publicName: String?
-    /// Nil for a single gift, and for every anonymous one.
+    /// The status of the recurring gift that made this payment. Nil for a one-time gift, and for every anonymous one.
     package internal(set) var recurring: RecurringGift.Status?
     /// Whether a Gift Aid declaration covers the gift, and staff have not excluded the gift. Only exports read this.
     package internal(set) var hasGiftAid = false
@@ -98,6 +101,7 @@ package struct ReceivedGift: Sendable {
     var record: DonorGift? { origin?.record }
     /// The whole donation, which names the donor even of an anonymous gift.
     package var online: Donation? { if case .online(let stored, _) = record { stored.record } else { nil } }
+    /// The donation, unless it is anonymous.
     var namedDonation: Donation? { isAnonymous ? nil : online }
 
     init(_ record: DonorGift, cause: String, in zone: NamedTimeZone) {

@@ -11,10 +11,10 @@ package enum DonorSearchMode: Sendable {
 /// Selects among an organization's gifts.
 package struct ReceivedGiftFilter: Sendable {
     package var event: EventID?
-    /// The id of a donor's record.
+    /// The id of any of a donor's records. It selects the gifts of the whole donor, except void ones.
     package var donor: UInt64?
     package var source: ReceivedGift.Source?
-    /// The first and the last day.
+    /// The first and the last day, both included, in the organization's time zone.
     package var from: CalendarDate?
     package var to: CalendarDate?
     /// The gift's amount before refunds must be one of these.

@@ -43,7 +43,7 @@ package struct DonorLists: Sendable {
         try await Self.donors(in: scope(organization, user), search, mode, page)
     }
 
-    /// - Parameter id: The id of a user or a contact.
+    /// - Parameter id: The ``DonorID`` of any of the donor's records.
     package func donor(_ id: UInt64, of organization: OrganizationID, for user: UserID) async throws -> DonorSummary {
         let scope = try await scope(organization, user)
         guard var found = try await scope.donor(id) else { throw DomainError.notFound }
@@ -84,6 +84,7 @@ package struct DonorLists: Sendable {
         return Page(items: items, places: found.places, next: found.next)
     }
 
+    /// Reads growing batches until the page is full or the limit of scans is reached, so a page may be short.
     private static func fill<Item>(
         _ page: PageRequest,
         _ read: (PageRequest, _ wanted: Int) async throws -> Page<Item>

@@ -7,6 +7,7 @@ import KVStore
 extension DonorScope {
     /// The first byte of a cursor.
     private enum Section: UInt8 {
+        /// The donors with an online gift, and then (`offline`) those without one.
         case online = 0
         case offline = 1
         /// All results of a search, in the order of the list.
@@ -77,7 +78,7 @@ extension DonorScope {
         return Section.offline.page(try await offlineDonors(search, PageRequest(limit: page.limit), reader))
     }
 
-    /// Returns nil for a user who has given nothing, or only anonymously.
+    /// Returns nil for an unknown id, such as that of a user who has given nothing, or only anonymously.
     func donor(_ id: UInt64) async throws -> DonorSummary? {
         let reader = DonorReader(of: organization, in: snapshot)
         return try await reader.summaries(of: reader.donors([DonorID(id)]).compactMap(\.self), zone).first

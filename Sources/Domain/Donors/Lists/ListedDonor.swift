@@ -19,7 +19,7 @@ package struct ListedDonor: Hashable, Sendable {
     package internal(set) var allowsContact: Bool
     /// Distinguishes an operator account from an erased user. It is set only for the donor of a gift.
     package internal(set) var isOperator = false
-    /// The names and addresses of all their records.
+    /// The names, email addresses and postal addresses of all their records.
     let searchTexts: [String?]
 
     package init(_ donor: Donor) {
@@ -36,7 +36,7 @@ package struct ListedDonor: Hashable, Sendable {
 /// A row of an organization's list of donors. Anonymous gifts are not counted.
 package struct DonorSummary: Sendable {
     package internal(set) var donor: ListedDonor
-    /// The same donor with all their records, and regardless of unsubscribing.
+    /// The same donor with all their records. Its consent is the recorded one, even if the donor has unsubscribed.
     package internal(set) var whole: Donor
     package internal(set) var giftCount = 0
     /// The sums of the donor's gifts, less refunds and chargebacks.

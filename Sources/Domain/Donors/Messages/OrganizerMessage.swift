@@ -10,7 +10,8 @@ package struct OrganizerMessageID: Identifier {
 package struct OrganizerMessage: Record, Hashable {
     /// The raw values are persisted.
     package enum Audience: UInt64, Hashable, Sendable, CaseIterable {
-        /// The donors who agreed to be contacted, of one event or of all.
+        /// The donors who agreed to be contacted, of one event or of all. They need a gift that is not void or
+        /// anonymous.
         case donors = 1
         case ticketHolders = 2
 

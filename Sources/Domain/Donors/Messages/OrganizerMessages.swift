@@ -5,7 +5,8 @@ import DomainEvents
 import DomainNotifications
 import KVStore
 
-/// Sends and stops the bulk emails of organizations that an admin has approved.
+/// Sends and stops an organization's bulk emails, for its managers and owners. An organization can send only once an
+/// admin has approved it. Nobody reviews the messages themselves.
 package struct OrganizerMessages: Sendable {
     /// Messages are limited because each one scans a whole list, however few recipients it finds.
     package static let messagesPerDay = 20
@@ -15,7 +16,9 @@ package struct OrganizerMessages: Sendable {
     /// Whether and how much an organization may send now.
     package struct Quota: Sendable {
         package let isApproved: Bool
+        /// Whether the site has a mail server.
         package let hasMail: Bool
+        /// The number of emails that the organization may send in a day.
         package let limit: Int
         package let remaining: Int
     }
@@ -84,7 +87,8 @@ package struct OrganizerMessages: Sendable {
         throw DomainError.dailyLimitReached("The organization has used its \(what) for today. Try again tomorrow.")
     }
 
-    /// Stops a message. Emails that the mail server has not accepted yet are dropped. Idempotent.
+    /// Stops a message that is sending or waiting, and drops its emails that the mail server has not accepted yet. Once
+    /// all its emails are queued, a message can no longer be stopped, and this does nothing. Idempotent.
     package func stop(_ id: OrganizerMessageID, of organization: OrganizationID, by user: UserID) async throws {
         _ = try await context.database.transact { txn in
             txn.allowDiskReserve()

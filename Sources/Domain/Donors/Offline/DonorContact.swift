@@ -9,7 +9,7 @@ struct DonorContact: Record, Hashable {
     let giftCount: Int
     /// The sums of those gifts.
     let given: DonorSums
-    /// The import that created the contact. Undoing that import deletes the contact.
+    /// The import that created the contact. Undoing that import deletes the contact if it has no other gift.
     var importID: GiftImportID?
     var unknownFields = UnknownFields()
 
@@ -68,7 +68,7 @@ package struct ContactBook: Record {
     package var activeImport: GiftImportID?
     /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
     var firstDay: CalendarDate?
-    /// See `LineKey` in the imports.
+    /// The random key with which imports digest lines and payers. See `LineKey`.
     package var lineKey: [UInt8]?
     package var unknownFields = UnknownFields()
 
@@ -88,6 +88,8 @@ package struct ContactBook: Record {
 }
 
 extension Transaction {
+    /// Rewrites the ``ContactBook`` unchanged, so that this transaction conflicts with the organization's other
+    /// writers.
     package func touchContactBook(of organization: OrganizationID) async throws(TransactionError) {
         let key = DonorKeys.book(of: organization)
         put(try await record(ContactBook.self, at: key)?.record ?? ContactBook(), at: key)

@@ -2,7 +2,8 @@ import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// Creates, corrects and deletes an organization's contacts. ``DonorLists`` lists them.
+/// Creates, corrects and deletes an organization's contacts, for its managers and owners. A *contact* is a
+/// ``DonorRecord`` without a user. ``DonorLists`` lists them.
 package struct DonorContacts: Sendable {
     let context: DonorContext
 
@@ -72,7 +73,8 @@ package struct DonorContacts: Sendable {
             ? Stored(committed.value.record, version: committed.timestamp) : committed.value
     }
 
-    /// Deletes a contact's name and addresses. Their gifts stay, without a donor. Idempotent.
+    /// Deletes a contact's record. Their offline gifts stay, without a donor. Does nothing if the record is missing, or
+    /// is that of an account or a guest.
     package func delete(_ id: DonorID, of organization: OrganizationID, by user: UserID) async throws {
         let reader = DonorReader(of: organization, in: try await context.snapshot(for: user, of: organization))
         try await reader.load([id])

@@ -12,6 +12,7 @@ extension OfflineGift {
     /// Whether what happened to the gift on a day is in the books.
     package func isBooked(on day: CalendarDate) -> Bool { historyBefore.map { $0 <= day } ?? true }
 
+    /// Marks the gift as history if it is older than `firstDay`, and otherwise clears the mark. Nil clears it too.
     package mutating func observe(firstDay: CalendarDate?) { historyBefore = firstDay.flatMap { date < $0 ? $0 : nil } }
 
     /// Whether the two gifts differ in more than the first day of the books.

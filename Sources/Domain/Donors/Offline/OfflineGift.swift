@@ -52,7 +52,8 @@ package struct OfflineGift: Record, Hashable {
     package var importID: GiftImportID?
     /// Whether the gift got a tax receipt, or was claimed for Gift Aid, before its import. Nil if that is unknown.
     package var certifiedElsewhere: Bool?
-    /// The key of the gift's `ImportedRow`, or zero if only a `LineDecision` identifies its line.
+    /// For an imported gift, the digest by which a later import recognizes the same row: the key of its `ImportedRow`.
+    /// It is zero if only a `LineDecision` identifies the gift's line.
     package var row: DonorDigest?
     package var refunds: [OfflineRefund]
     /// Whether the cause's public pages may show the donor's name.

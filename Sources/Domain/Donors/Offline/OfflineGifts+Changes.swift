@@ -9,7 +9,7 @@ extension OfflineGifts {
         try await context.authorize(user, for: organization, in: view)
     }
 
-    /// Replaces a gift's payment and, if given, its cause and its donor.
+    /// Replaces a gift's payment and, if given, its cause and its donor. The caller checks permissions.
     ///
     /// - Parameter isDeposited: A deposited gift stays in the books even if it is older than their first day.
     /// - Throws: ``DomainError`` `invalid`.

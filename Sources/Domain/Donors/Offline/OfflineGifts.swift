@@ -5,7 +5,7 @@ import DomainNotifications
 import DomainPayments
 package import KVStore
 
-/// Records and changes offline gifts.
+/// Records and changes offline gifts, for an organization's managers and owners. See ``OfflineGift``.
 package struct OfflineGifts: Sendable {
     let context: DonorContext
 
@@ -14,7 +14,8 @@ package struct OfflineGifts: Sendable {
     package struct Draft: Sendable {
         package var event: EventID
         package var entry: OfflineGiftEntry
-        /// An existing donor, which replaces the entry's donor.
+        /// An existing donor who gets the gift. If this is set, no contact is found or created from the entry's
+        /// details.
         package var contact: DonorID?
         /// The user who gave the gift. The gift joins that user's own record for the entry's name, so erasing the user
         /// removes the name.
@@ -150,6 +151,7 @@ package struct OfflineGifts: Sendable {
         return found
     }
 
+    /// Adds the action to the organization's activity log.
     private func conclude(
         _ action: ActivityAction,
         _ gift: OfflineGift,

@@ -4,7 +4,8 @@ import DomainEvents
 import DomainNotifications
 package import KVStore
 
-/// Emails the receipt of an offline gift to its contact.
+/// Emails the receipt of an offline gift to its donor or to another user. The job does nothing if the gift, its donor
+/// or the email address no longer exists.
 struct OfflineReceiptJob: Job {
     static let kind = JobKind(187, "offline-gift-receipt")
     let gift: OfflineGiftID

@@ -9,7 +9,8 @@ package struct Donor: Sendable {
     package private(set) var details: ContactDetails
     /// When the consent was given or withdrawn, if that is known.
     package let consentAt: Instant?
-    /// The user who has the delivery address. Nil for a contact, and for an address that staff have corrected.
+    /// The user who has the delivery address: the root's user, or the account that has claimed that guest. Nil for a
+    /// contact, and for an address that staff have corrected.
     package let recipient: UserID?
 
     package var id: DonorID { records[0].id }
@@ -25,7 +26,8 @@ package struct Donor: Sendable {
         self.records = records
         recipient = records[0].isEmailCorrected ? nil : owner
         details = records[0].details
-        // Anybody can type a known donor's name and address, which must not let them speak for that donor.
+        // Anybody can type a known donor's name and email address, which must not let them speak for that donor. So a
+        // merged record's unconfirmed postal address or consent counts only if that record is the oldest.
         let oldest = records.min { $0.createdAt < $1.createdAt }?.id
         for record in records.dropFirst() {
             let other = record.details

@@ -3,7 +3,8 @@ package import DomainCore
 import KVStore
 
 /// Decides which records are the same donor without asking staff. Records match if they have the same name and email
-/// address. Without an email address, they match if they have the same name and their postal addresses do not differ.
+/// address. Without an email address, nothing is merged, but a gift goes to a contact with the same name if their
+/// postal addresses do not differ.
 extension DonorBook {
     /// The maximum number of records that are read for one identity.
     private static let maxCandidates = 16
@@ -44,7 +45,8 @@ extension DonorBook {
         candidates[identity, default: []].append(id)
     }
 
-    /// Returns the contact that has these details, or nil if several contacts with this name could be meant.
+    /// Returns the contact that has these details, or nil if there is none or several could be meant. Call
+    /// ``loadCandidates(for:)`` first.
     func contact(matching details: ContactDetails) -> DonorID? {
         let known = (candidates[details.identity] ?? []).compactMap { self[$0] }.filter { $0.kind == .contact }
         guard storesRecords, details.email == nil else { return known.first?.id }
@@ -101,7 +103,7 @@ extension DonorBook {
     }
 
     /// Ranks donors to choose the root, which gets the donor's statements. A donor who already has merged records or a
-    /// corrected email address ranks highest.
+    /// corrected email address ranks highest, unless its root is unproven.
     private func precedence(_ donor: Donor) -> Int {
         if isUnproven(donor.records[0]) { return 0 }
         if donor.records.count > 1 || donor.isEmailCorrected { return 4 }

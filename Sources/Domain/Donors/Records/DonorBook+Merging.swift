@@ -5,6 +5,7 @@ extension DonorBook {
     static let maxRecordsPerDonor = 50
     private static let maxDistinctions = 100
 
+    /// Merges `duplicate` into `donor`, whose root stays the root. The caller checks ``maxRecordsPerDonor``.
     func attach(_ duplicate: Donor, to donor: Donor) {
         self[duplicate.id]?.parent = donor.id
         relink((donor.records + duplicate.records).map(\.id))
@@ -17,6 +18,7 @@ extension DonorBook {
         relink(donor.records.map(\.id))
     }
 
+    /// Marks a record as a different person from `other`. Only the latest marks are kept.
     func distinguish(_ id: DonorID, from other: DonorID) {
         let earlier = self[id]?.distinctFrom.filter { $0 != other } ?? []
         self[id]?.distinctFrom = earlier.suffix(Self.maxDistinctions - 1) + [other]

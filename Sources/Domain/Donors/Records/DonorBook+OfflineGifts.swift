@@ -2,7 +2,8 @@ import DomainCore
 import KVStore
 
 extension DonorBook {
-    /// Estimates the operations for adding a gift from a new donor. A change of a known donor can take more.
+    /// Estimates a transaction's store operations for adding a gift from a new donor. A change of a known donor can
+    /// take more.
     package static func operations(for gift: OfflineGift, from donor: ContactDetails?) -> Int {
         // The gift, its lists, and the observers' rows.
         let base = 6 + gift.wordCount

@@ -24,6 +24,7 @@ package final class DonorBook {
     /// Nil in the backfill, which changes no gift and no contact in the format of feature level 3.
     let context: DonorContext?
     var offlineGifts: [OfflineGiftID: (old: OfflineGift?, new: OfflineGift?)] = [:]
+    /// This and the next three members are passed to the observers. See ``DonorBookChange``.
     var movedOnlineGifts: [TransferID] = []
     var formerDonor: DonorID?
     var regroupedDonors: [DonorID] = []
@@ -95,7 +96,7 @@ package final class DonorBook {
         }
     }
 
-    /// Stores a record as the reader has derived or updated it.
+    /// Makes ``save()`` store a record as the reader has derived or updated it.
     func keep(_ id: DonorID) { changed.insert(id) }
 
     /// Writes the changes, and reports them to the observers. The book must not be used afterwards.

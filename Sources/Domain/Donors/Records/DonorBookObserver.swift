@@ -16,7 +16,7 @@ package struct DonorBookChange: Sendable {
     package let movedOnlineGifts: [TransferID]
     /// The donor of ``movedOnlineGifts`` before the move.
     package let formerDonor: DonorID?
-    /// The donors that staff have merged or separated.
+    /// The donors that staff have merged or separated in ``DonorDirectory``. Other automatic merges are not reported.
     package let regroupedDonors: [DonorID]
     /// The two donors that result from a separation. Otherwise empty.
     package let separatedDonors: [Donor]

@@ -4,9 +4,11 @@ import DomainDonations
 import DomainLedger
 import KVStore
 
-/// These changes are idempotent, and none touches an account or a donation.
+/// Managers and owners make these changes. Each is one transaction and is idempotent, and none touches an account or a
+/// donation.
 extension DonorDirectory {
-    /// Corrects a donor. If the donor then has another donor's name and email address, the two are merged.
+    /// Corrects a donor. If the donor then has another donor's name and email address, the two are merged as far as
+    /// `DonorBook.join` allows. Two accounts, for example, stay apart.
     package func correct(
         _ id: DonorID,
         of organization: OrganizationID,

@@ -3,8 +3,8 @@ package import KVStore
 
 /// Finds the donors who may be a given person: those with the person's email address or with a similar name.
 package struct DonorFinder {
-    /// If more donors share a last name, only donors with exactly the same name are compared. A person with only an
-    /// initial has no exact name, and so gets a higher limit.
+    /// If at least this many records share a last name, only donors with exactly the same name are compared. A person
+    /// with only an initial has no exact name, and so gets a higher limit.
     private static let maxNamesakes = 32
     private static let maxNamesakesOfInitial = 256
 
@@ -24,6 +24,7 @@ package struct DonorFinder {
         reader = DonorReader(of: organization, in: snapshot)
     }
 
+    /// Returns the possible donors of each person, in the order of `all`.
     package func donors(like all: [ContactDetails]) async throws -> [[Donor]] {
         var people: [Person] = []
         var known: [ContactDetails: Int] = [:]

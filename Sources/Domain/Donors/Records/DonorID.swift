@@ -3,10 +3,12 @@ package import DomainCore
 /// Identifies a donor record within an organization.
 ///
 /// A contact's id is minted. The other ids follow from the gifts, so they are known before the record is stored. An
-/// account's record has the user's id. The first name that is given with a guest's email address has the guest user's
-/// id, and each further name subtracts one from that id's upper 16 bits, which are the same for all guest users.
+/// account's record has the user's id. A guest has one record for each name that was typed with their email address.
+/// The earliest record has the guest user's id, and each further record subtracts one from that id's upper 16 bits,
+/// which are the same for all guest users.
 package struct DonorID: Identifier {
-    /// Further names with the same email address share the last record. Minted ids reach this range after 65 years.
+    /// The maximum number of records of one guest user. Further names share the last record. Minted ids would reach the
+    /// range of these records' ids only after 65 years.
     static let maxGuestNames = 1_000
 
     package let rawValue: UInt64

@@ -13,7 +13,8 @@ package struct DonorDuplicate: Sendable {
         if a.records[0].createdAt <= b.records[0].createdAt { self.init(a, b) } else { self.init(b, a) }
     }
 
-    /// Returns nil if the donors have nothing in common, or if staff have marked them as different people.
+    /// Returns nil if the donors have neither a common trait nor similar names, if one is nameless, or if staff have
+    /// marked them as different people.
     fileprivate init?(_ donor: Donor, _ other: Donor) {
         guard donor.mayBe(other), donor.name != nil, other.name != nil else { return nil }
         self.donor = donor

@@ -7,7 +7,8 @@ import KVStore
 
 /// A donor's online gifts are read from their users' histories, so a gift from a known donor adds no row.
 extension DonorReader {
-    /// Visits the shares of the users' donations that are not anonymous, in batches, each user's newest first.
+    /// Visits the organization's shares of the users' paid donations that are not anonymous, in batches, each user's
+    /// newest first. `firstLimit` is the number of donations in a user's first batch.
     func visitShares(
         of users: [UserID],
         firstLimit: Int = 32,

@@ -31,7 +31,8 @@ extension DonorReader {
         return try await donors(among: found.items.map { DonorID(~$0) }, next: found.next) { $0.terms.matches(search) }
     }
 
-    /// Returns the donors whose name consists of the words, or nil if there are none or too many, or a word is rare.
+    /// A fast path for names such as `John Smith`. Returns the donors whose name consists of two or more common words,
+    /// or nil if there are none or too many, or a word is rare.
     func donors(withCommonName search: TextSearch, limit: Int) async throws -> Page<Donor>? {
         guard search.words.count > 1, try await snapshot.state(of: .donorRecords) == .readable else { return nil }
         let named = try await donors(named: search, limit: limit)

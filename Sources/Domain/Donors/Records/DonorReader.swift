@@ -6,7 +6,8 @@ package import KVStore
 /// Reads an organization's donors from one snapshot, in batches. Each record is read only once.
 ///
 /// A job stores a record after the gift's commit. Until then, and below feature level 4, the reader derives the same
-/// record from the gifts. Names and addresses of accounts are always the current ones.
+/// record from the gifts. An account's name and email address are those of its current profile, unless staff have
+/// corrected them.
 package final class DonorReader {
     package let snapshot: Snapshot
     let organization: OrganizationID
@@ -119,6 +120,8 @@ package final class DonorReader {
         for claim in claims { owners[claim.guest] = owners[claim.account] }
     }
 
+    /// Returns a record with the name and email address of its user's profile, unless staff have corrected them. A
+    /// guest's record keeps its typed name. The record of an erased user or an operator account loses all details.
     func followingOwner(_ record: DonorRecord) -> DonorRecord {
         guard let payer = record.user else { return record }
         var record = record
@@ -153,6 +156,7 @@ package final class DonorReader {
         return shares.map(learn)
     }
 
+    /// Builds the users' records in memory from all their gifts to the organization, oldest first.
     private func derive(_ users: [UserID]) async throws {
         let unread = users.filter { derivedUsers.insert($0).inserted }
         var shares: [DonorShare] = []
@@ -175,7 +179,7 @@ package final class DonorReader {
 
     private func payer(of share: DonorShare) -> DonorID? { payer(share.donation.donor, share.nameHash) }
 
-    /// Returns nil for a guest's new name.
+    /// Returns the id of a payer's record, or nil if a guest has no record under this name yet.
     private func payer(_ user: UserID, _ nameHash: UInt64) -> DonorID? {
         guard user.isGuest else { return DonorID(user: user) }
         let names = records[DonorID(user: user)]?.guestNames ?? []

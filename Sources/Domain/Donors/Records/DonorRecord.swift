@@ -18,7 +18,8 @@ import DomainNotifications
 ///
 /// A *merge* makes one root the ``parent`` of another root. It rewrites no gift, so staff can undo it. Records with the
 /// same name and email address are merged automatically, unless both donors have an account or staff have marked them
-/// as different people (``distinctFrom``). Every record stores its ``root``, and the root lists the other ``members``.
+/// as different people (``distinctFrom``). `DonorBook.join` has further limits, such as for unconfirmed addresses.
+/// Every record stores its ``root``, and the root lists the other ``members``.
 package struct DonorRecord: Record, Hashable {
     package let id: DonorID
     package let organization: OrganizationID
@@ -39,11 +40,13 @@ package struct DonorRecord: Record, Hashable {
     package internal(set) var giftCount = 0
     /// The sums of those gifts, less refunds.
     package internal(set) var given = DonorSums()
-    /// The import that created the record. Undoing that import deletes the record. Nil once staff have corrected it.
+    /// The import that created the record. Nil once staff have corrected the record. Undoing that import deletes the
+    /// record, unless it has other gifts or an address from a form.
     package var importID: GiftImportID?
     /// The details that later imports have replaced, oldest first, so that the imports can be undone.
     var revisions: [DonorRevision] = []
-    /// The guest's visit that created the record.
+    /// The guest's visit that created the record. Only that visit, or a guest who has confirmed the email address, can
+    /// state the record's consent or postal address with a donation.
     var visit: UInt64?
     /// In a guest user's first record, the hashes of the names of all their records. See ``DonorID``.
     var guestNames: [UInt64] = []
@@ -83,7 +86,8 @@ package struct DonorRecord: Record, Hashable {
         given.add(Money(Int64(sign) * gift.net.amount, gift.money.currency))
     }
 
-    /// Copies the details that were stated with an offline gift, unless later details are known.
+    /// Copies the details that were stated with an offline gift. The record keeps a postal address or consent that is
+    /// newer than `time`, and always keeps a known first or last name.
     package mutating func learn(_ stated: ContactDetails, at time: Instant) {
         if let address = stated.address, time >= addressAt ?? time {
             details.address = address

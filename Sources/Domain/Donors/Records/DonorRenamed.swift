@@ -2,7 +2,8 @@ package import DomainAccounts
 import DomainCore
 package import KVStore
 
-/// Copies a user's current name and address to their donor records, a page at a time, so that searches find them.
+/// Copies a user's current name and email address to their donor records, a page at a time, so that searches find them.
+/// ``DonorReader`` applies the profile when it loads a record, so the job only stores the records again.
 struct DonorRenamed: Job {
     static let kind = JobKind(189, "donor-renamed")
 

@@ -1,7 +1,7 @@
 import DomainCore
 import DomainNotifications
 
-/// What a donor's record said before an import changed it.
+/// What a donor's record said before an import changed it. A record keeps its last ``maxCount`` revisions.
 struct DonorRevision: Record, Hashable {
     fileprivate static let maxCount = 8
 
@@ -10,7 +10,7 @@ struct DonorRevision: Record, Hashable {
     fileprivate var details = ContactDetails(name: "")
     fileprivate var addressAt: Instant?
     fileprivate var consentAt: Instant?
-    /// The ``ContactDetails/taught`` that the import left.
+    /// A hash of the details as the import left them. If the details have changed since, undoing the import keeps them.
     fileprivate var result: UInt64 = 0
     var unknownFields = UnknownFields()
 
@@ -64,6 +64,7 @@ extension DonorRecord {
         guard let index = revisions.firstIndex(where: { $0.importID == id }) else { return }
         var old = revisions.remove(at: index)
         if index < revisions.count {
+            // A later import has changed the record too. Undoing that import must then restore the older details.
             guard revisions[index].details.taught == old.result else { return }
             revisions[index].details = old.details
             revisions[index].addressAt = old.addressAt

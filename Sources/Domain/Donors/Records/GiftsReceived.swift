@@ -31,7 +31,8 @@ package struct ReceivedGiftChange: Sendable {
 
 /// Carries changed donations from their donors' home to an organization's, where its records are written serially.
 ///
-/// One commit stores the donor records, numbers the receipts and releases the receipts' emails.
+/// Anonymous donations are left out. One commit stores the donor records, numbers the receipts and releases the
+/// receipts' emails. Only ``DonorEnrollment`` commits some donor records earlier.
 struct GiftsReceived: Job {
     static let kind = JobKind(188, "gifts-received")
     /// Few enough that the observers' writes also fit into the commit.

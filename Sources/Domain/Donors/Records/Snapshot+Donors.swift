@@ -30,7 +30,8 @@ extension Snapshot {
         return try await DonorReader(of: organization, in: self).payers(of: [share])[0]
     }
 
-    /// An online gift shows a consent only if it came with one.
+    /// Returns each gift's donor for a list of gifts. The donor of an online gift allows contact only if that gift came
+    /// with a consent.
     package func listedDonors(of gifts: [DonorGift], in organization: OrganizationID) async throws -> [ListedDonor?] {
         let found = try await donors(of: gifts, in: organization)
         let nameless = Set(found.compactMap { $0?.name == nil && $0?.kind == .user ? $0?.id : nil })

@@ -7,8 +7,9 @@ package struct GatewayPayout: Record, Hashable {
     package enum State: UInt64, Sendable {
         /// The payout's balance transactions have not all been read.
         case pending = 1
+        /// All of the payout's balance transactions have been divided among the events.
         case itemized = 2
-        /// The gateway does not list the balance transactions that the payout consists of.
+        /// The gateway does not list the balance transactions that the payout consists of, so the payout has no lines.
         case manual = 3
     }
 
@@ -19,6 +20,7 @@ package struct GatewayPayout: Record, Hashable {
     /// When the payout was made, by the gateway's clock.
     package internal(set) var created: Instant
     package internal(set) var state = State.pending
+    /// The day on which the payout is due at the bank, or nil until it has been fetched from the gateway.
     package internal(set) var arrival: CalendarDate?
     /// The ids of the ledger's transfer for the payout, and of a second transfer if the bank has returned the money.
     package internal(set) var transfers: [UInt64] = []
@@ -28,7 +30,7 @@ package struct GatewayPayout: Record, Hashable {
     var repeating: String?
     /// The failed payouts whose money this payout pays again, and whose lists are still to be read.
     var toRepeat: [String] = []
-    /// Fees that belong to no payment.
+    /// The sum of the fees that belong to no payment, as a positive amount.
     package internal(set) var accountFees: Int64 = 0
     /// The net sum of everything else that belongs to no event, such as top-ups.
     package internal(set) var unassigned: Int64 = 0
@@ -38,6 +40,7 @@ package struct GatewayPayout: Record, Hashable {
     package internal(set) var organizations: Int64 = 0
     package var unknownFields = UnknownFields()
 
+    /// Whether the payout has failed, so that its money is back at the gateway.
     package var isReturned: Bool { transfers.count > 1 }
 
     /// Continues with the list of the next failed payout, or marks the payout as itemized if no list is left.

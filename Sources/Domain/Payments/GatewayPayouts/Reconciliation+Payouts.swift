@@ -3,7 +3,8 @@ import DomainCore
 import DomainEvents
 import KVStore
 
-/// Divides the transactions of each automatic gateway payout among the events.
+/// Divides the transactions of each automatic gateway payout among the events, during a reconciliation. The resulting
+/// lines only explain the payout, and change no balance.
 ///
 /// Each commit moves the payout's cursor, so a transaction is counted once, whichever nodes run or crash.
 ///
@@ -17,6 +18,7 @@ extension Reconciliation {
     private struct Item {
         let entry: BalanceEntry
         var lines: [(organization: OrganizationID, line: GatewayPayoutLine)] = []
+        /// Whether the transaction belongs to the payment of an order, which has no event and therefore no lines.
         var isOrder = false
     }
 
@@ -195,6 +197,7 @@ extension Reconciliation {
         }
     }
 
+    /// Returns Gala's records of a gateway refund. A refund from the gateway's dashboard can have several.
     private func booked(_ found: GatewayRefund, of payment: Payment, _ snapshot: Snapshot) async throws -> [Refund] {
         if let own = try await refunds.ownRefund(found, in: snapshot) { return [own] }
         let key = RefundKeys.external(of: payment).appending(found.id ?? "")
@@ -202,6 +205,8 @@ extension Reconciliation {
         return try await snapshot.refunds(ids.map { ($0, payment.payer) }).map(\.record)
     }
 
+    /// Divides an entry's settled amount by `weights`, and its fee by the parts' amounts. Any amount that the weights
+    /// do not explain gets no line.
     private static func lines(
         of entry: BalanceEntry,
         _ parts: [PaymentCredit],

@@ -1,8 +1,9 @@
 package import DomainCore
 package import KVStore
 
-/// Queries for gateway payouts. An organization sees the automatic payouts in which it has a share, and every manual
-/// payout with an empty share.
+/// Queries for gateway payouts. They check no permission, and omit payouts that are not itemized yet. An organization
+/// gets the automatic payouts in which it has a share. It also gets every manual payout, whose content is unknown, with
+/// an empty share.
 extension Snapshot {
     package typealias SharedPayout = (payout: GatewayPayout, share: GatewayPayoutShare)
 

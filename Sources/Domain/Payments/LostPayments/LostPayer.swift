@@ -55,6 +55,7 @@ struct LostPayer: Sendable {
         }
     }
 
+    /// Creates the guest user, if the payer needs a new one.
     func write(in txn: Transaction) async throws(TransactionError) {
         guard let address else { return }
         let folded = FoldedAddress(address)

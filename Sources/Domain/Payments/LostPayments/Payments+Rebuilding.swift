@@ -14,7 +14,8 @@ extension Payments {
     /// Books a charge of this ledger whose payment is missing, or was given up because the store did not know of the
     /// charge. Idempotent.
     ///
-    /// - Returns: Whether the charge has a payment now. If not, any money that it took is in `suspense`.
+    /// - Returns: Whether a payment has been rebuilt for the charge, now or earlier. A successful charge that cannot be
+    ///   rebuilt is booked to `suspense`. For any other status, nothing is booked.
     /// - Throws: ``GatewayUnavailable`` or ``TransactionError``. The caller must then try again.
     @discardableResult
     func recover(_ intent: PaymentIntent) async throws -> Bool {
@@ -86,6 +87,7 @@ extension Payments {
         return payment
     }
 
+    /// Writes a rebuilt payment with its payer, its purchase and its link. The payment is settled in a later commit.
     func write(
         _ payment: Payment,
         _ purchase: RebuiltPurchase,

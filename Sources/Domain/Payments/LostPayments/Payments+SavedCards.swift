@@ -8,7 +8,8 @@ import KVStore
 extension Payments {
     /// Rebuilds the lost payments of a saved card, back to the latest charge that the store knows.
     ///
-    /// - Returns: The later charges that still have no payment, or nil if the gateway cannot list charges.
+    /// - Returns: The charges after that known charge which could not be rebuilt, including those in progress, or nil
+    ///   if the gateway cannot list charges.
     /// - Throws: ``GatewayUnavailable`` or ``TransactionError``. The card must not be charged then.
     package func recoverCharges(of card: KeptCard) async throws -> [PaymentIntent]? {
         let listed: [PaymentIntent]
@@ -35,9 +36,11 @@ extension Payments {
         return unexplained
     }
 
-    /// Looks for an earlier charge that makes a new intent for an off-session payment unnecessary.
+    /// Looks for an earlier charge that makes a new intent for an off-session payment unnecessary. The payment
+    /// continues with its own earlier charge. It is declined if another payment has charged the same occurrence.
     ///
-    /// - Returns: The report to settle the payment with, or nil if the card may be charged.
+    /// - Returns: The report to settle the payment with, or nil if the card may be charged. That includes the case that
+    ///   the gateway cannot list charges.
     func reportOfEarlierCharge(
         for payment: Payment,
         at gateway: any ExtendedGateway,

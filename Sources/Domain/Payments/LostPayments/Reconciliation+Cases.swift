@@ -5,7 +5,8 @@ import KVStore
 
 /// An administrator's decision on a charge in `suspense`: it becomes a gift, or goes back to the card.
 ///
-/// Both decisions read and write the charge's ``UnmatchedIntent`` or ``RebuiltCharge``, so only one takes effect.
+/// Both decisions read and write the charge's ``UnmatchedIntent`` or ``RebuiltCharge``, so only one takes effect. The
+/// caller checks permissions. A charge's `id` is the gateway's id of its intent.
 extension Reconciliation {
     /// Turns an unmatched charge into an anonymous gift, with a payment that later refunds and disputes find.
     /// Idempotent.
@@ -55,7 +56,8 @@ extension Reconciliation {
         if isWritten { _ = try await payments.refresh(payment, intent) }
     }
 
-    /// Refunds the remainder of an unmatched charge, and starts a run that books the refund. Idempotent.
+    /// Asks the gateway to refund the remainder of an unmatched charge, and then runs a reconciliation to book the
+    /// refund. Idempotent.
     ///
     /// - Throws: ``DomainError``: `not-found`, `charge-decided`, `refund-refused`, `upgrade-not-finished`;
     ///   ``GatewayUnavailable`` or ``TransactionError``.
@@ -104,6 +106,7 @@ extension Reconciliation {
         guard rebuilt.assignment?.event == event else { throw .chargeAssigned }
     }
 
+    /// Sets or clears the mark that keeps a charge from being assigned. `rest` is the amount that is not refunded yet.
     private func markRefunding(_ isRefunding: Bool, _ id: String, _ rest: Money) async throws {
         _ = try await services.database.transact { txn in
             guard try await txn.rebuiltCharge(id) == nil else { throw DomainError.chargeAssigned }

@@ -10,7 +10,7 @@ struct AssociatePayoutChanged: Job {
     let payout: PayoutID
     let associate: UserID
     let status: Payout.Status
-    /// Whether the associate is notified. They are not notified of an approval, or of a requested cancellation.
+    /// Whether the associate is notified. They are not notified of an approval, or of a cancellation by a user.
     private let isNotified: Bool
     var subject: UInt64 { payout.rawValue }
     var revision: UInt64 { status.rawValue }

@@ -61,7 +61,8 @@ extension Snapshot {
 }
 
 extension Services {
-    /// Records all the money of the site's charity as banked. Money that arrives later is still at the gateway.
+    /// Records all the money of the site's charity as banked, just before the site stops belonging to that charity.
+    /// Money that arrives later is still at the gateway.
     ///
     /// - Throws: `payouts-open`, because paying or cancelling an open payout would release banked money.
     package func bankFunds(of charity: OrganizationID) async throws {

@@ -36,13 +36,13 @@ public struct Payout: Record, Hashable {
     public private(set) var status: Status = .requested
     /// The administrator that approved or rejected the payout.
     public internal(set) var decider: UserID?
-    /// The reason for a rejection or failure.
+    /// The reason for a rejection or failure, or why Gala has voided the payout.
     public internal(set) var reason: String?
     /// The bank's reference for the payment.
     public internal(set) var bankReference: String?
     /// The ledger transfers.
     package let transfers: [TransferID]
-    /// The commit timestamp of the newest ``PayoutFlag`` that an override has accepted.
+    /// The timestamp of the newest `reversed-payment` risk, such as a ``PayoutFlag``, that an override has accepted.
     var overriddenThrough: UInt64?
     /// The other risks that overrides have accepted.
     var acceptedRisks: [AcceptedRisk] = []
@@ -61,7 +61,7 @@ public struct Payout: Record, Hashable {
         case paid = 3
         /// Rejected by an administrator. The money returns to the event.
         case rejected = 4
-        /// Cancelled by the organizer, or voided because it was no longer covered. The money returns to the event.
+        /// Cancelled by a user, or voided because it was no longer covered. The money returns to the event.
         case cancelled = 5
         /// Refused by the bank. The money returns to the event.
         case failed = 6
@@ -81,7 +81,7 @@ public struct Payout: Record, Hashable {
         case approve
         /// Requires an administrator other than the requester.
         case reject
-        /// The organizer withdraws the request.
+        /// An organizer, the associate or an administrator withdraws a request that is not yet approved.
         case cancel
         /// An administrator has sent the money.
         case pay
@@ -144,7 +144,7 @@ public struct Payout: Record, Hashable {
         self.reason = reason
     }
 
-    /// Whether Gala cancelled the payout, rather than the organizer.
+    /// Whether Gala cancelled the payout, rather than a user.
     package var isVoided: Bool { status == .cancelled && reason != nil }
 
     public init(from reader: inout RecordReader) throws(RecordError) {

@@ -4,8 +4,8 @@ import DomainEvents
 import KVStore
 
 extension Snapshot {
-    /// Returns the risk that a payout repeats an earlier one that was lost in a gap in the cluster's data. Only the
-    /// bank's records can show whether it does.
+    /// Returns the risk that a payout repeats an earlier one that was lost in the latest gap in the cluster's data: a
+    /// period whose writes a restore or a recovery has lost. Only the bank's records can show whether it does.
     ///
     /// The risk ends for a fund or an associate once an administrator has accepted it for one payout, and has paid that
     /// payout.

@@ -55,7 +55,8 @@ struct PayoutAssessor: Sendable {
     }
 
     /// Returns a risk if the payout does not go to the organization's saved bank account. Any manager can name an
-    /// account in a request, but only an owner can save one.
+    /// account in a request, but only an owner can save one. A personal event has no such risk, and an organization
+    /// without a saved account has it only in strict mode.
     func otherBankAccount(of payout: Payout, _ event: Event) async throws(TransactionError) -> PayoutRisk? {
         guard let id = event.namedOrganization else { return nil }
         guard let saved = try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record else {
@@ -94,6 +95,7 @@ struct PayoutAssessor: Sendable {
         return risks
     }
 
+    /// Returns the risks that follow from the requester's role, from hiding by an administrator, and from an early end.
     private func standing(of event: Event, for payout: Payout) async throws(TransactionError) -> [PayoutRisk] {
         var risks: [PayoutRisk] = []
         // A blocked user has no role either, but the block is reported as a separate risk.

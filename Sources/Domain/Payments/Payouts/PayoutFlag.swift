@@ -71,7 +71,8 @@ extension Snapshot {
 /// the wallet's history.
 ///
 /// A chargeback's own commit writes the flags for the newest page, so that no payout slips through. This job adds the
-/// flags for older pages, and for payments that raced with the chargeback.
+/// flags for older pages, and for payments that raced with the chargeback. After a spent top-up is refunded in the
+/// gateway's dashboard, the job writes all the flags.
 struct TopUpReversed: Job {
     static let kind = JobKind(73, "top-up-reversed")
     private static let pageSize = 200
@@ -123,7 +124,7 @@ struct TopUpReversed: Job {
         return (flags + ofAssociates, later.isEmpty && !page.items.isEmpty ? nil : page.next)
     }
 
-    /// Returns when a payment first credited its payer's wallet, as a top-up or by a refund.
+    /// Returns when a payment first credited its payer's wallet, as a top-up or by a refund. Nil if it never did.
     static func firstCredit(
         from payment: Payment,
         in snapshot: Snapshot

@@ -4,8 +4,9 @@ import DomainNotifications
 import KVStore
 
 extension Payouts {
-    /// Notifies the owners of the event's organization that a payout was requested or has ended. Any manager can
-    /// request a payout, so the first notification is the owners' chance to stop a payout to a wrong account.
+    /// Notifies the owners of the event's organization that a payout was requested or has ended, unless a user has
+    /// cancelled it. Any manager can request a payout, so the first notification is the owners' chance to stop a payout
+    /// to a wrong account.
     func notifyOwners(of payout: Payout, _ event: Event, in txn: Transaction) async throws {
         guard services.database.level >= .realMoney else { return }
         let notice: Notice

@@ -46,7 +46,8 @@ package struct PayoutPayload: WebhookPayload {
 }
 
 extension Transaction {
-    /// Reports a payout's new status to the webhooks of its event's organization.
+    /// Reports a payout's new status to the webhooks of its event's organization. An associate's payout is not
+    /// reported.
     func publishStatus(of payout: Payout) async throws(TransactionError) {
         guard level >= .optInWebhooks, payout.associate == nil, let event = try await event(payout.event) else {
             return

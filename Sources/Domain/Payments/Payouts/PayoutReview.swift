@@ -9,7 +9,7 @@ package struct PayoutReview: Hashable, Sendable {
     package internal(set) var eventName: String?
     /// The requester's user name. After the requester's erasure, only an open or paid payout keeps the name.
     package internal(set) var requesterName: String?
-    /// The warnings. The list is empty unless the payout is open.
+    /// The warnings. The list is empty unless the payout is open and the caller has asked for warnings.
     package internal(set) var warnings: [PayoutWarning] = []
     /// Whether the ledger is in test mode, so that the payout is not real money.
     package internal(set) var isTestMode: Bool
@@ -29,7 +29,8 @@ package struct PayoutReview: Hashable, Sendable {
 package struct PayoutWarning: Hashable, Sendable {
     package let code: String
     package let detail: String
-    /// Why an override is needed, or nil for any other warning.
+    /// The ``PayoutRisk/Reason`` for which an override is needed. Nil for a refusal that no override lifts, and for a
+    /// warning that blocks nothing.
     package private(set) var reason: String?
 
     init(_ code: String, _ detail: String) {
@@ -70,7 +71,8 @@ extension DomainError {
 extension Payouts {
     package var isTestMode: Bool { get async { await ledger?.isTestMode ?? false } }
 
-    /// Returns the payouts with a status, or all, newest first. A page may be short or empty and still have a next page.
+    /// Returns the payouts with a status, or all, newest first. A page may be short or empty and still have a next
+    /// page.
     package func queue(status: Payout.Status?, _ page: PageRequest) async throws -> Page<PayoutReview> {
         let snapshot = try await services.database.snapshot()
         guard let status else { return try await reviews(of: all(page, snapshot), withWarnings: true) }
@@ -132,6 +134,7 @@ extension Payouts {
 
     /// The result of checking an open payout before it is approved or paid.
     struct Clearance {
+        /// Why the payout must not proceed. No override lifts a refusal.
         var refusals: [DomainError] = []
         /// The conditions under which the payout is still covered at commit.
         var floors: [CounterFloor] = []

@@ -5,16 +5,23 @@ import KVStore
 struct PayoutRisk: Hashable, Sendable {
     /// The raw values are stored, and used in the API.
     enum Reason: String, Sendable, CaseIterable {
+        /// A wallet has paid the recipient with card money that was later charged back or refunded.
         case reversedPayment = "reversed-payment"
+        /// A wallet has paid the recipient with a refund that its event could not cover.
         case uncoveredRefund = "uncovered-refund"
+        /// ``RefundTrace`` has reached its limit, so the two risks above cannot be ruled out.
         case traceIncomplete = "trace-incomplete"
+        /// Another event of the same organization, or of an organization with a common owner, has a debt.
         case eventDebt = "event-debt"
+        /// The wallet of one of the organization's owners has a debt.
         case ownerDebt = "owner-debt"
+        /// Sales are paid out before the date that buyers were given.
         case closedEarly = "closed-early"
         case eventHidden = "event-hidden"
         case organizationHidden = "organization-hidden"
         case requesterBlocked = "requester-blocked"
         case requesterRemoved = "requester-removed"
+        /// The cluster has lost data, which may include an earlier payout of the same money.
         case dataGap = "data-gap"
         case otherBankAccount = "other-bank-account"
     }
@@ -22,7 +29,8 @@ struct PayoutRisk: Hashable, Sendable {
     let reason: Reason
     /// Distinguishes risks with the same reason, such as the debts of two events.
     let subject: String
-    /// The size of the risk: an amount or a timestamp. A risk that grows after an override needs another override.
+    /// The size of the risk: an amount, a timestamp, or a constant if it has no size. A risk that grows after an
+    /// override needs another override.
     let extent: UInt64
     let detail: String
 

@@ -109,7 +109,8 @@ extension Payouts {
 
     /// Voids an associate's open payouts, newest first, until the remaining payouts are covered.
     ///
-    /// - Parameter refund: The amount that a refund is about to take in this transaction. Nil after a chargeback.
+    /// - Parameter refund: The amount that a refund is about to take in this transaction. Nil after a chargeback, which
+    ///   has already lowered the balance.
     package static func voidUncovered(
         ofAssociate user: UserID,
         _ currency: Currency,
@@ -133,7 +134,8 @@ extension Payouts {
 }
 
 extension RecordView {
-    /// Returns an associate's balance less any debt of their wallet. Open payouts are already deducted.
+    /// Returns an associate's balance less any debt of their wallet. Open payouts are already deducted, so a negative
+    /// result means that they are not covered.
     func payableEarnings(of user: UserID, _ currency: Currency) async throws(TransactionError) -> Int64 {
         let earnings = try await balance(of: .associate(user), currency)
         let wallet = try await balance(of: .wallet(user), currency)

@@ -8,13 +8,14 @@ package protocol SalesReserveProvider: Capability {
     static func refundableSales(of event: EventID, in snapshot: Snapshot) async throws -> Int64
 }
 
-/// A payout is *covered* if, with its money deducted, the event has no debt and its sales still hold the amount that
-/// buyers can claim.
+/// A payout is *covered* if, with its money deducted, the event has no debt and keeps its reserves: for card fees that
+/// are not known yet, for ``BankedFunds``, and for the sales that buyers can claim. The buyers' claims limit a payout
+/// of gifts only if the event is cancelled. A fund's *surplus* is the amount that may still leave it.
 extension Payouts {
     /// An event's payable amounts, and the cost of a cancellation. Amounts are in minor units of the event's currency.
     package struct Outlook: Hashable, Sendable {
         package let payableGifts: Int64
-        /// The payable sales, which are zero until the event is over.
+        /// The payable sales, which are zero until the event is over or closed, and after a cancellation.
         package let payableSales: Int64
         /// The part of the sales that buyers can still claim.
         package let refundableSales: Int64

@@ -12,9 +12,9 @@ import KVStore
 ///
 /// `approve` and `pay` each check the payout again, in two ways:
 ///
-/// - The payout must be *covered*: with its money deducted, the event has no debt, and its sales still hold the amount
-///   that buyers can claim. Sales can be paid out only after the event has ended or was closed. No override lifts these
-///   refusals.
+/// - The payout must be *covered*: with its money deducted, the event has no debt and keeps its reserves, such as the
+///   sales that buyers can claim. Sales can be paid out only after the event has ended or was closed. No override lifts
+///   these refusals.
 /// - Each ``PayoutRisk``, such as money that may come from a stolen card, needs the administrator's *override*.
 ///   ``PayoutAssessor`` finds the risks, and the payout records which were accepted.
 ///
@@ -29,7 +29,8 @@ public struct Payouts: Sendable {
     let reserveProviders: [any SalesReserveProvider.Type]
     /// The ledger's identity, or nil if the service is used on its own, without payments.
     var ledger: LedgerIdentity?
-    /// See ``SecurityPolicy/hasStrictStaffLogins``.
+    /// See ``SecurityPolicy/hasStrictStaffLogins``. If true, a payout to a bank account that its organization has not
+    /// saved needs an override, and a newly promoted administrator must wait before approving or overriding.
     var isStrict = false
 
     package init(_ services: Services, organizers: any Organizers, capabilities: [any Capability.Type]) {
@@ -42,7 +43,7 @@ public struct Payouts: Sendable {
 
     // MARK: Requesting
 
-    /// Requests a payout and holds its money.
+    /// Requests a payout and holds its money. The requester must be a manager or an owner of the event's organization.
     ///
     /// - Returns: The outcome. Refusals: `insufficient-funds`, `event-not-over`, `event-cancelled`.
     /// - Throws: ``DomainError`` `not-found`, `forbidden`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
@@ -158,11 +159,12 @@ public struct Payouts: Sendable {
         }
     }
 
-    /// Applies a decision to a payout. Repeating the last decision changes nothing.
+    /// Applies a decision to a payout. Repeating the last decision changes nothing. Any of the event's organizers, the
+    /// paid associate or an administrator may cancel. Every other step needs an administrator.
     ///
-    /// - Throws: ``DomainError``: `not-found`; `forbidden`, also for approving one's own request; `illegal-transition`;
-    ///   for `approve` and `pay` also `payout-uncovered`, `override-needed`, `event-not-over`, `event-cancelled`; or
-    ///   ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`; `forbidden`, also for approving or rejecting one's own request;
+    ///   `illegal-transition`; for `approve` and `pay` also `payout-uncovered`, `override-needed`, `event-not-over`,
+    ///   `event-cancelled`; or ``TransactionError``.
     public func decide(_ id: PayoutID, _ decision: Decision) async throws -> Payout {
         let known = try await payout(id, for: decision.user, isPrivileged: decision.isPrivileged)
         switch decision.step {
@@ -180,6 +182,7 @@ public struct Payouts: Sendable {
         throw TransactionError.overloaded
     }
 
+    /// Applies a decision to an event's payout. `known` is the payout as it was read earlier, and may be stale.
     private func apply(_ decision: Decision, to known: Payout) async throws -> Payout {
         let snapshot = try await services.database.snapshot()
         let eventKey = EventKeys.event(known.event)
@@ -205,7 +208,7 @@ public struct Payouts: Sendable {
         }.value
     }
 
-    /// Stores a payout whose status has just changed.
+    /// Stores an event's payout whose status has just changed, and notifies the organization's owners.
     ///
     /// - Parameter entries: One entry id per transfer if the payout was paid.
     func write(
@@ -219,6 +222,7 @@ public struct Payouts: Sendable {
         try await notifyOwners(of: payout, event, in: txn)
     }
 
+    /// Stores a changed payout and reports it to webhooks. If the payout has ended, this posts or voids its transfers.
     static func store(
         _ payout: Payout,
         replacing old: Payout,
@@ -261,9 +265,10 @@ public struct Payouts: Sendable {
 
     // MARK: Queries
 
-    /// Returns a payout.
+    /// Returns a payout. `isPrivileged` means that the user is an administrator, who may read any payout.
     ///
-    /// - Throws: ``DomainError`` `not-found`, also if the user does not organize the event; or ``TransactionError``.
+    /// - Throws: ``DomainError`` `not-found`, also if the user neither organizes the event nor is the paid associate;
+    ///   or ``TransactionError``.
     public func payout(_ id: PayoutID, for user: UserID, isPrivileged: Bool) async throws -> Payout {
         let snapshot = try await services.database.snapshot()
         guard let indexEntry = try await snapshot.record(PayoutIndexEntry.self, at: PayoutKeys.event(of: id))?.record,
@@ -298,7 +303,7 @@ public struct Payouts: Sendable {
         return found.map(\.record)
     }
 
-    /// Returns all payouts, newest first.
+    /// Returns the payouts of all events and associates, newest first. The caller checks permissions.
     public func all(_ page: PageRequest) async throws -> Page<Payout> {
         try await all(page, services.database.snapshot())
     }

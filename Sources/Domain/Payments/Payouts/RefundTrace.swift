@@ -8,10 +8,12 @@ import KVStore
 ///     card payment that was taken back ─────▲
 ///
 /// The trace assumes that a wallet spends flagged money first, so real money backs whatever the wallet spends
-/// afterwards. A flagged payee passes the flag to all its later refunds, regardless of their payer. It also passes the
-/// flag to its earlier overdrafts, which the money may have repaid. Flags are only added, so cycles end.
+/// afterwards. A flagged payee passes the flag to all its later refunds to wallets, regardless of their payer. It also
+/// passes the flag to its earlier overdrafts, which the money may have repaid. Flags are only added, so cycles end.
 ///
-/// The trace only reads: payments do no extra work, and no job has to run before a payout is safe.
+/// An *overdraft* is a refund that took its event below zero. ``PayoutAssessor`` turns the flags into risks, and
+/// ``Snapshot/flaggedMoney(of:)`` limits refunds to cards. The trace only reads: payments do no extra work, and no job
+/// has to run before a payout is safe.
 struct RefundTrace: Sendable {
     enum Payee: Hashable, Comparable, Sendable {
         case event(EventID)
@@ -21,7 +23,7 @@ struct RefundTrace: Sendable {
     enum Origin: Hashable, Comparable, Sendable {
         /// This event could not cover a refund.
         case refund(EventID)
-        /// A chargeback or a refund in the dashboard took a wallet's money at this time.
+        /// A chargeback, or a refund in the gateway's dashboard, took a wallet's money at this time.
         case reversal(Timestamp)
     }
 
@@ -40,14 +42,17 @@ struct RefundTrace: Sendable {
     /// False if the limit of pages was reached. Any payee may then hold flagged money.
     private(set) var isComplete = true
     private var flaggedRefunds: [UserID: [RefundID: Flag]] = [:]
+    /// For each payee, the flag of the earliest flagged payment.
     private var firstPayments: [Payee: Flag] = [:]
     /// For each payee and origin, the time of the newest flagged payment.
     private var newestPayments: [Payee: [Origin: Timestamp]] = [:]
+    /// For each wallet, the card money that it has received and that was later taken back.
     private var reversedCredits: [UserID: [(flag: Flag, money: Money)]] = [:]
     /// For each payee, the flagged amount that each wallet has paid to it.
     private var received: [Payee: [UserID: Int128]] = [:]
     /// The flagged refunds that events have paid from their balances.
     private var passedOn: [EventID: [RefundID: Int64]] = [:]
+    /// The wallets with new flags, whose payments are still to be traced.
     private var pendingWallets: Set<UserID> = []
 
     init(from origins: [EventID], in snapshot: Snapshot, maxPages: Int) async throws(TransactionError) {

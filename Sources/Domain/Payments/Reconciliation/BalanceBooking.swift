@@ -14,7 +14,8 @@ struct BalanceBooking {
     /// An incident for the entry's commit to raise, unless the transaction precedes the ledger's first payment.
     var incident: Incident?
 
-    /// Whether the ledger has the transaction's fee already.
+    /// Whether the entry's commit must post the gateway's fee for the transaction (`due`), or the ledger has the fee
+    /// already (`booked`).
     enum Fee {
         case due
         case booked
@@ -43,6 +44,7 @@ struct BalanceBooking {
         self.account = account
     }
 
+    /// Leaves the entry waiting. `obstacle` is shown to administrators, and is nil for a refund that is merely pending.
     init(_ entry: BalanceEntry, waitingFor obstacle: String?) {
         self.entry = entry
         self.entry.obstacle = obstacle.map { String($0.prefix(500)) }
@@ -134,7 +136,7 @@ struct BalanceBooking {
         return Transfer(id, gatewayGains: Money(-due, currency), from: .gatewayFees, .gatewayFee)
     }
 
-    /// Records a fee in its payment, if the recipients bear it.
+    /// Records a fee in its payment, if the events that received the payment bear its fees.
     private func passOn(to known: Payment, in txn: Transaction, _ change: (inout RecipientFees) -> Void) async throws {
         guard known.recipientsBearFees, let old = try await txn.payment(known.id, of: known.payer)?.record else {
             return
@@ -162,6 +164,7 @@ extension Reconciliation {
     /// causes.
     private static let maxFeeShares = 200
 
+    /// Writes the entries, their transfers and the new totals. A batch with too many fee shares takes several commits.
     func commit(_ batch: [BalanceBooking]) async throws {
         if batch.isEmpty { return }
         if batch.count > 1, batch.map(\.feeShareCount).reduce(0, +) > Self.maxFeeShares {

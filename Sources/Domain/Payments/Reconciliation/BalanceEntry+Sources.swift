@@ -35,6 +35,7 @@ extension BalanceEntry {
         record: key(listedIn:)
     )
 
+    /// Whether the entry belongs to a charge, and has not been found to be foreign. A waiting entry counts.
     fileprivate var isOwn: Bool { intent != nil && outcome != .foreign }
 
     @Sendable private static func key(listedIn row: ScannedEntry) throws -> DomainKey {
@@ -71,7 +72,8 @@ extension Snapshot {
         return found
     }
 
-    /// Returns the intent of a charge, refund, dispute or balance transaction that reconciliation has seen.
+    /// Returns the intent of a charge, refund, dispute or balance transaction that reconciliation has seen. For any
+    /// other id, including that of an intent, the result is nil.
     package func intent(ofGatewayID id: String) async throws -> String? {
         // The gateway's ids have a prefix, such as `ch_`. Any other search term needs no read.
         guard id.contains("_") else { return nil }

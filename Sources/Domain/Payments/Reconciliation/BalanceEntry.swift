@@ -19,6 +19,7 @@ package struct BalanceEntry: Record, Hashable {
     let money: Money?
     /// The gateway's id of the charge, refund, dispute or payout. Entries of earlier releases name no charge.
     let source: String?
+    /// The gateway's id of the payment intent, or nil if the transaction belongs to no charge.
     let intent: String?
     /// The payment and the ledger that the intent's metadata names. Kept only while the entry is waiting.
     var payment: PaymentID?
@@ -49,7 +50,8 @@ package struct BalanceEntry: Record, Hashable {
         case booked = 1
         /// Made for this ledger, but no payment matches. The money is in `suspense`.
         case suspense = 2
-        /// Made by another system on the same gateway account, or before the first payment. The ledger omits it.
+        /// The ledger omits it: another system on the same gateway account has made it, it precedes the first payment,
+        /// or it is of a type that Gala does not book, such as a reserve.
         case foreign = 3
         /// The transaction cannot be booked yet. Later runs try it again.
         case waiting = 4
@@ -82,6 +84,7 @@ package struct BalanceEntry: Record, Hashable {
     /// Whether the entry belongs to the gateway account as a whole, and to no payment.
     var isOfAccount: Bool { [.payout, .fee, .other].contains(kind) }
 
+    /// Whether the gateway has settled the transaction in a currency other than the payment's.
     var isConverted: Bool {
         guard let money, let settled else { return false }
         return money.currency != settled.currency

@@ -11,6 +11,7 @@ extension Reconciliation {
 
     /// The ledger's side of a comparison.
     private struct Books: Equatable {
+        /// The posted balance of `gateway-clearing`, negated so that money at the gateway is positive.
         var clearing = CurrencySums()
         let totals: EntryTotals
     }
@@ -84,11 +85,11 @@ extension Reconciliation {
         }
     }
 
-    /// Stops reporting a difference, and leaves its money in `suspense`. Does nothing if the difference is not
-    /// reported.
+    /// Stops reporting a difference. An unmatched charge stays in `suspense`, and a difference of the balances is
+    /// booked to `suspense`. Does nothing if the difference is not reported. The caller checks permissions.
     ///
     /// - Parameter id: The ``ReconciliationReport/Difference/id`` of an unmatched charge or of a balance.
-    /// - Throws: ``DomainError`` `invalid` for a transaction that is not booked; or ``TransactionError``.
+    /// - Throws: ``DomainError`` `invalid` for a waiting transaction; or ``TransactionError``.
     package func accept(difference id: String) async throws {
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         if try await entry(for: id)?.outcome == .waiting {

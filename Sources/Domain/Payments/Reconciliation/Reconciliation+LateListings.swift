@@ -3,12 +3,14 @@ import KVStore
 
 /// Finds transactions that the gateway listed after the cursor had passed their position.
 ///
-/// The search does not move the cursor, so it never delays new transactions.
+/// A run searches only if the balances differ. The search does not move the cursor, so it never delays new
+/// transactions.
 extension Reconciliation {
     struct LateSearch {
         /// The search of scheduled runs. They repeat it while a difference lasts, so it must cost a small account only
         /// one request.
         static let recent = LateSearch(maxPages: 10, maxAge: .days(3))
+        /// The search of a run that an administrator has started.
         static let thorough = LateSearch(maxPages: 200, maxAge: nil)
 
         let maxPages: Int

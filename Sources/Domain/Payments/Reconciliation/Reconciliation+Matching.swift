@@ -53,7 +53,8 @@ extension Reconciliation {
         }
     }
 
-    /// Books the account's own transactions, and raises an incident for those that only the operator can explain.
+    /// Decides the outcome of a transaction by the gateway's name for its type, and raises an incident for those that
+    /// only the operator can explain.
     private func matchOther(_ entry: BalanceEntry, _ source: BalanceTransaction.Source?) async -> BalanceBooking {
         guard case .other(let type) = source, let money = entry.settled else { return BalanceBooking(entry, .foreign) }
         if type == "topup" || type == "topup_reversal" { return BalanceBooking(entry, against: .bank) }
@@ -79,6 +80,7 @@ extension Reconciliation {
             return BalanceBooking(entry, .foreign)
         }
         if payment?.status == .processing {
+            // Settle the payment now, as its callback would have done.
             try await payments.heard(ofIntent: intent, payment: nil)
             payment = try await payments.find(id, chargedBy: intent)
         }
@@ -133,6 +135,7 @@ extension Reconciliation {
         return try await services.database.snapshot().unmatchedIntent(intent) == nil
     }
 
+    /// Books a transaction of this ledger to `suspense`, because no successful payment has its intent.
     private func unmatched(
         _ entry: BalanceEntry,
         intent: String,
@@ -177,7 +180,8 @@ extension Reconciliation {
         get async throws { try await payments.matchingGateway() }
     }
 
-    /// Handles a callback about a refunded charge, which does not name the refund.
+    /// Handles a callback about a refunded charge. The callback does not name the refund, so all of the charge's
+    /// refunds are fetched.
     ///
     /// - Throws: ``GatewayUnavailable`` or ``TransactionError``. The gateway must then resend the callback.
     package func heard(ofRefundedIntent intent: String) async throws {

@@ -37,13 +37,13 @@ package protocol AccountKeeper: Capability {
     /// Books movements. Each movement is passed once, in the commit that marks its entry as passed on.
     static func book(_ movements: [AccountMovement], for charity: OrganizationID, in txn: Transaction) async throws
 
-    /// Called after each complete reconciliation.
+    /// Called in each run that has read the gateway's whole list, once all movements are passed on.
     static func accountReconciled(of charity: OrganizationID, _ services: Services) async throws
 
     /// Books sums. Each sum is passed once, in the commit that marks its entry as summed.
     static func add(_ sums: [AccountSum], for charity: OrganizationID, in txn: Transaction) async throws
 
-    /// Books those of the movements that are still waiting, if the site still belongs to that charity.
+    /// Books the orders' movements that are not booked yet, if the site still belongs to that charity.
     static func book(orders movements: [OrderMovement], for charity: OrganizationID, in txn: Transaction) async throws
 
     /// Receives the gateway's balance according to the ledger. At the snapshot, the keeper has received all movements

@@ -77,6 +77,7 @@ extension Reconciliation {
         }
     }
 
+    /// Passes the ledger's view of the gateway's balance to the keepers. Returns false if movements are still due.
     private func passOnBalance(to charity: OrganizationID, at snapshot: Snapshot) async throws -> Bool {
         let due = try await snapshot.page(BalanceEntry.toPassOn, under: BalanceEntry.toPassOnKey, PageRequest(limit: 1))
         guard due.items.isEmpty else { return false }

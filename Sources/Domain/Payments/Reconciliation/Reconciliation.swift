@@ -24,7 +24,9 @@ import KVStore
 /// else is posted in the commit that writes the transaction's entry. A run can therefore stop at any point, be
 /// repeated, and overlap with runs on other nodes. It never moves money at the gateway.
 ///
-/// Reconciliation is not a job. Nodes call ``runIfDue()``, and a commit lets one of them claim each ``interval``.
+/// Reconciliation is not a job. Nodes call ``runIfDue()``, and a commit lets one of them claim each ``interval``. An
+/// administrator starts an extra run with ``run()``. The ledger's *mode* says whether it holds test money or live
+/// money, and must match the gateway's.
 package final class Reconciliation: Sendable {
     package static let interval = Duration.minutes(5)
     /// How long a comparison without differences stays valid. Until then, a scheduled run that finds no new transaction
@@ -69,6 +71,7 @@ package final class Reconciliation: Sendable {
     /// - Throws: ``DomainError`` `upgrade-not-finished`, ``GatewayUnavailable`` or ``TransactionError``.
     package func run() async throws -> ReconciliationReport { try await run(comparisonLifetime: .zero, .thorough) }
 
+    /// - Parameter comparisonLifetime: How long an earlier comparison without differences makes a new one unnecessary.
     private func run(comparisonLifetime: Duration, _ search: LateSearch) async throws -> ReconciliationReport {
         guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         guard let gateway = payments.gateway?.extended, gateway.isFullFeatured else {
@@ -157,7 +160,8 @@ package final class Reconciliation: Sendable {
     /// Searches the gateway's list for a payment of this ledger while the ledger knows of none, as after a restore from
     /// before the first payment. The search books nothing.
     ///
-    /// - Returns: A report, or nil if there is such a payment. In that case, the ledger's mode is now stored.
+    /// - Returns: A report that ends the run, or nil if the search has found such a payment. In that case, the ledger's
+    ///   mode is now stored, and the run continues.
     private func reportUnlessPaid(
         _ gateway: any ExtendedGateway,
         until deadline: Instant

@@ -5,7 +5,7 @@ struct ReconciliationProgress: Record, Hashable {
     /// Every transaction before this position has an entry.
     var cursor: String?
     var totals = EntryTotals()
-    /// When the ledger's first transaction was made, by the gateway's clock. See ``Backfill/accountMovements``.
+    /// When the ledger's first payment was made, by the gateway's clock. See ``Backfill/accountMovements``.
     private(set) var begin: Instant?
     var unknownFields = UnknownFields()
 
@@ -36,9 +36,10 @@ package struct EntryTotals: Record, Hashable {
     package private(set) var count: Int64 = 0
     package private(set) var foreignCount: Int64 = 0
     package private(set) var waitingCount: Int64 = 0
+    /// The net sums of the entries that the ledger omits, and of those that it cannot book yet.
     private(set) var foreign = CurrencySums()
     private(set) var waiting = CurrencySums()
-    /// For each currency, the net amount that the gateway converted into it.
+    /// For each currency, the amount that the gateway converted into it, minus the amount that it converted out of it.
     private(set) var converted = CurrencySums()
     package var unknownFields = UnknownFields()
 
@@ -128,8 +129,9 @@ package struct BalanceComparison: Record, Hashable {
     package let gateway: Money
     /// The posted balance of `gateway-clearing`, as a positive amount.
     package internal(set) var ledger: Int64 = 0
-    /// Top-ups of the built-in gateway: in the ledger, but not at the gateway.
+    /// Top-ups of the built-in test gateway: in the ledger, but not at the gateway.
     package internal(set) var builtIn: Int64 = 0
+    /// `foreign`, `converted` and `waiting` are at the gateway, but not in the ledger. See ``EntryTotals``.
     package internal(set) var foreign: Int64 = 0
     package internal(set) var converted: Int64 = 0
     package internal(set) var waiting: Int64 = 0

@@ -34,8 +34,11 @@ package struct ReconciliationReport: Hashable, Sendable {
         package var event: EventID?
 
         package enum Kind: String, CaseIterable, Sendable {
+            /// A charge that matches no payment. Its money is in `suspense`.
             case unmatched
+            /// A balance transaction that an obstacle keeps waiting.
             case unbooked
+            /// A part of the gateway's balance that the ledger does not explain.
             case balance
         }
     }
