@@ -2,8 +2,8 @@ package import DomainCore
 package import DomainLedger
 package import KVStore
 
-/// A labelled transfer of an order, with a signed amount. The books, the earnings and verification all read such
-/// transfers through this type.
+/// A labelled transfer of an order for an associate's service, with a signed amount. The books, the earnings and
+/// verification all read such transfers through this type.
 ///
 /// The transfer's kind does not determine the sign: when a chargeback changes, rounding can move one part in the
 /// opposite direction to the others.

@@ -4,6 +4,8 @@ package import DomainNotifications
 package import KVStore
 
 extension PaymentsCapability: NoticeOriginProvider {
+    /// Finds the organization that a notification about a payment or a refund comes from: that of the events which fund
+    /// the refund, or else that of the purchase.
     package static func origin(
         of subject: NoticeSubject,
         for user: UserID,

@@ -4,6 +4,12 @@ import DomainEvents
 import DomainLedger
 import KVStore
 
+/// The payment data in a user's export and erasure. The records belong to the books, so an erasure keeps them. It
+/// removes only the reasons of refunds, and the bank account of a personal event's or an associate's payout that has
+/// ended unpaid.
+///
+/// Each `begin` part runs before an erasure, and refuses it by throwing: while a payment or a refund is unfinished,
+/// while a personal event has money or a debt, or while ticket buyers still depend on the user.
 extension PaymentsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = payments + refunds + debts + payouts
 
@@ -122,8 +128,8 @@ extension PaymentsCapability: PersonalDataProvider {
 
     private static let erasedBankAccount = "[deleted]"
 
-    /// Throws if an event has sold tickets and is not over. Its buyers need an organizer who either holds the event, or
-    /// cancels it and is responsible for the refunds.
+    /// Throws if an event is not over and has ticket income that was not refunded or charged back, even if it was paid
+    /// out. Its buyers need an organizer who either holds the event, or cancels it and is responsible for the refunds.
     private static func requireFulfilledSales(_ event: Event, _ snapshot: Snapshot) async throws {
         guard let end = [event.details.overAt, event.withdrawnDate].compactMap(\.self).max(),
             end > snapshot.timestamp.instant

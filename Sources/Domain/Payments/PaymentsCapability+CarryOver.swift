@@ -1,5 +1,7 @@
 import DomainCore
 
+/// When a rehearsal is carried over into the live cluster, no table of this capability is copied: its money was test
+/// money.
 extension PaymentsCapability: CarryOverProvider {
     package static let droppedTables = [
         "earlier-test-money", "ledger-identity", "reconciliation-progress", "reconciliation-run", "debtors",

@@ -77,6 +77,8 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         GatewayPayout.backfillScan, ReconciliationProgress.beginScan, OrderMovement.feeScan,
     ]
 
+    /// For verification: the record that each kind of idempotent request refers to. If a top-up or a payment exists for
+    /// a refused request, it must be declined.
     package static let requestSubjects = [
         RequestSubjectRule(.topUp, named: "top-up", record: TopUp.self, at: WalletKeys.topUp) {
             $0.status == .declined
@@ -121,6 +123,7 @@ package struct PaymentSettings: Sendable {
     let builtInGateway: any BuiltInGateway
     /// How long a request waits for the gateway before it reports the payment as processing.
     @Adjustable package var responseTimeout: Duration
+    /// Whether events bear the gateway's fees for new gifts and ticket sales. Otherwise the platform bears them.
     @Adjustable package var recipientsBearFees = false
     package let limits: TopUpLimits
 

@@ -4,7 +4,8 @@ import DomainLedger
 package import KVStore
 
 extension Snapshot {
-    /// Returns each event's income from tickets, after refunds and chargebacks. Reads in one round trip.
+    /// Returns each event's income from tickets that were paid by card or from a wallet, after refunds and chargebacks,
+    /// and before fees and payouts. Reads in one round trip.
     package func ticketMoney(of events: [Event]) async throws(TransactionError) -> [EventID: Money] {
         let uses: [EventFunds.Use] = [.paidOut, .fees, .debtSettled]
         let keys = events.flatMap { event in

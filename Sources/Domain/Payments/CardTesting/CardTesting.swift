@@ -6,10 +6,12 @@ package struct TooManyDeclines: Error, Hashable {
     package let retryAfterSeconds: Int
 }
 
-/// Limits how fast stolen card numbers can be tried.
+/// Limits how fast stolen card numbers can be tried. A payer or a client address that has reached its limit of declines
+/// within ``window`` cannot begin a payment. In test mode, only limits that the operator has set apply.
 ///
-/// Each decline is stored as one row under its payer and another under the client's network address, so all nodes share
-/// one count. Rows are only inserted, so declines do not conflict. A job deletes the rows when they leave the window.
+/// Each decline is stored as a row under its payer, so all nodes share one count. A second row is stored under the
+/// client's network address, if addresses have a limit and ``DeclineAllowance`` does not excuse the decline. Rows are
+/// only inserted, so declines do not conflict. A job deletes the rows when they leave the window.
 ///
 ///     0x10 │ bucket of the subject │ 0x88 │ kind │ subject │ ~time │ payment     DeclinedCard
 package final class CardTesting: Sendable {
@@ -22,6 +24,8 @@ package final class CardTesting: Sendable {
 
     /// The number of declines that one user may have within the window. Nil means no limit.
     package var perUser: Int? { policy.declinesPerUser ?? (mode == .live ? Self.defaultPerUser : nil) }
+    /// The number of declines that one client address may have within the window. Nil means no limit, which is always
+    /// the case until `http.trustedProxies` is set.
     package var perAddress: Int? {
         guard policy.knowsClientAddresses else { return nil }
         return policy.declinesPerAddress ?? (mode == .live ? Self.defaultPerAddress : nil)

@@ -2,8 +2,9 @@ import DomainCore
 
 /// Distinguishes a crowd behind one network address from a card tester: most of a crowd's payments succeed.
 ///
-/// Every four checkouts that this node settles for a client address excuse one decline from that address. The decline's
-/// row records the result, so all nodes agree on the limit, and a successful payment needs no write under the address.
+/// Every four successful checkouts that this node settles for a client address excuse one decline on the gateway's page
+/// from that address. An excused decline still counts against its payer. The decline's row records the result, so all
+/// nodes agree on the limit, and a successful payment needs no write under the address.
 actor DeclineAllowance {
     private static let paymentsPerDecline = 4
     /// The maximum number of payments remembered for an address. It bounds the declines that can be excused in a row.

@@ -6,7 +6,9 @@ struct DeclinedCard: Record, Hashable {
     /// The payment or, if a card was only to be saved, the id of the record that the card was meant for.
     let payment: PaymentID
     let payer: UserID
+    /// The digest of the client's network, or nil if the decline does not count against an address.
     let client: UInt64?
+    /// The visit of a guest, whose declines are counted per visit. See ``GuestMark/visit``.
     let visit: UInt64?
     let at: Instant
     var unknownFields = UnknownFields()
@@ -48,6 +50,7 @@ struct DeclineJob: Job {
     static let kind = JobKind(81, "card-decline")
 
     let decline: DeclinedCard
+    /// False for the first run, which updates the metrics. True for the second run, which deletes the rows.
     let isCounted: Bool
     var unknownFields = UnknownFields()
 

@@ -2,7 +2,8 @@ package import DomainCore
 import KVStore
 
 extension Payments {
-    /// Counts a card that was declined on the gateway's own page, and closes that page once a limit is reached.
+    /// Counts a card that was declined on the gateway's own page, and abandons the payment once a limit is reached. The
+    /// payment's job then closes the page.
     ///
     /// Such a decline does not end the payment, so only the gateway's signed callback reports it.
     ///
@@ -21,7 +22,8 @@ extension Payments {
         }
     }
 
-    /// Counts the decline that a callback reports, once per event.
+    /// Counts the decline that a callback reports, once per event of the gateway. An event whose time is further from
+    /// now than ``CardTesting/window`` is ignored.
     ///
     /// - Parameters:
     ///   - subject: The id of the payment, or of the record for which the card was to be saved.

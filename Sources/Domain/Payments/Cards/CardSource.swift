@@ -30,7 +30,7 @@ package struct Checkout: Record, Hashable {
     var turn: Instant?
     /// When the latest claim to create the session expires.
     var claimedUntil: Instant?
-    /// When the extra poll before ``CardOrder/deadline`` is due.
+    /// When the extra poll before ``CardOrder/deadline`` is due, or nil if there is no such poll.
     var lastPoll: Instant?
     package var unknownFields = UnknownFields()
 

@@ -8,14 +8,14 @@ enum ChargeState: Hashable {
     case unknown(reason: String)
     /// The gateway has not decided yet.
     case wait
-    /// The payer must confirm at this URL.
+    /// The payer must go to this URL, to confirm with their bank or to enter a card on the gateway's page.
     case action(String)
     /// The money was taken. The fee is nil until the gateway reports it.
     case succeeded(fee: Int64?)
     /// The money was not taken, and never will be.
     case declined(reason: String)
 
-    /// Whether this state leaves the payment unchanged.
+    /// Whether there is neither an outcome nor a URL to store in the payment.
     var isInconclusive: Bool {
         switch self {
         case .unknown, .wait: true
@@ -44,7 +44,9 @@ package struct ChargeReport: Hashable {
     var turn: Instant?
     /// The time before which the payment's first job has nothing to do.
     var firstPoll: Instant?
+    /// The payment method of a successful charge, or nil for a card.
     var method: GatewayMethod?
+    /// When a successful charge was made, by the gateway's clock.
     var charged: Instant?
 
     init(_ intent: String?, _ state: ChargeState) {
@@ -66,8 +68,10 @@ package struct ChargeReport: Hashable {
 ///               └─ 30 min ─────────────────────▶ cancel ◀─ 30 min, or no return URL ◀─────────┘
 ///
 /// A declined intent is cancelled before the payment ends, because a confirmation still in flight could otherwise
-/// charge it.
+/// charge it. The intent of an abandoned payment is cancelled too, unless the gateway is processing it or has charged
+/// it.
 enum ChargeStep: Hashable {
+    /// This attempt needs no further call to the gateway. The payment itself may still be processing.
     case end(ChargeReport)
     case confirm
     case cancel(DeclineCause, message: String? = nil)
@@ -170,7 +174,9 @@ extension Payments {
     private enum Confirming {
         /// The caller has just attached the intent, which claimed the first confirmation.
         case first
+        /// The caller must first commit a new ``ConfirmationClaim``.
         case afterClaim
+        /// The caller only reacts to a callback, and leaves the confirmation to others.
         case never
     }
 

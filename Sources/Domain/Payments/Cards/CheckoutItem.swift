@@ -46,6 +46,7 @@ package struct CheckoutItem: Sendable {
         )
     }
 
+    /// Returns the item with a gift that is a part of the same charge.
     package func including(gift: Money) -> CheckoutItem {
         appending(
             en: ", and a gift of \(gift.text(in: .english))",
@@ -55,6 +56,7 @@ package struct CheckoutItem: Sendable {
         )
     }
 
+    /// Returns the item with a note that a gift is charged separately. `total` is the sum of both charges.
     package func followed(byGift gift: Money, total: Money) -> CheckoutItem {
         appending(
             en: " (\(total.text(in: .english)) in all: your gift of \(gift.text(in: .english)) is a second charge)",

@@ -36,7 +36,7 @@ extension Payment {
 }
 
 extension Payments {
-    /// Claims a further confirmation.
+    /// Claims a further confirmation. Below feature level 3, no claim is stored and the result is always true.
     ///
     /// - Returns: False if another confirmation may be in flight, if the payment may no longer be confirmed, or if the
     ///   claim's outcome is unknown.

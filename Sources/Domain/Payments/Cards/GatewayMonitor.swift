@@ -23,6 +23,7 @@ package actor GatewayMonitor {
         /// A job that polls an open checkout page within seconds, because this node has received no recent callback.
         case earlyJob
 
+        /// The budget allows one poll per interval, on average.
         fileprivate var interval: Duration { self == .earlyJob ? .seconds(2) : .milliseconds(100) }
     }
 

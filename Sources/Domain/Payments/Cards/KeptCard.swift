@@ -4,7 +4,7 @@ public import DomainCore
 public struct KeptCard: Record, Hashable {
     /// The gateway's payment method id: `pm_…`.
     public let method: String
-    /// The gateway's customer id: `cus_…`. No personal data is sent to the gateway.
+    /// The gateway's customer id: `cus_…`.
     public let customer: String
     public var unknownFields = UnknownFields()
 

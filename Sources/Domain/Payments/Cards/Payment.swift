@@ -19,14 +19,15 @@ public struct Payment: Record, Hashable {
     public let payer: UserID
     public let money: Money
     public let purpose: Purpose
-    /// The gateway's token for the card: `tok_…`, `pm_…`.
+    /// The gateway's token for the card (`tok_…`, `pm_…`), or `checkout` if the payer uses the gateway's hosted page.
     public let source: String
     /// The URL to which the payer returns after confirming with their bank. If nil, they cannot be asked to confirm.
     public let returnURL: String?
     /// The creation time.
     public package(set) var begun: Instant
     public private(set) var status: Status = .processing
-    /// The gateway's reason for a decline.
+    /// The reason for a decline, as shown to the payer. It is the gateway's message or Gala's own; see
+    /// ``DeclineCause``.
     public package(set) var reason: String?
     /// The class of ``reason``. Nil for declines before feature level 3.
     package internal(set) var cause: DeclineCause?
@@ -40,7 +41,8 @@ public struct Payment: Record, Hashable {
     public package(set) var nextAction: String?
     /// The time at which the payer was first asked to confirm.
     var actionSince: Instant?
-    /// The gateway's fee in minor units, or nil until it is reported.
+    /// The gateway's fee in minor units, or nil until it is reported. A fee in another currency is stored as 0, and
+    /// ``Reconciliation`` books it.
     var fee: Int64?
     /// Whether the payment is no longer wanted. The charge is then cancelled if still possible.
     var isAbandoned = false
@@ -48,6 +50,7 @@ public struct Payment: Record, Hashable {
     public internal(set) var refunded: Int64 = 0
     /// The amount currently charged back by the payer's bank, in minor units.
     public internal(set) var disputed: Int64 = 0
+    /// The overlap between the payment's refunds and chargebacks.
     var repayment = Repayment()
     /// The amount added to the payer's unsettled counter, or nil if the purpose counts it. See ``TopUpLimits``.
     var unsettledWeight: Int64?
@@ -93,7 +96,7 @@ public struct Payment: Record, Hashable {
             case donation = 2
             /// Tickets.
             case reservation = 3
-            /// A service.
+            /// A service that an associate has performed. An order of tickets is a ``reservation``.
             case order = 4
 
             /// The name used in the API.

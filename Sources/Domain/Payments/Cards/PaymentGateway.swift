@@ -87,7 +87,8 @@ public struct CardCharge: Hashable, Sendable {
 public struct PaymentIntent: Hashable, Sendable {
     /// The gateway's id.
     public var id: String
-    /// The payment for which this cluster created the intent, or nil if another system created it.
+    /// The payment id in the intent's metadata, or nil if Gala did not create the intent. The id may belong to another
+    /// Gala site that shares the gateway account.
     public var payment: PaymentID?
     /// The amount, or nil if it cannot be represented as ``Money``.
     public var money: Money?
@@ -159,7 +160,8 @@ public struct CardRefund: Hashable, Sendable {
     /// The gateway's id of the original charge.
     public let intent: String
     public let money: Money
-    /// The ledger id, which the gateway stores with its own refund.
+    /// The ledger id, which the gateway stores with its own refund. It is set only for the refund of an unmatched
+    /// charge.
     package var ledger: String?
     /// A text by which staff find the refund in the gateway's dashboard.
     package var description: String?
@@ -175,7 +177,8 @@ public struct CardRefund: Hashable, Sendable {
 
 /// A refund as reported by the gateway.
 public struct GatewayRefund: Hashable, Sendable {
-    /// The refund that this cluster requested, or nil if another system requested it.
+    /// The refund id in the metadata, or nil if Gala did not request the refund. The id may belong to another Gala site
+    /// that shares the gateway account.
     public var refund: RefundID?
     public var status: Status
     /// The gateway's id. This and the following properties are nil with a plain ``PaymentGateway``.
@@ -184,7 +187,7 @@ public struct GatewayRefund: Hashable, Sendable {
     package var intent: String?
     /// The refunded amount, in the payment's currency.
     package var money: Money?
-    /// The ledger id in the refund's own metadata. Refunds made in the dashboard have none.
+    /// The ledger id in the refund's own metadata. Most refunds have none; see ``CardRefund/ledger``.
     package var ledger: String?
     /// The gateway's code for a failure, such as `expired_or_canceled_card`.
     package var failureCode: String?
@@ -218,7 +221,7 @@ public struct GatewayRefund: Hashable, Sendable {
 public struct GatewayDispute: Hashable, Sendable {
     /// The gateway's id.
     public var id: String
-    /// The payment, if it was made for this cluster.
+    /// The payment id in the metadata of the disputed intent, or nil if Gala did not create the intent.
     public var payment: PaymentID?
     /// The changes of the gateway's balance, oldest first. Their ids are stable.
     public var movements: [Movement]

@@ -3,21 +3,23 @@ import DomainNotifications
 import KVStore
 
 /// Polls the gateway until a payment's outcome and fee are known. The job is written in the same commit as the payment,
-/// so it runs even if the request fails.
+/// so it runs even if the request fails. It also makes the charge if no request has done so, and cancels the charge of
+/// an abandoned payment.
 struct PaymentJob: Job {
     static let kind = JobKind(24, "payment")
     /// The maximum number of payments that a node polls concurrently.
     private static let maxConcurrency = 16
     /// A missing fee is polled every 5 seconds until the payment is this old, then every 10 minutes.
     private static let fastFeePollPeriod = Duration.seconds(30)
-    /// A fee that is still unknown at this age is assumed to be zero.
+    /// At this age, the job stops polling for a missing fee, and releases the money that the recipients keep for it.
+    /// ``Reconciliation`` can still book the fee.
     private static let feeTimeout = Duration.days(1)
     /// The pause between polls of an open checkout page, unless an early poll is admitted.
     static let relaxedPollDelay = Duration.seconds(60)
 
     let payment: PaymentID
     let payer: UserID
-    /// The sequence number of the poll, or 0 for an extra poll that schedules no successor.
+    /// The sequence number of the poll, starting at 1, or 0 for an extra poll that schedules no successor.
     let revision: UInt64
     var unknownFields = UnknownFields()
 
@@ -48,6 +50,7 @@ struct PaymentJob: Job {
     }
 
     static func handler(_ payments: Payments) -> JobHandler {
+        // The circuit breaker has only one destination, the gateway, whose number is 0.
         let gateway = CircuitBreaker(pause: .seconds(10))
         return JobHandler.call(
             PaymentJob.self,

@@ -2,7 +2,8 @@ import DomainCore
 package import DomainNotifications
 import KVStore
 
-/// Notifies the payer that a payment was declined after it had been reported as processing.
+/// Notifies the payer that a payment was declined after it had been reported as processing. The job is not scheduled
+/// for a payment on the gateway's page, or for an off-session payment.
 struct PaymentDeclined: Job {
     static let kind = JobKind(26, "payment-declined")
     let payment: PaymentID
@@ -47,7 +48,8 @@ struct PaymentDeclined: Job {
     }
 }
 
-/// Notifies the payer of a refund.
+/// Notifies the payer of a refund. The text names the refund's destination at the time when the job runs. A refund of
+/// sold tickets has its own notification instead, and a ``RefundResend`` has none.
 struct RefundBegun: Job {
     static let kind = JobKind(27, "refund-begun")
     let refund: RefundID

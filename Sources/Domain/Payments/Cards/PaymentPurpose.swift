@@ -39,7 +39,7 @@ public protocol PaymentPurpose: Sendable {
     func declined(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void
 
     /// Returns the events that received a payment, each with its unrefunded share. A chargeback is taken from these
-    /// shares, and the platform bears any excess.
+    /// shares. The payer bears any further part of the payment, such as a part that was already refunded.
     func recipients(of payment: Payment) async throws -> [RefundOrder.Share]
 
     /// Called when a dispute over a successful payment changes state. The closure updates the purchase; the money is
@@ -61,9 +61,10 @@ extension PaymentPurpose {
 
 /// A change in the state of a dispute.
 public enum DisputeUpdate: Hashable, Sendable {
-    /// The bank has charged the payment back and is investigating.
+    /// The bank has charged back all or a part of the payment, and is investigating. This is reported again if the bank
+    /// takes more.
     case begun
-    /// The bank has returned the money.
+    /// The bank has returned the money, and nothing of the payment is charged back any more.
     case won
     /// The chargeback is final.
     case lost
@@ -81,7 +82,7 @@ public enum MoneyUse: Hashable, Sendable {
 public struct CardOrder: Hashable, Sendable {
     public var payer: UserID
     public var money: Money
-    /// The gateway's token for the card: `tok_…`, `pm_…`.
+    /// The gateway's token for the card (`tok_…`, `pm_…`), or `checkout` if the payer uses the gateway's hosted page.
     public var source: String
     /// The URL to which the payer returns after confirming with their bank. If nil, a card that requires confirmation
     /// is declined.
@@ -108,7 +109,10 @@ public struct CardOrder: Hashable, Sendable {
     /// Describes the purchase to ``RebuildablePurpose``. The gateway stores these bytes, so they hold only ids and
     /// amounts.
     package var details: [UInt8]?
+    /// For an off-session charge, the date that it pays. The gateway stores it, so that a restore cannot cause a second
+    /// charge for that date.
     package var occurrence: ChargeMemo.Occurrence?
+    /// The promises from a paddle raise that the charge pays.
     package var promises: [ChargeMemo.Promise] = []
 
     public init(

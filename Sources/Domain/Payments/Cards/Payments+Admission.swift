@@ -3,7 +3,7 @@ import KVStore
 
 /// The checks that come before a call to the gateway: the ledger's mode, and the limits on declined cards.
 extension Payments {
-    /// Checks that a payer may present a card now.
+    /// Checks that a payer may present a card now. This form is for saving a card without a payment.
     ///
     /// - Returns: The state needed to count the card's declines, or nil if no limit applies.
     /// - Throws: ``GatewayUnavailable``, ``TooManyDeclines`` or ``TransactionError``.

@@ -10,7 +10,8 @@ public struct GatewayUnavailable: Error {
 /// Handles the gateway's callbacks. A callback is only a hint to fetch the intent from the gateway, so duplicate, late
 /// or reordered callbacks are harmless.
 extension Payments {
-    /// Handles a callback about an intent.
+    /// Handles a callback about an intent. The intents of other systems are ignored. If a successful charge has no
+    /// matching payment, `recover(_:)` rebuilds the payment or books the money to `suspense`.
     ///
     /// - Parameter payment: The payment named in the callback, if any. If it is fully settled or an open checkout, the
     ///   gateway is not queried.
@@ -74,7 +75,8 @@ extension Payments {
         return try await snapshot.record(at: PaymentKeys.payment(id, of: owner.record.payer))?.record
     }
 
-    /// Books a charge made for this cluster that matches no payment, so that the ledger agrees with the gateway.
+    /// Books a charge to `suspense` if it was made for this cluster but matches no payment, so that the ledger agrees
+    /// with the gateway. Each intent is booked once.
     func bookUnmatched(_ intent: PaymentIntent, because obstacle: RebuildObstacle? = nil) async throws {
         guard intent.status == .succeeded, let money = intent.money, let payment = intent.payment else { return }
         let home = Home(namedBy: payment)

@@ -108,7 +108,7 @@ extension Payments {
         }
     }
 
-    /// Creates a session with the ledger's id, and the payer's current address and language.
+    /// Creates a session with the ledger's id, and the payer's current email address and language.
     ///
     /// - Parameter known: The address and language, if this request has read them.
     /// - Returns: The session's id and URL. If the gateway refuses for a reason that the payer cannot remove, the
@@ -207,7 +207,7 @@ extension Payment {
     /// Whether the payment waits for its payer on the gateway's page, or for that page to be created.
     package var awaitsCheckout: Bool { status == .processing && checkout != nil && !isAbandoned }
 
-    /// Whether the payment waits for its payer on the gateway's page.
+    /// Whether the gateway's page has been created, and the payment waits for its payer there.
     var awaitsPayer: Bool { awaitsCheckout && checkout?.session != nil }
 
     /// The text by which staff find the payment in the gateway's dashboard.

@@ -4,7 +4,8 @@ import KVStore
 /// Access to the gateway for work that another node may have begun.
 ///
 /// A gateway in test mode knows none of a live ledger's objects, and the reverse. Its successes and refusals would say
-/// nothing about the ledger, so a gateway whose mode differs from the ledger's is never called.
+/// nothing about the ledger, so payments, refunds and disputes are not advanced through a gateway whose mode differs
+/// from the ledger's.
 extension Payments {
     /// Returns this node's gateway.
     ///

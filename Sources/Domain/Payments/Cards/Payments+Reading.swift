@@ -3,6 +3,7 @@ package import KVStore
 
 /// The kind of caller that reads an open checkout. It decides whether the read is worth a call to the gateway.
 package enum PaymentReader: Sendable {
+    /// Any other caller, such as a client of the API.
     case client
     /// A page that sends the payer to the gateway.
     case forwardingPage

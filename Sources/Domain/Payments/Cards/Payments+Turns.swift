@@ -56,7 +56,8 @@ extension Payments {
         }
     }
 
-    /// Claims one attempt to create the session.
+    /// Claims one attempt to create the session. Below feature level 4, no claim is stored and the result is always
+    /// true.
     ///
     /// - Returns: False if the payment has changed since it was read, or the claim's outcome is unknown.
     func claimSession(of known: Payment, timeout: Duration) async -> Bool {

@@ -57,6 +57,7 @@ public struct Payments: Sendable {
     private var limits: TopUpLimits { storage.limits }
     /// How long a request waits for the gateway.
     @Adjustable package var answerTime: Duration
+    /// See ``PaymentSettings/recipientsBearFees``.
     @Adjustable var recipientsBearFees = false
     package var monitor: GatewayMonitor { storage.monitor }
     var reads: SessionReads { storage.reads }
@@ -124,7 +125,8 @@ public struct Payments: Sendable {
     ///   - answer: Builds the response for a payment that has succeeded or is still processing.
     /// - Returns: The outcome. Refusals: `payment-declined`, `too-many-unsettled`, and those from `begin` and
     ///   `explain`.
-    /// - Throws: A ``DomainError`` that is not recorded as an outcome, ``GatewayUnavailable`` or ``TransactionError``.
+    /// - Throws: A ``DomainError`` that is not recorded as an outcome, ``GatewayUnavailable``, `TooManyDeclines` or
+    ///   ``TransactionError``.
     public func take(
         _ order: CardOrder,
         once key: RequestKey,
@@ -160,7 +162,8 @@ public struct Payments: Sendable {
         }
     }
 
-    /// Prepares a payment that no request waits for. Its job is due immediately and makes the charge.
+    /// Prepares a payment that no request waits for. Its job is due immediately and makes the charge. The caller
+    /// commits the payment with ``insert(_:in:)``. The limits on declined cards do not apply.
     package func prepare(_ order: CardOrder) async throws -> Payment {
         try await ledger.requireMatchingMode()
         return try await new(order, isAwaited: false)
@@ -326,7 +329,7 @@ public struct Payments: Sendable {
 
     // MARK: Queries
 
-    /// Returns a payment, querying the gateway if it is still processing.
+    /// Returns a payment. If it is still processing, the read may query the gateway and settle the payment.
     ///
     /// - Parameter isPrivileged: Whether the caller may see all payments.
     /// - Throws: ``DomainError`` `not-found`, also for another user's payment; or ``TransactionError``.

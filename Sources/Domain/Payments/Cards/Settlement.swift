@@ -9,7 +9,8 @@ struct Settlement {
     private let report: ChargeReport
     private let purpose: any PaymentPurpose
     private let change: Change
-    /// The ids for the fee transfer and for refunding a payment that arrives too late.
+    /// Empty unless the report is a success. The first id is for the fee's transfer. The others are for a payment that
+    /// arrives too late: its transfer to `suspense`, its refund, and the refund's transfer.
     private let ids: [UInt64]
     private let now: Instant
     /// Whether to notify the payer of a decline.
@@ -124,6 +125,7 @@ struct Settlement {
         try txn.schedule(PaymentJob(payment), at: payment.home, due: due)
     }
 
+    /// Releases the payer's unsettled amount, and cancels the polls that a payment no longer needs once it has ended.
     private func end(_ payment: Payment, in txn: Transaction) throws(TransactionError) {
         if let weight = payment.unsettledWeight { try txn.add(-weight, to: WalletKeys.unsettled(payment.payer).bytes) }
         if let due = payment.checkout?.lastPoll { txn.cancel(PaymentJob(payment, poll: 0), at: payment.home, due: due) }
@@ -156,7 +158,8 @@ struct Settlement {
         try Ledger.post(transfer, in: txn)
     }
 
-    /// Refunds a payment that arrived too late. The money is held in `suspense` until the gateway decides.
+    /// Refunds a payment whose purchase was no longer available when the money arrived. The money is held in `suspense`
+    /// until the gateway decides.
     private func refundLatePayment(_ payment: inout Payment, in txn: Transaction) async throws(TransactionError) {
         payment.refunded = payment.money.amount
         let home = Home(namedBy: payment.id)

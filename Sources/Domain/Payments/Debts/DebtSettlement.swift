@@ -36,7 +36,7 @@ package struct DebtSettlement: Record, Hashable {
         }
     }
 
-    /// The amount that concerns one fund of an event. A wallet has one part, whose fund has no meaning.
+    /// The amount that concerns one fund of an event. A wallet or an associate has one part, whose fund has no meaning.
     struct Part: Record, Hashable {
         let fund: Fund
         let amount: Int64
@@ -119,6 +119,7 @@ package struct DebtSettlement: Record, Hashable {
                 from: isReversal ? own : other,
                 to: isReversal ? other : own,
                 Money(part.amount, account.currency),
+                // Settlements have no transfer kind of their own. The label distinguishes them from chargebacks.
                 isReversal ? .dispute : .disputeWon,
                 reference: id.rawValue
             ).labelled(kind.label)

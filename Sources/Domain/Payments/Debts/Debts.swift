@@ -4,7 +4,8 @@ package import DomainEvents
 import DomainLedger
 package import KVStore
 
-/// Lists and settles debts, for administrators. A debt is a balance below zero; see ``Ledger``.
+/// Lists and settles debts, for administrators. A debt is a balance below zero; see ``Ledger``. The caller must check
+/// the administrator's role.
 package struct Debts: Sendable {
     let services: Services
 

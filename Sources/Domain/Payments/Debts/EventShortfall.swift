@@ -3,7 +3,8 @@ import DomainEvents
 import DomainLedger
 import KVStore
 
-/// An event for which the platform has advanced money that it has not recovered.
+/// An event for which the platform has advanced money that it has not recovered. The risk checks of payouts and of
+/// refunds to cards start from these events.
 struct EventShortfall: Sendable {
     let event: EventID
     let organization: OrganizationID

@@ -2,7 +2,8 @@ import DomainCore
 import DomainLedger
 import KVStore
 
-/// A wallet that has spent card money which was then taken back, and has not repaid it.
+/// A wallet that has spent card money which was then taken back, and has not repaid it. ``RefundTrace`` follows that
+/// money to its recipients.
 struct WalletShortfall: Sendable {
     let user: UserID
     /// The sum of the debt and the amount written off.

@@ -7,6 +7,7 @@ import KVStore
 /// Without the reversal, a debtor whose chargeback was written off would gain the money twice: from the write-off, and
 /// again when the bank returns it.
 struct WriteOffs: Record, Hashable {
+    /// Beyond this number, the oldest write-off is merged into the next one.
     private static let maxCount = 100
 
     private(set) var items: [Item] = []
@@ -80,8 +81,8 @@ extension Transaction {
         try await DebtSettlement(.writeOffReversal, of: account, [part], made: now()).post(in: self)
     }
 
-    /// Reads a wallet's balance, or the balances of an event's funds. The read conflicts with every concurrent payment
-    /// to these accounts.
+    /// Reads the balance of a wallet or an associate, which is returned as `gifts`, or the balances of an event's
+    /// funds. The read conflicts with every concurrent payment to these accounts.
     func balances(of account: DebtAccount) async throws(TransactionError) -> [(fund: Fund, amount: Int64)] {
         switch account.debtor {
         case .user, .associate:

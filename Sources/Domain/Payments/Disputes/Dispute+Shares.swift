@@ -54,6 +54,8 @@ extension Dispute {
         return shares.all
     }
 
+    /// Adds an amount to the shares. The part that withheld money covers goes to the payer's share, as does any part
+    /// that the recipients do not hold.
     private func take(
         _ taken: Int64,
         of payment: Payment,
@@ -77,6 +79,8 @@ extension Dispute {
         shares.add(left - sellerPart, to: .payer)
     }
 
+    /// Subtracts a returned amount from the shares: first from the platform's, then from the payer's, then from the
+    /// recipients'.
     private func give(_ returned: Int64, _ shares: inout ShareList) {
         var left = returned
         let ranks: [(Share) -> Bool] = [

@@ -30,6 +30,7 @@ struct Dispute: Record, Hashable {
     struct Share: Record, Hashable {
         /// The event that received the money, or nil for a seller, the payer or the platform.
         let event: EventID?
+        /// The event's fund. A seller's share has `sales`, and any other share without an event has `gifts`.
         let purse: Fund
         let amount: Int64
         /// Whether the platform bears this share. Such a share names an event only if it was booked below feature level

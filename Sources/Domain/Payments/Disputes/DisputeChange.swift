@@ -2,7 +2,9 @@ import DomainCore
 import DomainLedger
 import KVStore
 
-/// The commit that changes the amount of a chargeback: it moves the difference between the old and the new shares.
+/// The commit that changes the amount of a chargeback: it moves the difference between the old and the new shares. The
+/// initializer plans the change from a snapshot. ``write(in:)`` is refused if the payment has changed since, and the
+/// caller then plans again.
 struct DisputeChange: Sendable {
     private struct Part {
         /// The amount is positive if the account is debited.
@@ -22,12 +24,15 @@ struct DisputeChange: Sendable {
     private let fee: Money
     private let ids: [TransferID]
     private let now: Instant
+    /// Whether accounts may go below zero, which requires feature level 3.
     private let hasDebts: Bool
     /// Whether a ``DisputeRecheck`` must follow, because money returns while the platform bears a part of another
     /// dispute.
     private let needsRecheck: Bool
     private let seller: (any SellerPurpose)?
+    /// The flags for the events and associates that the payer's wallet has paid, if that wallet is debited.
     private var flags: [PayoutFlag] = []
+    /// The purpose's writes, such as suspending tickets.
     private var followUp: JobChanges = { _ in }
 
     /// Whether the commit would move nothing but a fee.

@@ -11,6 +11,7 @@ struct DisputeRecheck: Job {
 
     let payment: PaymentID
     let payer: UserID
+    /// A unique number, because a payment can need several rechecks.
     let revision: UInt64
     var subject: UInt64 { payment.rawValue }
     var unknownFields = UnknownFields()

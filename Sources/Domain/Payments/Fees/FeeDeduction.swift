@@ -11,6 +11,7 @@ struct FeeDeduction: Job {
 
     let payment: PaymentID
     let payer: UserID
+    /// The value of ``RecipientFees/revision`` when the job was scheduled.
     let revision: UInt64
     var subject: UInt64 { payment.rawValue }
     var unknownFields = UnknownFields()

@@ -11,7 +11,8 @@ extension Payments {
     /// Whether the events bear the fees of payments that begin now.
     package var deductsFees: Bool { recipientsBearFees && services.database.level >= .recipientFees }
 
-    /// Returns the fee record of a new payment, or nil if the platform bears its fees.
+    /// Returns the fee record of a new payment, or nil if the platform bears its fees. It always bears those of top-ups
+    /// and of associates' orders.
     func fees(for order: CardOrder) -> RecipientFees? {
         guard deductsFees, [.donation, .reservation].contains(order.purpose.kind) else { return nil }
         // A gateway without balance transactions need not report fees at all.
@@ -20,6 +21,7 @@ extension Payments {
 }
 
 extension Payment {
+    /// Whether events bear this payment's fees. False until the payment has succeeded.
     package var recipientsBearFees: Bool { fees?.shares.isEmpty == false }
 
     /// Changes the recipients' fees, adjusts the events' reserves, and schedules the deduction. Does nothing if the

@@ -115,6 +115,7 @@ struct RecipientFees: Record, Hashable {
         zip(shares, due(of: paid)).map { share, due in max(0, due - share.deducted) + (isAwaited ? share.gross : 0) }
     }
 
+    /// Returns each share's part of one fee, in minor units of `paid`, which is the payment's amount.
     func divide(_ fee: Money, of paid: Money) -> [Int64] {
         guard !shares.isEmpty else { return [] }
         let parts = LargestRemainder.divide(magnitude(of: fee, in: paid), by: shares.map(\.gross))

@@ -56,7 +56,7 @@ package struct CheckoutSession: Hashable, Sendable {
     package var url: String?
     /// When the session expires, by the gateway's clock.
     package var expiresAt: Instant
-    /// The payment. Nil in setup mode, and if another system created the session.
+    /// The payment id in the session's metadata. Nil in setup mode, and if Gala did not create the session.
     package var payment: PaymentID?
     /// The reference of a session in setup mode.
     package var reference: String?

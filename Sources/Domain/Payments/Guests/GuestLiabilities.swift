@@ -45,7 +45,8 @@ package struct GuestLiabilities: Sendable {
         )
     }
 
-    /// Records that an amount was paid to a guest from the platform's bank account.
+    /// Records that an amount was paid to a guest from the platform's bank account. Gala sends no money itself, and the
+    /// caller must check the admin's role.
     ///
     /// - Returns: The outcome. Refusals: `nothing-owed`, also if less is owed than the amount.
     package func repay(

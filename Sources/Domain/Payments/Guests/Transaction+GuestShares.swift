@@ -30,6 +30,7 @@ extension RecordView {
                 owed += entry.money.amount
             }
         }
+        // A chargeback or an external refund has already taken this much out of the guest's account.
         let taken = payment.reclaimed - (payment.repayment.writtenOff ?? 0)
         return min(balance, max(0, owed - taken))
     }

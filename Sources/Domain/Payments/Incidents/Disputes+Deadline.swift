@@ -4,7 +4,9 @@ package import DomainNotifications
 import KVStore
 
 extension Disputes {
-    /// Reports a dispute's deadline to the admins, who can respond, and to the organizers, who have the evidence.
+    /// Reports a dispute's deadline to the admins, who can respond, and to the owners of each organization that
+    /// received the money, who have the evidence. Each deadline is reported once. The incident is resolved when the
+    /// bank no longer waits for evidence.
     ///
     /// The incident records that they were notified. It also covers the bank's inquiries, which move no money and have
     /// no ``Dispute``.

@@ -37,6 +37,8 @@ extension Payments {
         await incidents.raise(kind, detail)
     }
 
+    /// Resolves the incidents about the key, the account and the mode, after the gateway has accepted a confirmation or
+    /// opened a page.
     func recordAcceptedPayment() async {
         for kind in [Incident.Kind.gatewayKey, .gatewayAccount, .gatewayMode] { await incidents.resolve(kind) }
     }
@@ -72,6 +74,7 @@ extension Payments {
         return response
     }
 
+    /// Raises the incident that a checkout in this currency offered only cards, or resolves it if `refusal` is nil.
     func recordMethods(refusal: String?, in currency: Currency) async {
         guard let refusal else { return await incidents.resolve(.gatewayMethods, subject: currency.code) }
         await incidents.raise(.gatewayMethods, subject: currency.code, refusal)

@@ -10,7 +10,8 @@ extension Refunds {
     /// The age from which a refund is reported if it is pending without a reason.
     private static let pendingGracePeriod = Duration.days(7)
 
-    /// Raises an incident if a response shows that a refund will not complete on its own.
+    /// Raises an incident if a processing refund waits for funds, or is still pending or failing after its grace
+    /// period. The refund's job keeps trying in each case.
     func raiseIncident(for refund: Refund, _ response: GatewayResponse<GatewayRefund>) async {
         guard refund.status == .processing else { return }
         let age = services.now.duration(since: refund.begun)

@@ -2,7 +2,7 @@ package import DomainCore
 package import KVStore
 
 /// The tax on one seller's orders in one month and currency, less the tax that refunds and chargebacks have returned in
-/// that month.
+/// that month. A seller is an organization whose associates perform the ordered services. Tickets are not included.
 package struct CollectedTax: Hashable, Sendable {
     package let seller: OrganizationID
     /// The first day of the month.

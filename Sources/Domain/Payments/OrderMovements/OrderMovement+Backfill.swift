@@ -3,7 +3,8 @@ import DomainCore
 package import KVStore
 
 extension OrderMovement {
-    /// Stores the movements that have no record yet. Their sources never change, so they may come from any snapshot.
+    /// Stores the movements that have no record yet, for the backfill of orders that an earlier release has billed.
+    /// Their sources never change, so they may come from any snapshot.
     package static func noteEarlier(_ movements: [OrderMovement], in database: Database) async throws {
         for start in stride(from: 0, to: movements.count, by: Reconciliation.batchSize) {
             let explained = try await lastExplanation(in: database.snapshot())

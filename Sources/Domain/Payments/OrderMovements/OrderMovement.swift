@@ -2,7 +2,7 @@ package import DomainCore
 package import DomainLedger
 
 /// A transfer of an order or of an associate's account, or the gateway's fee for an order, in the form that a charity's
-/// books need.
+/// books need. An *order* is a service that an associate performs, not a purchase of tickets.
 ///
 /// The ledger spreads these transfers over the accounts of all associates and homes, and names no seller. The commit
 /// that makes such a transfer therefore also writes this record, which waits until the site's charity has booked it.
@@ -11,13 +11,16 @@ package struct OrderMovement: Record, Hashable {
     package enum Part: UInt64, Sendable {
         /// A card or wallet payment without its tax.
         case price = 1
+        /// Tax that a card or a wallet has paid.
         case tax = 2
         /// Tax that an associate has collected in cash.
         case cashTax = 3
         case discount = 4
         case commission = 5
         case payout = 6
+        /// An associate has repaid a debt from their wallet.
         case walletRepayment = 7
+        /// An associate has repaid a debt into the platform's bank account.
         case bankRepayment = 8
         case writeOff = 9
         case fee = 10
@@ -32,6 +35,7 @@ package struct OrderMovement: Record, Hashable {
     package let madeAt: Instant
     /// The id of the order, payout, repayment or write-off.
     package var subject: UInt64
+    /// The name of the order's payment method, such as `card` or `paypal`, if the movement has one.
     package var method: String?
     /// The number of the invoice or credit note.
     package var document: String?
@@ -43,6 +47,7 @@ package struct OrderMovement: Record, Hashable {
     package var taxMonth: CalendarDate?
     /// Whether a reconciliation had booked the movement's money as unassigned before this record was written.
     package internal(set) var wasUnassigned = false
+    /// Whether the site's charity has taken the movement into its books.
     var isBooked = false
     package var unknownFields = UnknownFields()
 

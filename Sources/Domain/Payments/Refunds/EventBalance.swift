@@ -21,11 +21,11 @@ struct EventBalance: Sendable {
     private var counters: [Counter]
     /// The part of the sales that is set aside for buyers.
     var reserved: Int64 = 0
-    /// A further amount that must stay in the event, in either fund.
+    /// A further amount that must stay in the event, in either fund: the money that ``RefundTrace`` flags.
     var frozen: Int64 = 0
     /// The amount that each fund must keep for fees. If negative, the fund may go that far below zero.
     var feeMargins: [Fund: Int64] = [:]
-    /// See ``BankedFunds``.
+    /// The amount that each fund must keep because it has already reached the charity's bank. See ``BankedFunds``.
     var banked: [Fund: Int64] = [:]
 
     private init(_ event: EventID, _ currency: Currency, _ homes: CauseHomes) {
@@ -42,6 +42,7 @@ struct EventBalance: Sendable {
         }
     }
 
+    /// Reads the counters in a transaction, which then conflicts with every concurrent change of the event's money.
     init(_ event: EventID, _ currency: Currency, locking txn: Transaction) async throws(TransactionError) {
         self.init(event, currency, try await txn.homes(of: event))
         for index in counters.indices { counters[index].amount = try await txn.count(at: counters[index].key) }

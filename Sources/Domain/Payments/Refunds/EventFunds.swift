@@ -31,6 +31,7 @@ package enum EventFunds {
             .appending(event).appending(byte: UInt8(fund.rawValue))
     }
 
+    /// The number of the event's refunds that wait for the gateway's decision.
     package static func openRefunds(of event: EventID) -> DomainKey {
         DomainKey(.openRefunds, in: Bucket(of: event)).appending(event)
     }

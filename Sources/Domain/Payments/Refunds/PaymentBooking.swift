@@ -2,7 +2,8 @@ import DomainCore
 import DomainLedger
 import KVStore
 
-/// Writes the transfers of one commit in which the gateway takes back or returns money of a payment.
+/// Writes the transfers of one commit in which the gateway takes back or returns money of a payment. Chargebacks,
+/// external refunds and withheld refunds use it. ``Repayment`` explains *withheld* and *reclaimed* money.
 struct PaymentBooking {
     /// The maximum number of transfer ids that the payer's side and a fee need.
     private static let idCount = 6
@@ -88,6 +89,7 @@ struct PaymentBooking {
         try txn.schedule(job, at: Home(namedBy: payment.id), due: now.advanced(by: delay))
     }
 
+    /// Moves an amount from the payer's wallet to the gateway's clearing account, even if the wallet goes into debt.
     mutating func overdrawWallet(
         _ amount: Int64,
         _ kind: Transfer.Kind,
@@ -100,6 +102,7 @@ struct PaymentBooking {
         txn.listDebtor(DebtAccount(.user(payment.payer), payment.money.currency))
     }
 
+    /// Credits the payer's wallet, and reverses the write-offs that the returned money makes unnecessary.
     mutating func returnToWallet(_ amount: Int64, _ kind: Transfer.Kind, label: Transfer.Label? = nil) async throws {
         guard amount > 0 else { return }
         try move(amount, from: clearing, to: .wallet(payment.payer), kind, label: label)

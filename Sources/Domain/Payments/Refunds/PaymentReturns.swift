@@ -10,9 +10,10 @@ package struct PaymentReturns: Hashable, Sendable {
     package private(set) var toWallet: Int64 = 0
     /// The amount that the payer's bank has taken back and not returned.
     package private(set) var chargedBack: Int64 = 0
-    /// See ``Repayment/reclaimed``.
+    /// The amount that the payer received twice, and that was therefore taken from their wallet.
     package private(set) var reclaimed: Int64 = 0
-    /// The sum of the refunds that have not reached the payer. See ``KVStore/Snapshot/isOwed(_:)``.
+    /// The sum of the refunds that have not reached the payer. It overlaps with the amounts above. See
+    /// ``KVStore/Snapshot/isOwed(_:)``.
     package private(set) var owed: Int64 = 0
 
     /// Reads the returns of a donation or reservation.

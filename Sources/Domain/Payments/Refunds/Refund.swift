@@ -20,7 +20,7 @@ public struct Refund: Record, Hashable {
     public let money: Money
     /// The purpose of the original payment.
     public let purpose: Payment.Purpose
-    /// The card payment being refunded, or nil if a wallet paid.
+    /// The card payment being refunded, or nil if the payer paid from a wallet or in cash.
     public let payment: PaymentID?
     /// The reason given by the requester.
     public internal(set) var reason: String?
@@ -30,7 +30,8 @@ public struct Refund: Record, Hashable {
     public let begun: Instant
     public internal(set) var target: Target
     public internal(set) var status: Status
-    /// The gateway's id of the original charge, or nil if the refund is not to a card.
+    /// The gateway's id of the original charge. It can be set although the money went to the wallet, for example after
+    /// the card has rejected the refund.
     let intent: String?
     /// When the first ``RefundJob`` is due.
     let firstPoll: Instant
@@ -60,7 +61,8 @@ public struct Refund: Record, Hashable {
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
         /// The gateway has not decided.
         case processing = 1
-        /// The money is on its way.
+        /// The refund is booked. Its money is on its way to the card, is in the wallet, is to be handed over in cash,
+        /// or is withheld.
         case succeeded = 2
 
         /// The name used in the API.
@@ -142,7 +144,7 @@ public struct Refund: Record, Hashable {
         intent = charge?.intent
     }
 
-    /// Creates a full refund of a payment that arrived too late.
+    /// Creates a full refund of a payment whose purchase was no longer available when the money arrived.
     init(ofLate charge: Payment, id: RefundID, transfer: TransferID, begun: Instant) {
         self.init(of: charge, amount: charge.money.amount, id: id, transfer: transfer, begun: begun)
     }

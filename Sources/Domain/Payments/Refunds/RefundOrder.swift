@@ -86,7 +86,7 @@ extension DomainError {
         "The amount exceeds the unrefunded part of the payment."
     )
 
-    /// The event's balance does not cover the amount.
+    /// The event's balance does not cover the amount, or the money must stay in the event; see ``Withdrawal``.
     static let refundUnfunded = DomainError(
         .conflict,
         "insufficient-funds",

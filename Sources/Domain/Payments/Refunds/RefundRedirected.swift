@@ -64,7 +64,7 @@ extension Transaction {
 }
 
 extension Notices {
-    /// The templates about refunds, debts and payouts.
+    /// The templates about redirected refunds and about payouts.
     static let ofBooks = [refundRedirected, payoutRequested, payoutPaid, payoutStopped]
 
     static let refundRedirected = Notice(

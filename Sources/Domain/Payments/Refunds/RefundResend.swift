@@ -9,6 +9,7 @@ struct RefundResend: Job {
 
     let payment: PaymentID
     let payer: UserID
+    /// A unique number, because the job can be scheduled several times for one payment.
     let revision: UInt64
     var subject: UInt64 { payment.rawValue }
     var unknownFields = UnknownFields()
@@ -61,7 +62,9 @@ struct RefundResend: Job {
         let chargedBack = disputes.filter { $0.amount > 0 }
         // A card accepts no refund after a lost dispute, and the chargeback has already been deducted.
         if !chargedBack.isEmpty { return chargedBack.allSatisfy(\.isLost) ? .wallet : nil }
+        // Every dispute was won, so the card accepts refunds again.
         if !disputes.isEmpty { return .card }
+        // Without a dispute, wait until the external refund that has blocked the money is booked.
         return try await snapshot.allEntries(under: RefundKeys.external(of: payment)).collect().isEmpty ? nil : .card
     }
 

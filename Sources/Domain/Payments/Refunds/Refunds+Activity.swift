@@ -4,7 +4,8 @@ import DomainEvents
 import KVStore
 
 extension Refunds {
-    /// Logs a refund for each organization that funds it. Nothing is logged if buyers return their own tickets.
+    /// Adds a refund to the activity log of each organization that funds it. If the payer has requested the refund, it
+    /// is logged only for the events that the payer may organize.
     func recordActivity(of order: RefundOrder, _ id: RefundID, by user: UserID, in txn: Transaction) async throws {
         guard services.database.level >= .realMoney else { return }
         // Write one entry for each organization, not for each share, because a refund may have a hundred shares.

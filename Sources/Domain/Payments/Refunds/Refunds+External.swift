@@ -2,8 +2,8 @@ import DomainCore
 import DomainLedger
 import KVStore
 
-/// Books the refunds that the gateway reports, including external ones. Each method is idempotent and safe to run
-/// concurrently.
+/// Books the refunds that callbacks and ``Reconciliation`` report, including *external* ones, which Gala has not
+/// requested. Each method is idempotent and safe to run concurrently.
 extension Refunds {
     /// Brings the ledger up to date with a refund of a successful payment.
     ///
@@ -82,6 +82,10 @@ extension Refunds {
         return max(0, credit)
     }
 
+    /// Returns the writes that book an external refund, or nil if it is already booked.
+    ///
+    /// The amount is covered in this order: by withheld money, by the wallet's credit from failed external refunds, by
+    /// the money that the recipients still hold, and by the payer's wallet, which can go into debt.
     private func planExternal(
         _ id: String,
         amount: Int64,
@@ -234,8 +238,8 @@ extension Refunds {
 }
 
 extension [RefundOrder.Share] {
-    /// Splits an amount over these shares in proportion to their amounts, and omits those that get nothing. The parts add
-    /// up to `limit`, or to the shares' sum if that is less.
+    /// Splits an amount over these shares in proportion to their amounts, and omits those that get nothing. The parts
+    /// add up to `limit`, or to the shares' sum if that is less.
     ///
     /// A charge for tickets and a gift is not split if the amount equals exactly one of its two shares. An amount
     /// that equals the gift and also the price of some tickets could be meant for either, so it is split.

@@ -14,11 +14,13 @@ enum RefundReport: Hashable {
     /// There is no decision yet, for the given reason.
     case pending(String)
     case succeeded
-    /// The card cannot take the money.
+    /// The card cannot take the money, so it goes to the payer's wallet.
     case failed
-    /// The payer already has the money, by a chargeback or another refund.
+    /// The payer already has the money, by a chargeback or another refund. The refund's money is withheld or, for a
+    /// top-up, returns to the wallet.
     case alreadyRepaid
     /// A refund made at the gateway has failed for lack of funds. Its money is withheld, and sent to the card again.
+    /// Gala's own refund stays `pending` after such a failure, and its job repeats it.
     case unfunded
 
     init(_ found: GatewayRefund) {

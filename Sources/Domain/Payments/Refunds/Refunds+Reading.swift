@@ -2,7 +2,8 @@ public import DomainCore
 import DomainEvents
 import KVStore
 
-/// Queries for refunds and event balances.
+/// Queries for refunds and event balances. An event's *organizers* are the managers and owners of its organization, or
+/// the owner of a personal event.
 extension Refunds {
     /// A refund as visible to one user.
     public struct Seen: Hashable, Sendable {
@@ -17,7 +18,7 @@ extension Refunds {
         }
     }
 
-    /// Returns a refund.
+    /// Returns a refund to its payer, to a user who manages the sale, or to an organizer of an event that funds it.
     ///
     /// - Parameter isPrivileged: Whether the caller may see all refunds.
     /// - Throws: ``DomainError`` `not-found`, also if the user may not see the refund; or ``TransactionError``.
@@ -75,7 +76,7 @@ extension Refunds {
 
     /// The figures of one of an event's funds, in minor units.
     public struct Funds: Hashable, Sendable {
-        /// The total settled income.
+        /// The total settled income, before refunds, chargebacks, fees and payouts.
         public var received: Int64 { available - overdrawn + refunded + disputed + paidOut + fees - debtSettled }
         /// The amount refunded, including pending refunds.
         public let refunded: Int64
@@ -83,7 +84,8 @@ extension Refunds {
         public let disputed: Int64
         /// The amount paid out, including pending payouts.
         public let paidOut: Int64
-        /// The current balance, or 0 if the fund is overdrawn.
+        /// The current balance, or 0 if the fund is overdrawn. It includes reserved money, so a payout may be limited
+        /// to less.
         public let available: Int64
         /// The amount by which the balance is below zero.
         package let overdrawn: Int64

@@ -2,7 +2,8 @@ package import DomainCore
 package import DomainLedger
 package import KVStore
 
-/// A purpose whose money goes to accounts that belong to no event, and which books the reversals itself.
+/// A purpose whose money goes to accounts that belong to no event, and which books the reversals itself. The orders of
+/// associates' services are such a purpose, and tickets are not.
 ///
 /// The seller's share of a payment is the unrefunded amount. The seller's accounts may go below zero, so a reversal
 /// cannot fail for lack of funds.

@@ -42,13 +42,14 @@ public struct Refunds: Sendable {
         self.organizers = organizers
     }
 
-    /// Issues a refund, once per request key.
+    /// Issues a refund, once per request key. The caller must check that the user may request it.
     ///
     /// - Parameters:
     ///   - claim: The capability's writes for the first commit.
     ///   - answer: Builds the response for a refund that has succeeded or is still processing. An earlier attempt of
     ///     the request may have begun it.
-    /// - Returns: The outcome. Refusals: `insufficient-funds`, `refund-too-large`, `not-paid`, and those from `claim`.
+    /// - Returns: The outcome. Refusals: `insufficient-funds`, `refund-too-large`, `not-paid`, `disputed`, and those
+    ///   from `claim`.
     public func give(
         _ order: RefundOrder,
         once key: RequestKey,

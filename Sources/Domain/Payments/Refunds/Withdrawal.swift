@@ -3,7 +3,8 @@ import DomainEvents
 import DomainLedger
 import KVStore
 
-/// A planned withdrawal from events' accounts, computed before the transaction that performs it.
+/// A planned withdrawal from events' accounts, computed before the transaction that performs it. Refunds, chargebacks,
+/// fees and payouts all use it.
 ///
 /// If another transaction withdraws the money first, the store refuses the planned transaction with `bound-reached`.
 /// The caller must then plan again and retry.
@@ -78,6 +79,7 @@ struct Withdrawal {
 
     /// Plans the withdrawal for a refund. If the payer has a right to the refund, the event may go into debt.
     init?(for order: RefundOrder, _ services: Services) async throws {
+        // A voluntary refund to a card must not use flagged money, which would then leave without a payout's review.
         let isChecked = order.payment != nil && !order.isForWallet && !order.isOwed
         try await self.init(
             order.shares,
@@ -205,7 +207,7 @@ struct Withdrawal {
     /// Returns the transfer ids of the share at `index`.
     func ids(of index: Int) -> [TransferID] { plans[index].ids }
 
-    /// Returns whether the share at `index` exceeds its event's balance.
+    /// Returns whether the share at `index` is taken as an overdraft, which can put its event into debt.
     func overdraws(_ index: Int) -> Bool { plans[index].overdraws }
 }
 

@@ -75,6 +75,7 @@ extension LedgerIdentity {
             return stored.record
         }
         let topUps = BuiltInTopUps(services)
+        // A top-up that is still processing could change the sum, so the sum is stored only once none is left.
         let isFinal = try await !topUps.hasUnsettled()
         let (count, sums) = try await topUps.total()
         let found = EarlierTestMoney(count: count, total: sums)

@@ -68,7 +68,7 @@ package final class LedgerIdentity: Sendable {
         return try await read()?.mode
     }
 
-    /// Stores the gateway's mode if this is the first payment.
+    /// Checks that the ledger has the mode of this node's gateway. The first payment stores that mode.
     ///
     /// - Throws: ``GatewayUnavailable`` if the ledger has the other mode, or ``TransactionError``.
     package func requireMatchingMode() async throws {

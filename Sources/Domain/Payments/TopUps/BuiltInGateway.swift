@@ -1,6 +1,6 @@
 public import DomainCore
 
-/// A gateway that charges cards and external accounts.
+/// The gateway that charges top-ups if no ``PaymentGateway`` is configured. It is used for no other payment.
 ///
 /// Responses may be late, duplicated or lost, and the gateway may have taken the money without responding. A missing
 /// response is therefore never treated as a decline.

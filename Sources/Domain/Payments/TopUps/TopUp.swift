@@ -6,12 +6,12 @@ public struct TopUp: Record, Hashable {
     /// The owner of the wallet.
     public let user: UserID
     public let money: Money
-    /// The gateway's token for the card or account.
+    /// The gateway's token for the card or account, or `checkout` if the payer uses the gateway's hosted page.
     public let source: String
     /// The creation time.
     public let begun: Instant
     public internal(set) var status: Status
-    /// The reason for a decline.
+    /// The reason for a decline by the built-in gateway. For a card payment, the ``Payment`` has the reason instead.
     public internal(set) var reason: String?
     /// The amount added to the user's unsettled counter, or nil if the top-up is not counted. See ``TopUpLimits``.
     var unsettledWeight: Int64?
@@ -22,7 +22,8 @@ public struct TopUp: Record, Hashable {
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable {
-        /// The gateway's decision is not known yet. This state never times out.
+        /// The gateway's decision is not known yet. With the built-in gateway, this state never times out. A top-up by
+        /// card ends together with its payment, which can expire.
         case processing = 1
         /// The money is in the wallet.
         case succeeded = 2

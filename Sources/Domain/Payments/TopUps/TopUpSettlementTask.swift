@@ -1,14 +1,15 @@
 package import DomainCore
 import DomainLedger
 
-/// Settles the top-ups that the gateway decided late.
+/// Settles the top-ups that the built-in gateway decided late. Top-ups by card are only counted here, because
+/// ``PaymentJob`` settles them.
 package struct TopUpSettlementTask: MaintenanceTask {
     /// A scan of all processing top-ups. It may span several rounds.
     private struct Scan {
         /// An id minted before the scan began, which is the scan's upper bound.
         let id: TransferID
         var cursor: TopUps.Place?
-        /// The number of top-ups that are still processing. `oldest` is the oldest unsettled top-up.
+        /// The number of top-ups that are still processing.
         var waiting = 0
         var oldest: TransferID?
     }

@@ -2,13 +2,14 @@ public import DomainCore
 import DomainLedger
 import KVStore
 
-/// Settles top-ups that the gateway decides late and that no client polls.
+/// Settles top-ups that the built-in gateway decides late and that no client polls. ``TopUpSettlementTask`` runs the
+/// scan. It is unrelated to ``Reconciliation``, which compares the ledger with the payment gateway.
 ///
 ///     clearing account of home 0 … 63 ──▶ holds, the oldest first ──▶ top-ups that are processing
 ///
-/// No separate index is needed: the processing top-ups are exactly the holds on the gateway clearing accounts. A scan
-/// keeps no durable state, so a node may crash during one, and concurrent scans are harmless. Only the gateway's
-/// decision ends a top-up, however old it is.
+/// No separate index is needed: each processing top-up has a hold on a gateway clearing account, and the scan skips the
+/// other holds there. A scan keeps no durable state, so a node may crash during one, and concurrent scans are harmless.
+/// Only the gateway's decision ends a top-up, however old it is.
 ///
 /// Deleted holds leave tombstones in the store for a while, which would make scans ever slower. A periodic caller
 /// therefore passes a lower bound: see ``ReconciledSince``.

@@ -2,7 +2,8 @@ public import DomainCore
 package import DomainLedger
 package import KVStore
 
-/// Moves money from gateways into wallets.
+/// Moves money from gateways into wallets. If a ``PaymentGateway`` is configured, a top-up is a ``Payment`` with
+/// ``TopUpPurpose``. Otherwise the ``BuiltInGateway`` charges it, as follows:
 ///
 ///     commit 1    the request has begun, the top-up is processing, the transfer is pending
 ///     gateway     takes the money, once per top-up however often it is called

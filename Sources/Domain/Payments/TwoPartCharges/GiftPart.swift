@@ -9,6 +9,7 @@ extension FeatureLevel {
 /// A donation that is charged together with tickets. Its amount goes to the event's gifts, and the remainder of the
 /// payment goes to the event's sales.
 package struct GiftPart: Record, Hashable {
+    /// The donation's id.
     package let donation: UInt64
     /// In minor units.
     package let amount: Int64

@@ -19,8 +19,11 @@ struct PaymentSums: GlobalVerificationRule {
     /// For each payment in the bucket, its refunded amount minus the sum of its refunds.
     private var refunded: [PaymentID: Int128] = [:]
     private var disputed: [PaymentID: Int128] = [:]
+    /// The values of the events' ``EventFunds`` counters.
     private var counted: [Spent: Int128] = [:]
+    /// The same figures, summed from the records.
     private var spent: [Spent: Int128] = [:]
+    /// For each event, the number of its processing refunds minus its counter.
     private var open: [EventID: Int64] = [:]
 
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
