@@ -35,7 +35,8 @@ package enum AgeGroup: String, CaseIterable, Sendable {
 
     private static let rounding = 5
 
-    /// Hides the groups that could identify a person, and rounds the numbers down so that one newcomer does not show.
+    /// Hides the groups that could identify a person, and rounds the numbers down to a multiple of 5, so that most
+    /// newcomers do not change them.
     ///
     /// `other` has at least `minimum` people too, unless it has everybody. Otherwise a small group would only have
     /// another name.

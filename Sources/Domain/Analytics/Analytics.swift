@@ -9,9 +9,10 @@ import DomainPayments
 import DomainTickets
 import KVStore
 
-/// Dashboards and the statistics of events, for their organizers.
+/// Dashboards and the statistics of events, for the managers and owners of their organization, or the owner of a
+/// personal event.
 ///
-/// Every method throws ``DomainError`` `not-found` or `forbidden`, or ``TransactionError``.
+/// Every method that takes a user throws ``DomainError`` `not-found` or `forbidden`, or ``TransactionError``.
 package final class Analytics: Sendable {
     let services: Services
     let events: Events

@@ -14,6 +14,7 @@ package struct EventFigures: Hashable, Sendable {
     package let id: EventID
     package let name: String
     package let status: Event.Status
+    /// The online gifts, less refunds and chargebacks. Payouts and fees are not deducted.
     package let raised: Money
     /// The number of online gifts.
     package let gifts: Int64
@@ -23,7 +24,8 @@ package struct EventFigures: Hashable, Sendable {
     package let combinedGifts: Int64
     /// The ticket money by all methods, after refunds, chargebacks and returns.
     package let sales: Money
-    /// The number of tickets sold. ``used`` is the number that were checked in.
+    /// The number of tickets that occupy a place, including complimentary ones. ``used`` is the number that were
+    /// checked in.
     package let sold: Int64
     package let used: Int64
     /// The places that can be reserved, or nil if they are unlimited.

@@ -7,7 +7,7 @@ struct PeriodTotals: Hashable, Sendable {
     var gifts: Int64 = 0
     /// Gifts or sales, minus refunds and disputes.
     var income: Int64 = 0
-    /// The change of the balance, which also includes payouts and the settlements of debts.
+    /// The change of the balance, which also includes payouts, the gateway's fees and the settlements of debts.
     var change: Int64 = 0
 
     init() {}

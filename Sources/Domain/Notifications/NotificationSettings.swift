@@ -40,7 +40,7 @@ public struct NotificationSettings: Hashable, Sendable {
     public var push: Provider?
     /// The 32-byte keys for link tokens. The first signs, and all verify. Must not be empty if ``hasMail`` is true.
     public var linkKeys: [[UInt8]]
-    /// The delay before the first retry of a delivery, in seconds. It doubles with each attempt.
+    /// The delay before the first retry of a delivery, in seconds. It doubles with each attempt, up to six hours.
     public var firstRetrySeconds: Int {
         get { firstRetry.wrappedValue }
         set { firstRetry.wrappedValue = newValue }

@@ -12,7 +12,7 @@ package import KVStore
 /// - A ``Notification`` is one use of a template for one user. It stores the template's number and arguments, and is
 ///   rendered in the reader's language when it is read or sent.
 /// - A ``Delivery`` tracks the attempts to send one message to one address, device or ``Webhook``.
-/// - An ``AddressMail`` is an email to an address that has no user. It exists only as a job.
+/// - An ``AddressMail`` is an email to an address, which need not belong to a user. It exists only as a job.
 /// - A ``MailCause`` says whose quota an email counts against. A ``MailAdmission`` holds the email until there is room.
 ///
 /// An operation commits a job with its change, and does not wait for any message. That job writes the notification and
@@ -68,7 +68,7 @@ package protocol NotificationProvider: Capability {
     /// Completes an email of one of ``templates`` before each attempt to send it. Returns nil to drop the email.
     static func mailContent(for mail: MailContext) async throws -> MailContent?
 
-    /// Called once when an email with a ``MailTracking`` bounces, is blocked or fails.
+    /// Called when the latest email with a ``MailTracking`` bounces, is blocked or fails.
     ///
     /// - Parameter reason: The mail server's reply, if any. It may quote the address.
     static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws

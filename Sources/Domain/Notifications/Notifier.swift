@@ -12,9 +12,10 @@ package import KVStore
 /// A handler with many messages reads ``keys(of:)`` together with its own keys, and passes the entries to
 /// ``recipients(_:_:_:of:_:)``, so that a batch shares those reads.
 ///
-/// Any user can enter a stranger's address or number. Until it is confirmed, it gets only a few messages a day, apart
-/// from confirmations, password resets and receipts for money paid. The inbox still lists the messages that were not
-/// sent. An email that its recipient did not ask for also counts against its sender's quota: see ``MailCause``.
+/// Any user can enter a stranger's address or number. Until it is confirmed, it gets only a few messages a day.
+/// Confirmations, password resets and receipts for money paid are exempt from that limit, and so is a guest's email
+/// with the cause ``MailCause/recipient``. The inbox still lists the messages that were not sent. An email that its
+/// recipient did not ask for also counts against its sender's quota: see ``MailCause``.
 package final class Notifier: Sendable {
     package let settings: NotificationSettings
 
@@ -34,7 +35,8 @@ package final class Notifier: Sendable {
         /// False if the template does not declare the cause's exemption. The notifier then throws.
         let isCauseAllowed: Bool
         let tracking: MailTracking?
-        /// Whether the email is stored without its job. The caller must then call `Transaction.releaseMail(_:due:)`.
+        /// Whether a transactional email that needs no ``MailAdmission`` is stored without its job. The caller must
+        /// then use ``Notifier/prepare(_:_:_:)``, and pass each held email to `Transaction.releaseMail(_:due:)`.
         package var holdsMail = false
         /// Whether the notification goes only to channels other than email.
         package var omitsMail = false

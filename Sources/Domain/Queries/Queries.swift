@@ -4,7 +4,8 @@ package import DomainCore
 package import DomainDonors
 package import KVStore
 
-/// Whose data a query reads, and the values of its parameters.
+/// Whose data a query reads, and the values of its parameters. The period selects rows only where the query itself
+/// refers to `:from` or `:to`.
 package struct QueryScope: Hashable, Sendable {
     package var organization: OrganizationID
     /// The value of `:from`, or nil for the beginning of time.
@@ -81,14 +82,16 @@ package struct Queries: Sendable {
         )
     }
 
-    /// Runs `work`, which reads for a waiting caller, within the same limits as ``run(_:_:by:)``.
+    /// Runs `work`, which reads for a waiting caller, as one of the concurrent queries that ``QueryAdmission`` allows.
+    /// It applies no time limit.
     package func admitted<Result>(_ user: UserID, _ work: () async throws -> Result) async throws -> Result {
         try admission.enter(user)
         defer { admission.leave(user) }
         return try await work()
     }
 
-    /// Runs a query at the current time, within ``QueryLimits/interactive`` and ``interactiveTimeout``.
+    /// Runs a query for a manager or an owner at the current time, within ``QueryLimits/interactive`` and
+    /// ``interactiveTimeout``.
     ///
     /// - Throws: ``DomainError`` `forbidden`, also for an organization that does not exist, or `invalid`;
     ///   ``QueryError``; ``QueryLimitError``; or ``TransactionError``.

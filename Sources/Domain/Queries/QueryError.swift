@@ -47,7 +47,8 @@ package enum QueryLimitError: String, Error, Hashable, Sendable, CaseIterable {
 package struct QueryLimits: Hashable, Sendable {
     /// The maximum number of rows of the result.
     package var rows: Int
-    /// The maximum number of groups, and of rows to sort.
+    /// The maximum number of groups, of values in aggregates with `distinct`, and of rows before `order by` or
+    /// `offset`.
     package var groups: Int
     /// The maximum number of entries that one scan returns.
     package var scanEntries = 2_000

@@ -55,7 +55,8 @@ extension QueryValue {
     var isNull: Bool { if case .null = self { true } else { false } }
 
     /// Returns a negative number, zero or a positive number if this value sorts before, with or after another of its
-    /// type. Text sorts by code points, money by minor units, and null last.
+    /// type. Text sorts by code points, money by minor units, and null last. `order by` first applies its
+    /// ``TextOrder``.
     func compare(to other: QueryValue) -> Int {
         switch (self, other) {
         case (.null, .null): return 0

@@ -7,6 +7,7 @@ package struct QueryWarning: Hashable, Sendable {
         case impossibleValue = "impossible-value"
         /// The query compares a time with a date, which means 00:00 and not the whole day.
         case dateIsMidnight = "date-is-midnight"
+        /// A period was chosen, but the query refers to none of the chosen bounds.
         case periodIgnored = "period-ignored"
     }
 

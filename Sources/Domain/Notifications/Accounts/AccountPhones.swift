@@ -64,7 +64,8 @@ package struct AccountPhones: Sendable {
         }
     }
 
-    /// Sets or removes a number in the transaction that stores the preferences.
+    /// Sets or removes a number in the transaction that stores the preferences. A new number is sent a code, unless a
+    /// limit on codes is used up or the site sends no text messages.
     func set(
         _ phone: String?,
         in preferences: inout NoticePreferences,

@@ -3,7 +3,8 @@ package import DomainCore
 package import KVStore
 
 extension Transaction {
-    /// Notifies every owner of an organization after the commit. Requires ``FeatureLevel/realMoney``.
+    /// Notifies an organization's owners after the commit, apart from blocked ones and those in `notified`. Requires
+    /// ``FeatureLevel/realMoney``.
     ///
     /// - Parameter facts: They must not hold a user's name, which erasure would not find in other users' inboxes.
     package func notifyOwners(

@@ -68,7 +68,8 @@ struct PasswordResetGranted: Job {
         }
     }
 
-    /// Returns the one address that gets a user's reset links, or nil if there is no such user.
+    /// Returns the one address that gets a user's reset links, or nil if there is no such user. After a change of
+    /// address without the password, it is the former address for as long as the change can be undone.
     static func resetAddress(of user: UserID, at now: Instant, _ view: some RecordView) async throws -> String? {
         guard let current = try await view.user(user)?.profile.email else { return nil }
         return try await FormerAddresses.read(of: user, view).resetEntry(at: now)?.address ?? current
@@ -135,6 +136,7 @@ extension ResetByAddressRequested {
 
     static func handler() -> JobHandler {
         JobHandler.commit(ResetByAddressRequested.self) { job, run in
+            // On a large site, the result is nil until the index of addresses is complete.
             guard let listed = try await AddressIndex.users(with: job.address, run.snapshot) else {
                 return { txn in
                     var next = job

@@ -17,6 +17,8 @@ extension RoleChanged {
         }
     }
 
+    /// Warns the owners of a promotion or of the end of an ownership. Of any other loss of a role, only the member is
+    /// told, and only if they had accepted it and somebody else made the change.
     private func announce(to witnesses: [UserID], revision: UInt64, at now: Instant, in txn: Transaction) async throws {
         guard let name = try await txn.organization(organization)?.name else { return }
         let topic = NoticeSubject("organization", organization.rawValue)

@@ -3,8 +3,8 @@ import DomainCore
 import KVStore
 
 extension SecurityChange {
-    /// Notifies the organization's owners or, for a change to the site, the admins. The actor is notified too, because
-    /// somebody else may have used their password.
+    /// Notifies the organization's owners or, for a change to the site, the admins. An actor who is among them is not
+    /// left out, because somebody else may have used their password.
     static func handler() -> JobHandler {
         JobHandler.commit(SecurityChange.self) { job, run in
             guard let id = job.entry.organization else { return try await job.notifyAdmins(run) }

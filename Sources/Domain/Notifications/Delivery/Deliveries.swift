@@ -1,7 +1,7 @@
 public import DomainCore
 import KVStore
 
-/// The delivery log for managers and administrators.
+/// The log of all deliveries. It checks no permissions: admins' routes call it, and ``Webhooks`` does for managers.
 public struct Deliveries: Sendable {
     private let services: Services
 
@@ -62,7 +62,8 @@ public struct Deliveries: Sendable {
 
     private static func number(_ cursor: [UInt8]) -> UInt64 { cursor.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } }
 
-    /// Sends a delivery again.
+    /// Sends a delivered, failed or dead delivery again. If `webhook` is set, a delivery to any other target is not
+    /// found.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `illegal-transition`), or ``TransactionError``.
     public func redeliver(_ id: DeliveryID, of webhook: WebhookID? = nil) async throws -> Delivery {

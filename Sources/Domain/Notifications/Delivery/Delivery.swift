@@ -56,7 +56,7 @@ public struct Delivery: Record, Hashable {
         case sending = 2
         /// The peer accepted it.
         case delivered = 3
-        /// The peer rejected it permanently.
+        /// The peer rejected it permanently, it bounced, or it was no longer to be sent, as after an opt-out.
         case failed = 4
         /// The delivery was given up after three days of retries, or while it waited for its sender's quota.
         case dead = 5

@@ -17,7 +17,7 @@ struct DeliveryJob<Lane: DeliveryLane>: Job {
     /// The circuit breaker key. Deliveries with the same key are deferred together while it is unresponsive.
     var destination: UInt64 { circuit ?? webhook?.rawValue ?? UInt64(Lane.kind.rawValue) }
 
-    /// Nil for a webhook or a browser, which has a circuit of its own that every failure counts against.
+    /// Nil for a webhook or a browser, which has a circuit of its own that every temporary failure counts against.
     var provider: DeliveryProvider? {
         if Lane.mailPriority != nil { return .mail }
         switch destination {

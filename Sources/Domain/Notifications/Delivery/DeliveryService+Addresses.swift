@@ -2,7 +2,7 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// Sends email to addresses without an account.
+/// Sends each ``AddressMail``, unless its address has bounced or has opted out of it.
 extension DeliveryService {
     func addressHandler<Lane: DeliveryLane>(_ lane: Lane.Type) -> JobHandler {
         let destination = UInt64(Lane.kind.rawValue)

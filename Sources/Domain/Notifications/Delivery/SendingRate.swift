@@ -12,9 +12,9 @@ enum MailPriority: Int, Sendable {
 
 /// A token bucket whose rate adapts to a mail server's throttling.
 ///
-/// There is no limit until the server throttles. The rate then starts at what the server took in the last second, falls
-/// with each second that has a refusal, and rises ever faster without one. So nodes share a server's rate without
-/// coordination, as TCP connections share a link.
+/// Only the operator's limit, if any, applies until the server throttles. The rate then starts at what the server took
+/// in the last second, falls with each second that has a refusal, and rises ever faster without one. So nodes share a
+/// server's rate without coordination, as TCP connections share a link.
 ///
 /// A higher priority may overdraw the bucket further. Lower ones wait until that is paid back.
 struct SendingRate {

@@ -83,7 +83,7 @@ public struct Inbox: Sendable {
         return Page(items: items, places: places, next: nil)
     }
 
-    /// Renders a notification as unread.
+    /// Renders a notification as unread. Returns nil if the inbox does not list it, or its template is unknown.
     package func item(_ notification: Notification, in language: Language) async throws -> Item? {
         try await item(notification, language, ReadMarks(), services.database.snapshot())
     }
@@ -132,7 +132,7 @@ public struct Inbox: Sendable {
         return (notification.subject, templates[notification.notice]?.name ?? "")
     }
 
-    /// Returns a user's notifications since `cursor`. Render them with ``item(_:_:)``.
+    /// Returns a user's notifications since `cursor`. Render them with ``item(_:in:)``.
     ///
     /// - Throws: ``TransactionError`` `snapshotTooOld` if the cursor is older than about an hour.
     public func news(of user: UserID, after cursor: Timestamp, wait: Duration) async throws -> ChangeBatch<Notification>
@@ -231,7 +231,7 @@ public struct Inbox: Sendable {
         return Preferences(chosen: committed.value.0, isBounced: committed.value.1, version: committed.timestamp)
     }
 
-    /// Turns off email for the recipient and topic in an unsubscribe token. Idempotent.
+    /// Stops the email that an unsubscribe token names: a topic, or one sender's, for a user or an address. Idempotent.
     ///
     /// - Throws: ``DomainError`` `not-found` if the token is invalid, or ``TransactionError``.
     public func unsubscribe(_ token: String) async throws {

@@ -6,8 +6,9 @@ public struct NoticePreferences: Record, Hashable {
     public internal(set) var language: Language = .english
     /// The phone number for text messages, if any.
     public internal(set) var phone: String?
+    /// Nil without a number, and for a number that was stored below feature level 3.
     var phoneStatus: AddressStatus?
-    /// Whether the number has opted out at the provider. It gets only codes until it is confirmed again.
+    /// Whether the number has opted out at the provider. It gets only codes until it is confirmed again or replaced.
     package internal(set) var hasStoppedTexts = false
     /// The address to which email is suppressed because it bounced, if any.
     var bouncedAddress: String?
@@ -30,7 +31,7 @@ public struct NoticePreferences: Record, Hashable {
         return topic.isAlwaysMailed ? channels.union([.email]) : channels
     }
 
-    /// Returns whether email to an address is suppressed.
+    /// Returns whether email to an address, other than password resets, is suppressed.
     public func isBounced(_ address: String) -> Bool { bouncedAddress == address }
 
     package var isPhoneConfirmed: Bool { phoneStatus == .confirmed }

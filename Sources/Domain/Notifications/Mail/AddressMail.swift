@@ -2,7 +2,8 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// An email to an address that belongs to no account, such as a meeting's guest. Needs level 3.
+/// An email to an address, such as that of a meeting's guest. If a user has the same address, as donors who get an
+/// organizer's message may, their preferences do not apply. Needs feature level 3.
 ///
 /// It has no notification and no delivery record. Its job holds all of it, so the address is gone once it is sent.
 package struct AddressMail: Record {
@@ -122,7 +123,7 @@ extension Transaction {
 }
 
 extension Notifier {
-    /// Prepares emails to addresses without an account, and returns their writes.
+    /// Prepares emails to addresses, and returns their writes.
     package func notify(_ mails: [AddressMail], _ group: JobGroup) async throws -> JobChanges {
         for mail in mails where !mail.isCauseAllowed {
             throw UndeclaredExemption(notice: mail.notice, cause: mail.cause)

@@ -25,9 +25,10 @@ public struct Bounces: Sendable {
 
     /// Processes an email that was sent to the cluster. Idempotent.
     ///
-    /// - Returns: True if it is a valid bounce, in which case email to the user is suppressed until the mark is
-    ///   cleared or the address changes. False for any other email. A failure other than an unknown mailbox
-    ///   changes only the fate of a tracked email. Also true for a valid complaint, which stops optional email.
+    /// - Returns: True if it is a valid bounce, in which case email to the user, except password resets, is suppressed
+    ///   until the mark is cleared or the address changes. The mark of an address without an account expires after 30
+    ///   days. False for any other email. A failure other than an unknown mailbox changes only the fate of a tracked
+    ///   email. Also true for a valid complaint, which stops optional email.
     /// - Throws: ``TransactionError``.
     public func take(_ mail: [UInt8]) async throws -> Bool {
         guard let report = BounceReport(mail) else { return false }

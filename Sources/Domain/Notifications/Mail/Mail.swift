@@ -2,8 +2,8 @@ import DomainCore
 
 /// An email with plain text and HTML versions of one text (RFC 5322, RFC 2045 to 2047).
 ///
-/// The message is identical in every attempt except for `Gala-Repeat` and its ``MailContent``. Values are encoded, so
-/// they cannot inject a header or a tag.
+/// Every attempt has the same `Message-ID` and `Date`, but renders the text and the ``MailContent`` anew. Values are
+/// encoded, so they cannot inject a header or a tag.
 struct Mail: Sendable {
     let id: DeliveryID
     let from: NotificationSettings.Sender

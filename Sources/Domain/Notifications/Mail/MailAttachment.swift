@@ -50,7 +50,8 @@ package struct MailDocument: Hashable, Sendable {
     }
 }
 
-/// Renders a document. If it returns nil, the email goes without it. If it throws, the email is retried.
+/// Renders a document. If it returns nil, the email goes without it. If it throws, the email is retried, and goes
+/// without the document from the fifth attempt on.
 package typealias MailPrinter = @Sendable (MailDocument, MailContext) async throws -> MailAttachment?
 
 /// The printer for all kinds of documents. By default it renders none.

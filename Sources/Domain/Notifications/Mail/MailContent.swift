@@ -49,8 +49,8 @@ package struct MailContent: Sendable {
     package var attachments: [MailAttachment] = []
     /// Documents to render and attach.
     package var documents: [MailDocument] = []
-    /// The organization whose letterhead the email gets, unless its subject has a ``NoticeOrigin``. By default, the
-    /// site's.
+    /// The organization whose letterhead the email gets, unless it goes to a user and its subject has a
+    /// ``NoticeOrigin``. By default, the site's.
     package var organization: OrganizationID?
     package var greeting = Greeting.standard
     /// Replaces the template's label for the button. See ``Notice/action(en:de:es:fr:)``.

@@ -27,7 +27,8 @@ package struct MailDiagnostics: Sendable {
     @Boxed var settings: NotificationSettings
     let outside: any OutboundTransport
 
-    /// An email that was last tried longer ago has lost its job to `galactl jobs drop`. Retries are six hours apart.
+    /// An email that was last tried longer ago has lost its job to `galactl jobs drop`. The pause between retries grows
+    /// to about six hours.
     private static let maxTimeSinceAttempt = Duration.days(1)
 
     /// Reads a sample of the waiting email, in two round trips.

@@ -39,7 +39,8 @@ struct MailboxStatus: Record, Hashable {
 }
 
 extension Transaction {
-    /// Suppresses optional email on a topic to an address without an account.
+    /// Records an opt-out of an address. `topic` is a value of ``MailboxStatus/stoppedTopics``, so it may name a
+    /// sender.
     func optOut(mailbox fingerprint: UInt64, of topic: UInt64) async throws {
         let key = MailboxStatus.key(fingerprint)
         var status = try await record(MailboxStatus.self, at: key)?.record ?? MailboxStatus()
@@ -48,7 +49,7 @@ extension Transaction {
         put(status, at: key)
     }
 
-    /// Suppresses all email to an address without an account, for ``MailboxStatus/bouncePeriod``.
+    /// Suppresses every ``AddressMail`` to an address for ``MailboxStatus/bouncePeriod``.
     func markBounced(address fingerprint: UInt64, at now: Instant) async throws {
         let key = MailboxStatus.key(fingerprint)
         var status = try await record(MailboxStatus.self, at: key)?.record ?? MailboxStatus()

@@ -51,7 +51,7 @@ struct MailAdmitter: Sendable {
         if try await allowances[0].isUsedUp(at: now, txn) { try await notifySender(of: job, tier, at: now, txn) }
     }
 
-    /// Notifies staff once a day that their organization's email is waiting for their own quota.
+    /// Tells the sender, at most once a day, that email which they sent for an organization is waiting for their quota.
     private func notifySender(
         of job: MailAdmission,
         _ tier: Quotas.Tier,
@@ -81,6 +81,7 @@ struct MailAdmitter: Sendable {
         return Candidate(mailbox: Notifier.Mailbox(of: user), tracking: delivery.tracking, delivery: delivery)
     }
 
+    /// Returns the limits that must all have room. The first is the sender's daily quota.
     private func allowances(
         of user: UserID,
         _ tier: Quotas.Tier,

@@ -4,7 +4,8 @@ package import DomainCore
 ///
 /// A cause that names no user is an exemption from the sender's quota, and its template must declare it.
 package enum MailCause: Hashable, Sendable {
-    /// A user caused the email, and its recipient did not ask for it. Beyond the user's quota, the email is delayed.
+    /// A user caused the email, and its recipient did not ask for it. Beyond the user's quota, the email is delayed,
+    /// and given up after a week.
     case account(UserID, for: OrganizationID? = nil)
     /// A user withdraws an earlier email with the same ``MailTracking``. The first ``MailStatus/cancellationsPerMail``
     /// cancellations of an email that has gone out are free.
@@ -15,12 +16,13 @@ package enum MailCause: Hashable, Sendable {
     case recipient
     /// An admin or a support agent of the site.
     case staff
-    /// Anybody who types the address. It counts against the address's limit even for a guest.
+    /// Anybody who types the address. It counts against the daily limit of an unconfirmed address, even for a guest. A
+    /// password reset does not.
     case visitor
-    /// A payment by card, or a refund of one. Never withheld.
+    /// A payment by card, or a refund of one. No quota or daily limit withholds the email.
     case cardPayment
     /// A payment from the recipient's wallet, or a refund of one. Such money can go round for free, so the email counts
-    /// against their own quota until their address is confirmed.
+    /// against their own quota until their address is confirmed. Beyond that quota, it is dropped.
     case walletPayment
 
     /// Returns the cause of a receipt. The receipt for a free ticket does not count as a payment.

@@ -144,7 +144,7 @@ public struct Notice: Sendable {
 
 /// A category of notifications. Users choose the channels for each topic.
 public enum Topic: UInt64, Hashable, Sendable, CaseIterable {
-    /// Sign-in and account security, and warnings to owners and admins.
+    /// Sign-in and account security, incidents, and the end of a role. A new manager or owner belongs to ``events``.
     case account = 1
     /// Payments and purchases.
     case receipts = 2

@@ -2,7 +2,8 @@ package import DomainAccounts
 public import DomainCore
 public import KVStore
 
-/// Manages the webhooks of organizations. Requires a manager or an owner.
+/// Manages the webhooks of organizations. Requires a manager or an owner. The security policy may also require a recent
+/// login to add or change a webhook, but not to disable or delete one.
 public struct Webhooks: Sendable {
     /// The maximum number of webhooks per organization.
     public static let limit = 20

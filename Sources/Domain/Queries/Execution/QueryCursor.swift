@@ -5,7 +5,7 @@ import KVStore
 package struct QueryCursor: Record, Hashable {
     /// The number of rows returned.
     package internal(set) var rows = 0
-    /// Stays at the start for a query that groups or sorts, which must read the whole table again.
+    /// Stays at the start for a query that groups, sorts or has an offset, which must read the whole table again.
     var position = TablePosition()
     /// A resumed run skips rows by their number, so it must sort like the node that began it.
     var textOrder = TextOrder.codePoints

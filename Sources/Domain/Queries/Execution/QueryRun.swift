@@ -16,8 +16,9 @@ package struct QueryBatch: Sendable {
 
 /// One execution of a query at one snapshot, in steps of bounded work.
 ///
-/// A query that neither groups nor sorts holds one batch in memory, and resumes where its cursor points. Other queries
-/// first collect the whole table. They resume by collecting it again and skipping the rows that were returned.
+/// A query without grouping, `distinct`, `order by` or `offset` holds one batch in memory, and resumes where its cursor
+/// points. Other queries first collect the whole table. They resume by collecting it again and skipping the rows that
+/// were returned.
 package struct QueryRun: Sendable {
     package let formatter: QueryFormatter
     /// The sum of the movements before the period, as far as this run has read their times and amounts.

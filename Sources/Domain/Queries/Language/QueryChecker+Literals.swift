@@ -1,8 +1,8 @@
 import DomainCalendar
 import DomainCore
 
-/// A literal that its column can never equal is normalized if its meaning is certain, and otherwise gets a warning. It
-/// is not refused, because saved queries must keep running.
+/// A literal of the right type that its column can never equal is normalized if its meaning is certain, and otherwise
+/// gets a warning. It is not refused, because saved queries must keep running.
 extension QueryChecker {
     /// Returns a literal as the right side of a comparison with `value`, or nil after an error.
     mutating func literal(

@@ -48,7 +48,7 @@ extension QueryChecker {
         }
     }
 
-    /// As in SQL, a column hides an item of the same name.
+    /// As in SQL, a column hides an item of the same name. Only a sort key that is just a name prefers the item.
     private mutating func name(_ value: QuerySyntax.Value, _ context: Context) -> Resolved? {
         if let field = field(named: value) {
             if [.attendee, .donorId, .reference].contains(field) { plan.isExtended = true }
