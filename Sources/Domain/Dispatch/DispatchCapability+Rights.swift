@@ -76,7 +76,7 @@ extension DispatchCapability: RightsProvider {
     }
 
     /// Cancels a request that is scheduled or assigned, so that nobody plans for it. A running search makes this check
-    /// itself.
+    /// itself, before each offer.
     private static func cancelBookingIfBarred(_ id: DispatchRequestID, in txn: Transaction) async throws {
         var editor = try await DispatchRequestEditor(id, in: txn)
         let request = editor.request

@@ -8,8 +8,8 @@ extension FeatureLevel {
     /// The level that adds reassigned and corrected orders, cash guarantors, further rounds of offers, managers' alerts
     /// and hidden services.
     static let managedOrders: FeatureLevel = 4
-    /// The level from which only a person ends an order, managers can raise a bill, and unanswered doors are recorded.
-    /// It also adds the notifications about those, about callers' orders and about new or delayed bookings.
+    /// The level from which no timer ends an order, managers can raise a bill, and unanswered doors are recorded. It
+    /// also adds the notifications about those, about callers' orders and about new or delayed bookings.
     package static let attendedOrders: FeatureLevel = 8
 }
 
@@ -25,7 +25,7 @@ extension FeatureLevel {
 /// - A ``DispatchOffer`` is made by the ``Matcher`` to a free associate nearby. A ``RequestAssignment`` is made by a
 ///   manager to a chosen associate, possibly days ahead.
 /// - An ``Order`` is one associate's work for one request. Its ``OrderBilling`` holds the ``OrderBill`` and the state
-///   of the payment. A paid order has an ``Invoice``, and its parties can give ``OrderFeedback``.
+///   of the payment. A paid order has an ``Invoice``, and the parties of a closed order can give ``OrderFeedback``.
 ///
 /// An associate is held by at most one offer or order, because each commit that begins or ends one rewrites the
 /// ``Associate`` record. There is no central dispatcher: any node chooses an associate from a snapshot and the

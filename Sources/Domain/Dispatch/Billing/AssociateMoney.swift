@@ -26,7 +26,7 @@ package struct AssociateMoney: Sendable {
     /// Requests a payout and holds its money. Administrators decide on it through ``Payouts``.
     ///
     /// - Returns: The outcome. Refusal: `insufficient-funds`.
-    /// - Throws: ``DomainError`` `not-found` if the caller has never been an associate, or `invalid`; or a store error.
+    /// - Throws: ``DomainError`` `not-found` if the actor has never been an associate, or `invalid`; or a store error.
     package func requestPayout(
         _ money: Money,
         bankAccount: String,
@@ -39,20 +39,20 @@ package struct AssociateMoney: Sendable {
         return try await payouts.requestEarnings(money, to: bankAccount, once: key, answer: answer)
     }
 
-    /// Lists the caller's payouts, newest first.
+    /// Lists the actor's payouts, newest first.
     package func payouts(of actor: Actor, _ page: PageRequest) async throws -> Page<Payout> {
         try await payouts.payouts(ofAssociate: actor.user, page)
     }
 
-    /// Lists the posted changes of the caller's balance, newest first.
+    /// Lists the posted changes of the actor's balance, newest first.
     package func entries(of actor: Actor, _ page: PageRequest) async throws -> Page<AssociateEntry> {
         try await services.database.snapshot().associateEntries(of: actor.user, page)
     }
 
-    /// Repays a debt from the caller's wallet.
+    /// Repays a debt from the actor's wallet.
     ///
     /// - Returns: The outcome. Refusals: `no-debt` if less is owed, `insufficient-funds`.
-    /// - Throws: ``DomainError`` `not-found` if the caller has never been an associate, or `invalid`; or a store error.
+    /// - Throws: ``DomainError`` `not-found` if the actor has never been an associate, or `invalid`; or a store error.
     package func repay(
         _ money: Money,
         by actor: Actor,

@@ -2,8 +2,8 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// A manager's correction of an unpaid order's minutes or price. The price never exceeds the price of the minutes,
-/// which ``Order/maxMinutes(at:hasTrustedSeller:)`` limits.
+/// A manager's correction of an unpaid order's minutes or price, or the bill with which they end an ongoing order. The
+/// price never exceeds the price of the minutes, which ``Order/maxMinutes(at:hasTrustedSeller:)`` limits.
 ///
 /// Its values are absolute, so repeating it changes nothing.
 package struct BillCorrection: Hashable, Sendable {
@@ -114,7 +114,8 @@ extension OrderEditor {
 extension Order {
     /// Returns the most minutes that a manager can bill: those from the arrival to the end, by the cluster's clock.
     ///
-    /// If the arrival is missing or in doubt, the time counts from the acceptance.
+    /// If the arrival is missing or in doubt, the time counts from the acceptance. The estimate is a further limit if
+    /// ``isLimitedToEstimate(hasTrustedSeller:)``.
     package func maxMinutes(at now: Instant, hasTrustedSeller: Bool) -> Int {
         let arrival = doubtsArrival(hasTrustedSeller: hasTrustedSeller) ? nil : arrivedAt
         let elapsed = terms.prices.billedMinutes(from: arrival ?? acceptedAt, to: endedAt ?? now)

@@ -3,7 +3,8 @@ package import DomainNotifications
 package import DomainPayments
 package import KVStore
 
-/// The invoice of a closed order, or the credit note of one of its refunds. It never changes, even by an erasure.
+/// The invoice of an order that closed without a waiver, or the credit note of one of its refunds. It never changes,
+/// even by an erasure.
 package struct Invoice: Record, Hashable {
     package let id: InvoiceID
     package let number: InvoiceNumber
@@ -134,7 +135,8 @@ package struct Invoice: Record, Hashable {
 /// A position in an organization's one sequence of invoices and credit notes, which begins anew each year (UTC).
 ///
 /// The latest number of each year is also stored by itself. Every issuing transaction reads and rewrites it, so they
-/// commit one after the other, and one that aborts leaves no gap.
+/// commit one after the other, and one that aborts leaves no gap. After a restore or a recovery, ``NumberSeries`` skips
+/// ahead.
 package struct InvoiceNumber: Record, Hashable, CustomStringConvertible {
     package let year: Int
     /// Counts from 1.

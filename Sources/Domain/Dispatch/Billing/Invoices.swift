@@ -2,10 +2,10 @@ package import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// An invoice as one caller sees it.
+/// An invoice as one reader sees it.
 package struct InvoiceView: Hashable, Sendable {
     package let invoice: Invoice
-    /// Whether the caller may see the commission and the earnings.
+    /// Whether the reader may see the commission and the earnings.
     package let showsEarnings: Bool
 
     package init(_ invoice: Invoice, showsEarnings: Bool) {

@@ -33,8 +33,8 @@ extension RecordView {
 extension OrderEditor {
     /// Ends an order whose work has not started, if an overdue step may hide work that is worth more than the fee.
     ///
-    /// - Parameter fee: The cancellation fee that is due if no work was done. The manager can bill it instead of minutes.
-    /// - Returns: Whether the order has ended. The caller must then cancel its request.
+    /// - Parameter fee: The cancellation fee that is due if no work was done. A manager can bill it instead of minutes.
+    /// - Returns: Whether the order has ended. Its request must then be cancelled separately.
     mutating func interrupt(fee: OrderBill?, by actor: UserID?) async throws -> Bool {
         guard order.endsOnlyByHand, order.needsCode,
             try await txn.mayHideWork(order, worthMoreThan: fee?.gross ?? 0, at: now)

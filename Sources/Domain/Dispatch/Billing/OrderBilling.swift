@@ -20,7 +20,7 @@ package struct OrderBilling: Record, Hashable {
     package internal(set) var credited: OrderBill
     /// The part of the bill that chargebacks currently reverse.
     package internal(set) var chargedBack: OrderBill
-    /// The gross to which a manager has corrected the bill.
+    /// The upper limit of the gross: the price that a manager has set, or 0 while an interrupted order awaits one.
     package internal(set) var correctedPrice: Int64?
     package internal(set) var correctionReason: String?
     /// The manager who made the latest correction. Nil for one below feature level 8.
@@ -78,7 +78,7 @@ package struct OrderBilling: Record, Hashable {
 package struct OrderPayment: Record, Hashable {
     package let method: Method
     package internal(set) var status: Status
-    /// When the attempt began.
+    /// When the attempt began, or when it succeeded or its cash was denied.
     package let at: Instant
     /// The card payment.
     package internal(set) var id: PaymentID?

@@ -61,7 +61,8 @@ extension OrderEditor {
     /// Reverses the part of the bill that a refund returns, and issues its credit note. If the seller is the site's own
     /// charity, it also voids the open payouts that the associate's balance no longer covers.
     ///
-    /// - Returns: The transfers to the requester's wallet or card. The caller posts them, or holds them for the gateway.
+    /// - Returns: The transfers to the requester's wallet or card. ``Refunds`` posts them, or holds them for the
+    ///   gateway.
     mutating func credit(_ refund: Refund, by actor: UserID?) async throws -> [Transfer] {
         let rest = order.bill - order.billing.credited
         guard let id = order.billing.invoice, let invoice = try await txn.invoice(id), refund.money.amount <= rest.total

@@ -6,7 +6,7 @@ import KVStore
 extension OrderEditor {
     /// Closes the order as paid in cash.
     ///
-    /// - Throws: `cash-disputed` if the associate has denied the cash and may not withdraw that.
+    /// - Throws: `cash-disputed` if the cash is disputed, and the associate may not withdraw the denial.
     mutating func confirmCash(tip: Int64?, by user: UserID, as role: Order.Role) async throws {
         order.billing.bill.tip = tip ?? order.bill.tip
         if role == .manager {

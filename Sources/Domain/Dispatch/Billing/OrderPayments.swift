@@ -103,8 +103,9 @@ package struct OrderPayments: Sendable {
         }
     }
 
-    /// Records whether cash was received. For the associate or a manager; once the associate has denied it, only for a
-    /// manager, whose denial leaves the order to be paid anew. The user who confirms owes the commission and tax.
+    /// Records whether cash was received. For the associate, or a manager who is not the requester. The user who
+    /// confirms owes the commission and tax. A first denial disputes the cash. Then only a manager can confirm it, or
+    /// deny it again, which leaves the order to be paid anew.
     ///
     /// With a trusted seller (the site's own charity), the associate always owes them, and may withdraw their denial by
     /// confirming.

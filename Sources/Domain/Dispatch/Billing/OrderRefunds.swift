@@ -8,7 +8,7 @@ import KVStore
 package struct OrderRefund: Hashable, Sendable {
     package let refund: Refund
     package let creditNote: Invoice
-    /// Whether the caller may see the commission and the earnings.
+    /// Whether the reader may see the commission and the earnings.
     package let showsEarnings: Bool
 }
 
@@ -73,7 +73,7 @@ package struct OrderRefunds: Sendable {
         return Page(items: items, places: notes.places, next: notes.next)
     }
 
-    /// Returns a refund of an order with its credit note. The caller checks permissions.
+    /// Returns a refund of an order with its credit note. Checks no access.
     package func withCreditNote(_ refund: Refund) async throws -> OrderRefund {
         try await Self.withCreditNote(refund, context.services.database.snapshot())
     }

@@ -106,7 +106,7 @@ package struct DispatchBoards: Sendable {
         package let isAvoided: Bool
     }
 
-    /// Returns how each associate suits a request. The caller has read both as a manager.
+    /// Returns how each associate suits a request. Checks no access: both must have been read as a manager.
     package func candidates(_ associates: [EngagedAssociate], for request: DispatchRequest) async throws -> [Candidate]
     {
         let snapshot = try await context.services.database.snapshot()

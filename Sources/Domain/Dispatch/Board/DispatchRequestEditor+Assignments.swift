@@ -4,7 +4,7 @@ import KVStore
 
 /// The life cycle of a ``RequestAssignment``. Each step also writes the associate's record, which wakes their feed.
 extension DispatchRequestEditor {
-    /// Replaces the open offer or assignment, if there is one. The caller has checked the associate.
+    /// Replaces the open offer or assignment, if there is one. ``Assignments`` has checked the associate.
     mutating func assign(to user: UserID, by manager: UserID) async throws {
         if request.status == .noAssociate {
             try await reopen()

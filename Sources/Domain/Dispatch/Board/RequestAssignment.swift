@@ -13,8 +13,9 @@ extension FeatureLevel {
 ///        │                     │
 ///        └─────────────────────┴── declined, expired, withdrawn, revoked ──▶ the automatic search
 ///
-/// Unlike a ``DispatchOffer``, it needs neither a shift nor a position, and leaves the associate free for other work.
-/// While it exists, its request makes no automatic offers.
+/// Unlike a ``DispatchOffer``, it needs neither a shift nor a position, and leaves the associate free for other work,
+/// except that an accepted one prevents automatic offers that overlap its ``WorkPeriod``. While it exists, its request
+/// makes no automatic offers.
 package struct RequestAssignment: Record, Hashable {
     package let associate: UserID
     package let answerBy: Instant

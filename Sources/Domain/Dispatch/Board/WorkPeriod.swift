@@ -1,10 +1,10 @@
 import DomainCore
 import KVStore
 
-/// The time that an associate needs for the journey to a place and for the work there.
+/// The time that an associate needs for the journey to a place, taken to be 30 minutes, and for the work there.
 ///
 /// The automatic search skips an associate who has accepted a booking whose period overlaps that of the request. A
-/// manager is only warned, and may overlap bookings on purpose.
+/// manager is only warned, about their own organization's bookings, and may overlap bookings on purpose.
 struct WorkPeriod {
     /// The length of work for which the requester has given no estimate.
     private static let assumedMinutes = 60

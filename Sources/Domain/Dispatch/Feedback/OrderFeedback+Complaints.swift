@@ -1,7 +1,8 @@
 import DomainCore
 import KVStore
 
-/// A *complaint* is a rating of 1 or 2. The rated party cannot read it, so that its author need not fear revenge.
+/// A *complaint* is a rating of 1 or 2. The rated party cannot read it, so that its author need not fear revenge. A
+/// rated party who also manages the organization is the exception.
 extension OrderFeedback {
     private static let complaints = 1...2
 

@@ -39,7 +39,7 @@ package struct SocialPost: Record, Hashable {
 
     package enum Status: UInt8, Hashable, Sendable, CaseIterable {
         case matched = 1
-        /// The post names no order, and waits for an admin.
+        /// The post names no existing order, and waits for an admin.
         case quarantined = 2
 
         package var name: String { "\(self)" }

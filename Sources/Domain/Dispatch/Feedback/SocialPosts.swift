@@ -6,7 +6,7 @@ import KVStore
 package struct SocialPosts: Sendable {
     let services: Services
 
-    /// Stores a post whose sender the caller has authenticated. A repeated post changes nothing.
+    /// Stores a post whose sender the route has authenticated. A repeated post changes nothing.
     ///
     /// - Throws: `upgrade-not-finished`, or a store error.
     package func receive(_ content: SocialPost.Content) async throws -> SocialPost {

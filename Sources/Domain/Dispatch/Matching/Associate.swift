@@ -70,7 +70,8 @@ package struct Engagement: Record, Hashable {
     /// Names of zones, or nil for all.
     package let zones: [String]?
     package let createdAt: Instant
-    /// Whether the user has consented to the engagement. A user who is only invited still gets offers.
+    /// Whether the user has consented to the engagement. A user who is only invited still gets automatic offers, but no
+    /// assignments.
     var isAccepted = false
     /// The manager whose email quota is charged until the user accepts. Nil for an engagement from below level 4.
     var invitedBy: UserID?

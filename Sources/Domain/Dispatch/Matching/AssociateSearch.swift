@@ -3,7 +3,8 @@ import DomainPositions
 import KVStore
 import Synchronization  // impure: a briefly held lock around a hint, which only shortens scans
 
-/// A searching request's entry in the ``SearchQueue``. It has all that choosing an associate depends on.
+/// A searching request's entry in the ``SearchQueue``. It has all that choosing an associate depends on, except for the
+/// time of the work.
 struct AssociateSearch: Record, Hashable {
     let request: UInt64
     let createdAt: Instant
@@ -21,7 +22,7 @@ struct AssociateSearch: Record, Hashable {
     let skipped: [UserID]
     /// See ``DispatchRequest/missed``.
     private(set) var missed: [UserID] = []
-    /// The expected duration of a search that has no request. It is not stored.
+    /// The expected length of the work, for a search that has no request. It is not stored.
     private(set) var minutes: Int?
     var unknownFields = UnknownFields()
 

@@ -65,9 +65,11 @@ package struct Associates: Sendable {
         }.value
     }
 
-    /// Ends an engagement, if there is one. The organization's offer, assignments and ongoing order are withdrawn.
+    /// Ends an engagement, if there is one. The organization's offer, assignments and ongoing order end with it. Work
+    /// that has started is billed.
     ///
-    /// - Parameter caller: A manager, or the associate, whom the organization then cannot engage again.
+    /// - Parameter caller: A manager, or the associate. An associate who leaves cannot be engaged by that organization
+    ///   again until they allow it.
     /// - Throws: `not-found`, or a store error.
     package func dismiss(_ user: UserID, from organization: OrganizationID, by caller: UserID) async throws {
         let request = try await services.database.transact { txn in
@@ -154,7 +156,8 @@ package struct Associates: Sendable {
 
     // MARK: Shifts
 
-    /// Begins or ends a shift. Ending it declines an open offer, and an order goes on.
+    /// Begins or ends a shift. Ending it declines an open offer, but an order goes on. Beginning it accepts the user's
+    /// engagement, if they have only one.
     ///
     /// - Throws: `not-found` if the user is not an associate, or a store error.
     package func setShift(online isOnline: Bool, of user: UserID) async throws -> AssociateStatus {
@@ -177,7 +180,7 @@ package struct Associates: Sendable {
         if isOnline { await matcher.follow(associate: user) }
         if let declined { await matcher.follow(request: declined) }
         do { return try await status(of: user) } catch is TransactionError {
-            // Any other store error would tell the caller that the request had no effect.
+            // Any other store error would tell the associate that the request had no effect.
             throw TransactionError.unknown
         }
     }
@@ -226,6 +229,7 @@ package struct Associates: Sendable {
 /// An associate, as the managers of one organization see them.
 package struct EngagedAssociate: Sendable {
     package let engagement: Engagement
+    /// False while the associate is only invited, even if they are on shift.
     package let isOnline: Bool
     /// Whether the associate is online and this node has a current position of them.
     package let isReachable: Bool

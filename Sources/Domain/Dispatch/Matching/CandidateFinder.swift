@@ -59,8 +59,8 @@ struct CandidateFinder {
     /// Keeps an associate from being found again.
     mutating func take(_ user: UserID) { taken.insert(user) }
 
-    /// Returns the associate to ask next: by distance band, rating, time without an order, and id. If all have been
-    /// asked, those who let their offer expire take turns.
+    /// Returns the associate to ask next: by distance band, rating, time without an order, and id. If no available
+    /// associate is left unasked, those who let their offer expire take turns.
     mutating func best(for search: AssociateSearch) async throws -> Candidate? {
         var walk = walk(for: search)
         while let band = try await nextBand(of: &walk, search.firstRound) {

@@ -17,7 +17,8 @@ package struct DispatchOffers: Sendable {
         try await Self.find(id, to: user, services.database.snapshot())
     }
 
-    /// Accepts an offer, and creates its order in the same commit.
+    /// Accepts an offer, and creates its order in the same commit. It also accepts the user's engagement with that
+    /// organization.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `illegal-transition`), or a store error.
     package func accept(

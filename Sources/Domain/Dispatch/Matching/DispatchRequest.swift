@@ -18,8 +18,8 @@ package struct DispatchRequestID: HomedIdentifier {
 /// the request to waiting. If nobody has accepted by ``searchUntil``, the search ends as `no-associate`, which only a
 /// manager's assignment reopens.
 ///
-/// The transaction that accepts an offer also creates the ``Order``. If that associate cancels or does not come, the
-/// request searches again without them, so one request can have several orders in turn.
+/// The transaction that accepts an offer also creates the ``Order``. If that associate cancels or loses the order, for
+/// example to a reassignment, the request searches again without them, so one request can have several orders in turn.
 ///
 /// The ``terms`` are copied from the service when the request is made, so later changes of prices do not affect it. A
 /// promo code is reserved in ``billing``, and is returned if the request is cancelled or finds no associate.
@@ -40,11 +40,12 @@ package struct DispatchRequest: Record, Hashable {
     /// The number of offers made, in all searches.
     package internal(set) var offers = 0
     package internal(set) var openOffer: OpenOffer?
-    /// The associates who have had an offer in this search.
+    /// The associates who have had an offer in this search, or have declined its assignment.
     var asked: [UserID] = []
-    /// The associates in ``asked`` whose latest offer expired, oldest first. They are asked again if nobody is left.
+    /// The associates in ``asked`` whose latest offer expired, oldest first. They are asked again if nobody else is
+    /// available.
     var missed: [UserID] = []
-    /// The associates who accepted, and then cancelled or did not come. No later search asks them.
+    /// The associates who accepted, and then cancelled or lost the order. No later search asks them.
     var excluded: [UserID] = []
     /// The associates whom this search skips, because of a complaint about an earlier order of the requester.
     var avoided: [UserID] = []
@@ -52,7 +53,7 @@ package struct DispatchRequest: Record, Hashable {
     package internal(set) var order: OrderID?
     var revision: UInt64 = 0
     package internal(set) var assignment: RequestAssignment?
-    /// The associate who declined the latest assignment, let it expire or withdrew from it.
+    /// The associate whose assignment ended without an order, unless a manager took it back.
     package internal(set) var droppedBy: UserID?
     /// Whether the search lasts at least until the work should start. The flag is stored because the timer and the
     /// queue entry derive from ``searchUntil``, and a node of feature level 6 wrote them without this rule.

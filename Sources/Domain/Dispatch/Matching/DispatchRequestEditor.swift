@@ -15,7 +15,7 @@ struct DispatchRequestEditor {
     /// When the ``MatchingPass`` for a request that begins to wait is due.
     enum NextPass {
         case now
-        /// The caller looks for an associate after the commit. The job only matters if that fails or finds nobody.
+        /// The operation looks for an associate after the commit. The job only matters if that fails or finds nobody.
         case fallback
     }
 
@@ -77,7 +77,7 @@ struct DispatchRequestEditor {
         announce(.unserved)
     }
 
-    /// Cancels the request. The caller cancels its order, if it has one.
+    /// Cancels the request. Its order, if it has one, must be ended separately.
     mutating func cancel(by actor: UserID? = nil) async throws {
         try take(.cancel)
         announce(.requestCancelled, by: actor)
@@ -126,7 +126,7 @@ struct DispatchRequestEditor {
         return offer
     }
 
-    /// Accepts the open offer. The caller creates the order in the same transaction.
+    /// Accepts the open offer. The order must be created in the same transaction.
     mutating func accept(as order: OrderID) async throws {
         try take(.accept)
         request.order = order
@@ -202,7 +202,8 @@ extension Transaction {
         try await wakeAssignments(of: found)
     }
 
-    /// Begins a new search for a matched request whose associate has cancelled or has not come.
+    /// Begins a new search for a matched request whose associate has cancelled or has lost the order. The request of an
+    /// erased requester is cancelled instead.
     package func searchAgain(_ request: DispatchRequestID, without user: UserID, at now: Instant) async throws {
         var editor = try await DispatchRequestEditor(request, notBefore: now, in: self)
         guard editor.request.status == .matched else { return }

@@ -104,11 +104,11 @@ package struct DispatchRequests: Sendable {
         return DispatchRequest(id, by: user, terms, details, billing, requiredSkills: skills, at: now)
     }
 
-    /// Cancels a request with its offer or order. Repeating it changes nothing. A manager can also cancel work that
-    /// has started, which is then not billed.
+    /// Cancels a request with its offer or order. Repeating it changes nothing. The requester's own cancellation may
+    /// cost a fee. A manager who is not the requester can also cancel work that has started, which is then not billed.
     ///
-    /// - Throws: ``DomainError`` (`not-found`; `illegal-transition` once the work has started or the search has ended),
-    ///   or a store error.
+    /// - Throws: ``DomainError`` (`not-found`; `illegal-transition` once the order has ended or, for the requester, has
+    ///   started, and for an unserved request), or a store error.
     package func cancel(
         _ id: DispatchRequestID,
         by user: UserID,

@@ -49,7 +49,8 @@ extension DispatchServices {
         return Page(items: first.map(\.0), places: first.map(\.1), next: found.next)
     }
 
-    /// Hides a service and ends its orders and bookings, or shows it again. Repeating it changes nothing.
+    /// Hides a service, or shows it again. After hiding, a rights sweep ends its orders and bookings. Repeating it
+    /// changes nothing.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or a store error.
     package func setHidden(_ isHidden: Bool, _ id: DispatchServiceID, by actor: Actor) async throws -> DispatchService {

@@ -4,7 +4,7 @@ package import DomainCore
 package import DomainPositions
 package import KVStore
 
-/// The services of organizations. Anyone may read them, and managers write them.
+/// The services of organizations. Managers write them, and anyone may read those that are not hidden.
 package struct DispatchServices: Sendable {
     private let matcher: Matcher
     var services: Services { matcher.services }
@@ -88,8 +88,8 @@ package struct DispatchServices: Sendable {
         try await Self.find(id, in: organization, services.database.snapshot())
     }
 
-    /// Lists an organization's services, oldest first. The list of an unknown organization is empty, so that it does
-    /// not reveal which users exist.
+    /// Lists an organization's services, oldest first, including hidden ones. Checks no access. The list of an unknown
+    /// organization is empty, so that it does not reveal which users exist.
     package func list(
         of organization: OrganizationID,
         _ page: PageRequest
@@ -123,7 +123,7 @@ package struct DispatchServices: Sendable {
         return page.next != nil
     }
 
-    /// Lists the services that have a zone around a place, oldest first. Reserves nothing.
+    /// Lists the services that take requests and have a zone around a place, oldest first. Reserves nothing.
     package func nearby(
         _ place: GeoPoint,
         minutes: Int?,

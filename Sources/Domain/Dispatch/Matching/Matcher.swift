@@ -194,7 +194,8 @@ struct MatchingRound {
         while pairs.count < limit, let search = try await oldestRequest(for: user) { try await serve(search) }
     }
 
-    /// Considers the oldest page of the queue, because a caller is waiting. The next pass serves all pages.
+    /// Considers the oldest page of the queue, because the operation's client is waiting. The next pass serves all
+    /// pages.
     private mutating func oldestRequest(for user: UserID) async throws -> AssociateSearch? {
         if waiting == nil { waiting = try await queue.waiting(in: finder.snapshot, after: nil).0 }
         for search in waiting ?? [] where !settled.contains(search.request) {

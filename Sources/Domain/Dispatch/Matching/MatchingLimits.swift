@@ -23,7 +23,7 @@ package enum MatchingLimits {
     static let answerTime = Duration.minutes(10)...Duration.days(1)
     /// How long after the start an accepted assignment waits for an associate who is on another order.
     static let busyTimeout = Duration.minutes(30)
-    /// A request whose start and timer were missed by this much, in an outage or before a restore, gets no associate.
+    /// A request whose start and timer were missed by this much, in an outage or before a restore, ends as unserved.
     static let maxTimerDelay = Duration.hours(1)
     /// How long after its search an unserved request can be assigned.
     static let reopeningTime = Duration.days(1)

@@ -13,7 +13,7 @@ package struct ServiceTerms: Record, Hashable {
     package var maximumMinutes = 480
     /// Associates who are farther from the place get no offer.
     package var searchMeters = 10_000
-    /// How long a search for an associate lasts.
+    /// How long a search for an associate lasts. A booking's search lasts at least until the booked start.
     package var searchSeconds = 600
     /// How long an associate has to answer an offer.
     package var offerSeconds = 45

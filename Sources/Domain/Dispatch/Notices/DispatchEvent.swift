@@ -43,6 +43,7 @@ struct DispatchEvent: Job {
         case late = 33
         case overrun = 34
         case cashContested = 35
+        /// The reminder of an unpaid bill is due, a day after ``Order/paymentDueAt``.
         case overdue = 36
         case complaint = 37
         case notStarted = 38
@@ -70,7 +71,7 @@ struct DispatchEvent: Job {
     var order: OrderID?
     var offer: DispatchOfferID?
     var associate: UserID?
-    /// Nil for a timer, an erasure or the payment gateway.
+    /// The user who caused the event, if one is recorded. They get only notices with the option `includesActor`.
     var actor: UserID?
     var change: OrderHistoryEntry?
     var reversal: OrderReversal?

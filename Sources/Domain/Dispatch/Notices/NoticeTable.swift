@@ -4,8 +4,8 @@ import KVStore
 
 /// Maps each event of dispatch to its recipients and their notices.
 ///
-/// Each ending and each movement of money reaches every party who did not cause it. A caller has no account, so
-/// the managers are told when their order ends. Payments sends the notices that all sales share: the payer's about a
+/// Each ending and each movement of money reaches every party who did not cause it. A caller has no account, so the
+/// managers are told when a caller's order ends. Payments sends the notices that all sales share: the payer's about a
 /// refund or a declined card, and those about payouts and settled debts.
 enum NoticeTable {
     private typealias Row = NoticeRow

@@ -5,9 +5,9 @@ import KVStore
 /// How much a reader of an order or its invoice learns about the client. An associate sees only what they still need.
 enum ClientDisclosure {
     case everything
-    /// The work is over, so the place, address, recipient, skills and note are hidden.
+    /// The associate has been released from the order, so the place, address, recipient, skills and note are hidden.
     case name
-    /// The associate no longer works for the organization.
+    /// The order has ended, and the associate no longer works for the organization.
     case nothing
 
     static let withheldName = "[withheld]"

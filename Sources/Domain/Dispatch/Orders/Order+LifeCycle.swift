@@ -7,7 +7,8 @@ package import DomainCore
 ///     cancelled
 ///
 /// A missing step proves nothing, because a phone may have no signal. An order therefore waits until a person ends it,
-/// and its managers are alerted when a step is overdue. They can bill it from any status before `unpaid`.
+/// and its managers are alerted when a step is overdue. They can bill, reassign or cancel it in any status before
+/// `unpaid`, which the diagram leaves out.
 extension Order {
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
         case accepted = 1
@@ -47,10 +48,11 @@ extension Order {
         case arrived = 2
         case started = 3
         case stopped = 4
-        /// The associate cancelled.
+        /// The associate cancelled or left the organization. The request searches again.
         case cancelled = 5
         /// The associate was not there an hour after ``Order/arriveBy``. Only below feature level 8.
         case expired = 6
+        /// The request was cancelled without a fee, or a reported no-show earned none.
         case requestCancelled = 7
         case requestCancelledWithFee = 8
         case noShow = 9
@@ -143,8 +145,9 @@ extension Order {
         return isDue ? terms.prices.feeBill : nil
     }
 
-    /// What the order's one ``deadlineTimer`` does next, and when. Nil for a debt, once the order is archived, and
-    /// while it waits for a person to end it.
+    /// What the order's one ``deadlineTimer`` does next, and when. Nil while the order waits for a person to end it,
+    /// between the release of its associate and its payment, and once it is archived. The reminder of a debt is
+    /// separate: see ``remindAt``.
     var timer: (event: Event, due: Instant)? {
         if endsOnlyByHand, endedAt == nil { return nil }
         let next: (event: Event, due: Instant?) =

@@ -18,7 +18,7 @@ package struct Order: Record, Hashable {
     package let terms: RequestTerms
     package internal(set) var details: RequestDetails
     package internal(set) var billing: OrderBilling
-    /// Four digits that the associate does not see. They prove that the associate has met the requester.
+    /// Four digits that the requester tells the associate, to prove that they have met. See ``OrderView/code``.
     package internal(set) var code: String
     package let acceptedAt: Instant
     package internal(set) var status = Status.accepted
@@ -36,13 +36,14 @@ package struct Order: Record, Hashable {
     package internal(set) var closedAt: Instant?
     /// The billed minutes. Nil unless work was done and has ended.
     package internal(set) var minutes: Int?
-    /// Whether the bill is the cancellation fee.
+    /// Whether the bill is the cancellation fee, which a no-show also costs. While the order ``awaitsMinutes``, it
+    /// means that a manager may bill the fee.
     package internal(set) var isFeeDue = false
     package internal(set) var isArchived = false
     /// Nil unless the order has been a debt at feature level 7 or above.
     var reminder: Reminder?
-    /// Whether only a person can end the order. It is stored, because nodes of every feature level must derive the
-    /// same ``timer`` from a record.
+    /// Whether the order has no timer that would end it. It is stored, because nodes of every feature level must derive
+    /// the same ``timer`` from a record.
     var endsOnlyByHand = false
     /// Set if the associate has reported that nobody was at the place.
     package internal(set) var unansweredDoor: UnansweredDoor?
@@ -140,7 +141,7 @@ package struct OrderHistoryEntry: Record, Hashable {
     package let event: Order.Event
     /// The status afterwards.
     package let status: Order.Status
-    /// Nil for a timer or the payment gateway.
+    /// Nil if no user took the step: a timer, the payment gateway, a rights sweep, or the closing of a bill of 0.
     package let actor: UserID?
     package let at: Instant
     package var unknownFields = UnknownFields()

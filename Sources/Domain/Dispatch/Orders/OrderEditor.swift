@@ -35,7 +35,7 @@ package struct OrderEditor {
 
     /// Applies an event.
     ///
-    /// - Parameter actor: Nil for a timer or the payment gateway.
+    /// - Parameter actor: Nil if no user took the step.
     /// - Throws: `illegal-transition`.
     package mutating func take(_ event: Order.Event, by actor: UserID?) throws(DomainError) {
         guard let next = Order.status(after: event, from: order.status) else {

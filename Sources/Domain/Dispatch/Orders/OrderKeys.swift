@@ -98,7 +98,7 @@ extension Order {
 
 struct OrderEntry: Record, Hashable {
     let id: OrderID
-    /// Only in the index of unpaid orders.
+    /// Only in the index of unpaid orders. Nil there while the order awaits its minutes, so that it is never overdue.
     let paymentDueAt: Instant?
     var unknownFields = UnknownFields()
 

@@ -2,6 +2,7 @@ package import DomainCore
 
 /// A step that a party or a manager takes in an order's life cycle. Payments are not steps: see ``OrderPayments``.
 package enum OrderStep: Hashable, Sendable {
+    /// Without a code, the associate needs a current position at the place.
     case arrive(code: String?)
     case start(code: String)
     case stop

@@ -5,6 +5,7 @@ package import KVStore
 
 /// An order as one user sees it.
 package struct OrderView: Hashable, Sendable {
+    /// Its `code` is not redacted. Show only the view's own ``code``.
     package var order: Order
     package let role: Order.Role
     package let requester: OrderParty
@@ -55,9 +56,9 @@ package struct OrderParty: Hashable, Sendable {
 }
 
 extension RecordView {
-    /// Returns an order and the caller's role in it.
+    /// Returns an order and the actor's role in it.
     ///
-    /// - Throws: `not-found`, also if the caller is neither a party nor a manager; or a store error.
+    /// - Throws: `not-found`, also if the actor is neither a party nor a manager; or a store error.
     package func order(
         _ id: OrderID,
         for actor: Actor,

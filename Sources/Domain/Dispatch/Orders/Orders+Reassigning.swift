@@ -26,8 +26,9 @@ extension Orders {
 }
 
 extension OrderEditor {
-    /// Ends an ongoing order that its associate may no longer work on. Work that has started is stopped and billed.
-    /// If the start is overdue, a manager must state the minutes. Otherwise the request searches again.
+    /// Ends an ongoing order that its associate may no longer work on. Work that has started is stopped and billed. If
+    /// the associate has arrived and an overdue start may hide work, the request is cancelled and a manager must state
+    /// the minutes. Otherwise the request searches again.
     static func withdraw(
         _ order: Order,
         by actor: UserID?,

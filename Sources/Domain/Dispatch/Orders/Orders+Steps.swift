@@ -6,8 +6,8 @@ import KVStore
 extension Orders {
     /// Takes a step. Repeating the last one changes nothing.
     ///
-    /// - Parameter tappedAt: The time of a stop according to the caller's device. A requester's is ignored, because
-    ///   they could shorten their own bill with it.
+    /// - Parameter tappedAt: The time of a stop according to the actor's device. A requester's is ignored, because they
+    ///   could shorten their own bill with it.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `wrong-code`, `too-far`,
     ///   `too-early`, `associate-unavailable`, `upgrade-not-finished`), ``TooManyOrderCodes``, or a store error.
     package func take(

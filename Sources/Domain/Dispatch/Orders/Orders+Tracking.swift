@@ -8,7 +8,7 @@ package struct OrderTracking: Sendable {
     package let view: OrderView
     let timestamp: Timestamp
 
-    /// The other party, whose position the caller may see until the order ends.
+    /// The other party. ``Order/sharedPosition(of:_:)`` decides whether their position is shown.
     package var counterpart: UserID { view.role == .requester ? view.order.associate : view.order.requester }
 
     package var isOver: Bool { view.order.endedAt != nil }
@@ -51,7 +51,7 @@ extension Orders {
         return try await read(id, for: actor)
     }
 
-    /// Returns the other party's current position. Nil if there is none, or if the caller may not see it.
+    /// Returns the other party's current position. Nil if there is none, or if the reader may not see it.
     package func position(in tracking: OrderTracking) -> TrackedPosition? {
         guard let place = tracking.view.order.details.place,
             let position = tracking.view.order.sharedPosition(of: tracking.counterpart, positions)

@@ -29,7 +29,7 @@ package struct Orders: Sendable {
         return view
     }
 
-    /// Lists the orders that the caller is a party to, newest first.
+    /// Lists the orders that the actor is a party to, newest first.
     ///
     /// - Parameter list: Nil for all orders that are not archived.
     package func list(_ list: OrderList?, of actor: Actor, _ page: PageRequest) async throws -> Page<OrderView> {
@@ -38,7 +38,7 @@ package struct Orders: Sendable {
 
     /// Lists an organization's orders, newest first.
     ///
-    /// - Throws: `not-found` unless the caller is a manager, or a store error.
+    /// - Throws: `not-found` unless the actor is a manager, or a store error.
     package func list(
         _ list: OrderList?,
         in organization: OrganizationID,
