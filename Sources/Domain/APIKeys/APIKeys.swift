@@ -2,7 +2,8 @@ package import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// Creates, lists, revokes and checks API keys. Admins manage all keys, and managers those of their organization.
+/// Creates, lists, revokes and checks API keys. Admins manage all keys, and managers and owners those of their
+/// organization. An admin can create an organization's key only as one of its managers or owners.
 package struct APIKeys: Sendable {
     /// A new key, and the only copy of its secret.
     package struct Issued: Sendable {
@@ -10,7 +11,7 @@ package struct APIKeys: Sendable {
         package let secret: String
     }
 
-    /// The maximum number of keys of one owner.
+    /// The maximum number of keys of one owner, including expired and suspended ones.
     package static let limit = 100
 
     private let services: Services
@@ -23,7 +24,8 @@ package struct APIKeys: Sendable {
 
     // MARK: Managing
 
-    /// Creates a key. It is not an idempotent request, whose record would have to hold the secret.
+    /// Creates a key. It is not an idempotent request, whose record would have to hold the secret. The scope `backup`
+    /// needs an operator's account, which is an actor without a session.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `too-many-api-keys`, `upgrade-not-finished`, or a store error.
     package func create(_ draft: APIKey.Draft, of owner: APIKey.Owner, _ actor: Actor) async throws -> Issued {
@@ -68,7 +70,8 @@ package struct APIKeys: Sendable {
         return try await snapshot.page(APIKey.lists, under: APIKey.List.creator.of(user.rawValue), page).map(\.record)
     }
 
-    /// Returns whether a user has created a key that would outlive their rights. Requires an admin.
+    /// Returns whether a user has created a key that would outlive their rights, even an expired one. Requires an
+    /// admin.
     package func hasKeys(outliving user: UserID, _ actor: Actor) async throws -> Bool {
         let keys = try await ListCursor { try await list(createdBy: user, $0, actor) }.collect()
         return keys.contains(where: \.outlivesCreator)
@@ -94,7 +97,7 @@ package struct APIKeys: Sendable {
         return revocation
     }
 
-    /// Deletes the keys of deleted namespaces. They open nothing, because a namespace's id is never reused.
+    /// Deletes up to ``limit`` keys of deleted namespaces. They open nothing, because a namespace's id is never reused.
     ///
     /// - Parameter existing: Returns the ids of all namespaces. It is called after the keys are read.
     package func removeOrphans(existing: () async throws -> Set<UInt64>) async throws {
@@ -164,7 +167,8 @@ package struct APIKeys: Sendable {
     /// Whether a key can be used, apart from its expiry.
     package enum Standing: Sendable {
         case valid, revoked
-        /// The creator of an organization's key is blocked or erased, or has since left it or reset their password.
+        /// The creator of an organization's key is blocked or erased, or has left it since, even if they have rejoined.
+        /// Under strict staff logins, a key is also suspended once its creator's account counts as taken over.
         case suspended
     }
 
@@ -210,7 +214,8 @@ extension RecordView {
         try await record(APIKey.self, at: APIKey.key(id))?.record
     }
 
-    /// Returns whether an organization's key is from before its creator's password reset, or an earlier membership.
+    /// Returns whether an organization's key is from an earlier membership of its creator, or from before an action
+    /// that treats their account as taken over. Only strict staff logins record such actions.
     fileprivate func hasEnded(_ key: APIKey) async throws(TransactionError) -> Bool {
         guard let organization = key.organization else { return false }
         if let end = try await credentials(of: key.creator)?.keysEndedAt, key.createdAt <= end { return true }

@@ -4,9 +4,11 @@ package import KVStore
 /// The cluster's judgement of one destination. Only a verified one names a time that can be restored.
 package struct BackupHealth: Hashable, Sendable {
     package enum State: String, CaseIterable, Sendable {
-        /// A running continuous backup has read back everything that a restore needs.
+        /// A running continuous backup has read back everything that a restore needs. That of an earlier release reads
+        /// nothing back, and counts as verified while it has a recent restorable checkpoint.
         case verified
-        /// Nothing is known to be wrong, but no continuous backup vouches for the destination.
+        /// The destination is neither late nor damaged, but its continuous backup is silent or failing, or has no
+        /// complete or recent read-back.
         case unverified
         /// The destination is too far behind the cluster.
         case late

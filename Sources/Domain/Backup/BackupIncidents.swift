@@ -72,7 +72,8 @@ package actor BackupIncidents {
 
     package init(_ continuousBackups: ContinuousBackups) { self.continuousBackups = continuousBackups }
 
-    /// Raises and resolves incidents. It writes only if something has changed.
+    /// Raises and resolves incidents. It writes only if something has changed, or to refresh an open incident once an
+    /// hour.
     package func review(isCopy: Bool) async throws {
         guard continuousBackups.hasDestinations else { return }
         let snapshot = try await continuousBackups.database.snapshot()

@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// Reads and changes the cluster's configuration. Callers must be administrators.
+/// Reads and changes the cluster's configuration. It checks no roles: its routes and pages admit only administrators.
 ///
 /// A change is one commit: the new ``ConfigurationState``, and a history row and an index entry for each setting that
 /// it changes. `effects` keeps its own record, which earlier releases read, and the same commit writes that too.
@@ -18,7 +18,7 @@ package struct ConfigurationStore: Sendable {
         self.effects = effects
     }
 
-    /// Whether changes are versioned. Until the upgrade is finalized, `effects` is the only setting that can be changed.
+    /// Whether changes are versioned. Below feature level 3, `effects` is the only setting that can be changed.
     package var hasHistory: Bool { services.database.level >= .realMoney }
 
     /// Returns the declaration of a setting.

@@ -1,4 +1,5 @@
-// The settings that a node also takes as options, with the same defaults and rules.
+// The settings that `ConfigurationCapability` provides. Other capabilities declare their own. A node also takes each of
+// them as an option, with the same default and rule, except `effects`.
 
 extension Setting where Value == String {
     /// Nodes read the switch through ``Effects``, which also knows whether the data is a copy.

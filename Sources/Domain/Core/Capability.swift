@@ -2,8 +2,9 @@
 /// subjects.
 ///
 /// A capability is a caseless enum, listed once in `Capabilities.all`. It calls the capabilities below it directly. A
-/// lower capability reaches a higher one only through a protocol of its own that refines this one, for example
-/// `EventObserver`, and finds the conforming types in the list. The API finds routes and pages in the same way.
+/// lower capability calls a higher one only through a protocol of its own that refines this one, for example
+/// `EventObserver`, and finds the conforming types in the list. It can also schedule a job whose handler a higher one
+/// registers. The API finds routes and pages in the same way.
 ///
 /// - A ``Record`` is a stored value. Its key names a ``Table`` and belongs to a ``Home``, one of the 64 shards of the
 ///   key space. Records that change together share a home where possible, so that their commit needs only one

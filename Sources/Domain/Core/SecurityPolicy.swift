@@ -7,15 +7,19 @@ package struct SecurityPolicy: Hashable, Sendable {
     /// Whether `http.trustedProxies` is set, even to an empty list. Until then, all clients may share the address of a
     /// proxy, and a limit on declines per address could block every payer.
     package var knowsClientAddresses = false
-    /// Notifications per day to an unconfirmed address or phone number, apart from those that are always sent.
+    /// Notifications per day to an unconfirmed address or phone number, apart from those that are always sent or count
+    /// against a user's own quota.
     package var unconfirmedPerDay = 10
     /// Whether the API refuses common passwords. The pages always do.
     @Adjustable package var refusesCommonPasswords = false
-    /// Whether admins need a second factor to sign in and to approve payouts.
+    /// Whether a session has the admin role only if it has passed a second factor. An admin without one can still sign
+    /// in, without that role.
     package var requiresAdminSecondFactor = false
-    /// Whether sensitive actions need a recent login, new rights wait a day, and sessions of staff end after a day.
+    /// Whether sensitive actions need a recent login, a new second factor or role waits a day before it can redirect
+    /// money, and sessions of staff end after a day. See `StaffLogins`.
     package var hasStrictStaffLogins = false
-    /// Whether only approved organizers appear on the start page and in its search.
+    /// Whether only approved organizers appear on the start page and in its search. Only their dispatch services can
+    /// then be listed and requested.
     @Adjustable package var listsApprovedOnly = false
     /// Whether `/metrics` requires an admin's token or an API key with the scope `metrics`.
     package var metricsRequireToken = false

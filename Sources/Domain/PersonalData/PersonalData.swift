@@ -4,12 +4,12 @@ import KVStore
 
 /// Exports and erases the data of a user.
 ///
-/// This type knows no capability's tables. Each capability is a `PersonalDataProvider`, and lists the parts that export
-/// or erase its own data.
+/// This type checks no roles, and knows no capability's tables. Each capability is a `PersonalDataProvider`, and lists
+/// the parts that export or erase its own data.
 ///
 /// An ``Export`` reads all sections from one snapshot, a page at a time, and is not stored. A user's own export
 /// includes their *guest users*, which hold what was done under their confirmed addresses without an account. An
-/// admin's export omits those and the user's anonymous donations.
+/// admin's export omits those, the user's anonymous donations and the rows that would reveal them.
 ///
 /// An erasure is too large for one transaction. Its progress is stored in an `Erasure`:
 ///
@@ -85,6 +85,7 @@ package struct PersonalData: Sendable {
         }
     }
 
+    /// - Parameter reader: Any reader other than `user` gets an admin's export, which the security log records.
     /// - Throws: `not-found`, or a store error.
     package func export(of user: UserID, for reader: UserID) async throws -> Export {
         let snapshot = try await services.database.snapshot()
@@ -113,7 +114,8 @@ package struct PersonalData: Sendable {
     ///
     /// - Parameter passwordHash: The hash that the user's password was checked against. Nil if an admin or a guest
     ///   user makes the request.
-    /// - Returns: The revocation of the user's tokens, which the node should apply immediately.
+    /// - Returns: The revocation of the user's tokens, which the node should apply immediately. Nil if the user was
+    ///   already erased.
     /// - Throws: `not-found`, `upgrade-not-finished` below feature level 3, `unauthenticated` if the password has
     ///   changed, a conflict that a capability reports, or a store error.
     package func beginErasure(

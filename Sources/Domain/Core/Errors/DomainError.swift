@@ -1,4 +1,5 @@
-/// The reason a service rejected a request. The request had no effect.
+/// The reason a service rejected a request. The request had no effect, except that a declined card payment stays on
+/// record.
 ///
 /// Services also pass on ``TransactionError`` from the store, whose `unknown` case means that the outcome is not known.
 public struct DomainError: Error, Hashable, Sendable {

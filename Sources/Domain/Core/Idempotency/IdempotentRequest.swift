@@ -1,6 +1,7 @@
 package import KVStore
 
-/// Runs a request at most once, however often it is sent, and returns the same result each time.
+/// Runs a request at most once, however often it is sent, and returns the same result each time. This holds while its
+/// record exists: ``RequestGarbageCollector`` deletes that 48 hours after the result at the earliest.
 ///
 ///     ┌─ one commit ──────────────┐
 ///     │ the effect                │   A duplicate's insert collides with the record, so its whole
@@ -10,8 +11,9 @@ package import KVStore
 /// The effect and the record are atomic. The record is only read after a refusal, so the first copy of a request, which
 /// is almost always the only one, needs no read.
 ///
-/// A business rejection is also a result. It is recorded in its own commit before it is returned. Otherwise a delayed
-/// duplicate could succeed after the caller had been told that the request failed.
+/// A business rejection, which is a ``DomainError`` of the kind `conflict` or `declined`, is also a result. It is
+/// recorded in its own commit before it is returned. Otherwise a delayed duplicate could succeed after the caller had
+/// been told that the request failed.
 package struct IdempotentRequest {
     /// The maximum number of attempts with an unknown outcome before `unknown` is thrown. Also the maximum number of
     /// retries after a transient refusal.

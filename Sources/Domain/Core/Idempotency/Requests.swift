@@ -16,7 +16,8 @@ public struct Requests: Sendable {
         case paying(PaymentID)
         /// The request is in progress. Its refund holds the current state.
         case refunding(RefundID)
-        /// There is no record: the request has not taken effect so far.
+        /// There is no record: the request has not taken effect so far, or its record has expired. See
+        /// ``RequestGarbageCollector/kept``.
         case absent
     }
 

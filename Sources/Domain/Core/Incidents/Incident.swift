@@ -1,8 +1,10 @@
 package import KVStore
 
-/// A problem that only the operator can remove. `galactl doctor` and the console show it, and admins are notified.
+/// A problem that needs the operator or an admin, such as a late backup or a dispute's deadline. `galactl doctor` and
+/// the console show it, and admins are notified.
 ///
-/// An incident is open until it is resolved, or until it has not been raised again for its kind's lifetime.
+/// An incident is open until it is resolved, or until its deadline. Without a deadline, it closes when it has not been
+/// raised again for its kind's lifetime.
 package struct Incident: Record, Hashable {
     /// What all incidents with one cause share: the severity, the title and the remedy.
     package struct Kind: Hashable, Sendable {
@@ -49,7 +51,7 @@ package struct Incident: Record, Hashable {
     package fileprivate(set) var since: Instant
     /// The time at which the incident closes unless it is raised again.
     package fileprivate(set) var until: Instant
-    /// The time by which the operator must act. It replaces the kind's lifetime.
+    /// The time by which somebody must act. It replaces the kind's lifetime.
     package let deadline: Instant?
     package fileprivate(set) var notifiedAt: Instant?
     package var unknownFields = UnknownFields()

@@ -8,7 +8,8 @@ extension FeatureLevel {
 /// A period whose writes may be missing, although they have had effects outside the cluster, such as emails and
 /// charges.
 package struct DataGap: Record, Hashable {
-    /// The time of the backup if ``isExact``. Otherwise the earliest write that is known to be lost, or ``until``.
+    /// If ``isExact``, the time of the restored backup or of a disk image's last backup checkpoint. Otherwise the
+    /// earliest write that is known to be lost, or ``until``.
     package private(set) var since: Instant
     /// When the cluster went on with the remaining data.
     package let until: Instant
@@ -55,7 +56,8 @@ package struct DataGap: Record, Hashable {
 /// The gaps in the history of this data. A backup keeps them.
 ///
 /// A restore and a recovery from a lost majority each record one. A node that was started from an old disk image does
-/// not know that it lacks data, so a charge at the gateway that has no stored payment records a gap too.
+/// not know that it lacks data, so a gap is also recorded when the continuous backup has later data, or when a charge
+/// at the gateway has no stored payment.
 package struct DataGaps: Record, Hashable {
     fileprivate static let key = DomainKey(.settings, in: Bucket(0)).appending("gaps")
     private static let maxCount = 32

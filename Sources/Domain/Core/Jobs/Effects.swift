@@ -6,11 +6,13 @@ extension Table {
 }
 
 /// A stored operator switch that controls whether call jobs (see ``JobHandler``) run. They send emails, text and push
-/// messages and webhook requests, and call the payment gateway. Imports and reports also run as call jobs.
+/// messages and webhook requests, and call the payment gateway. Imports and reports also run as call jobs. The switch
+/// does not stop the gateway calls that a user's request makes itself.
 ///
 /// A cluster that runs on a copy of the data must not contact users, because the original may still be running or may
 /// already have done so. The switch therefore records the cluster it was set for. In a cluster with a different
-/// `cluster.id`, all calls are held until an operator releases them. Held jobs wait and are not lost.
+/// `cluster.id`, all call jobs are held until an admin or an operator sets the switch to `run`. Held jobs wait and are
+/// not lost.
 public struct Effects: Sendable {
     private let services: Services
     private let cluster: String
@@ -165,8 +167,8 @@ public struct Effects: Sendable {
         }
     }
 
-    /// Holds calls, unless the switch has been set since this node's last recovery from the loss of a majority. The data
-    /// then counts as a copy, because the lost nodes may have run jobs that look due again. Also begins the
+    /// Holds calls, unless the switch has been set since this node's last recovery from the loss of a majority. The
+    /// data then counts as a copy, because the lost nodes may have run jobs that look due again. Also begins the
     /// ``RecoveryHold``.
     package func holdAfterRecovery() async throws {
         _ = try await services.database.transact { txn in

@@ -1,7 +1,7 @@
 /// Follow-up work that is committed atomically with the change that causes it.
 ///
-/// A job that is due now acts as an outbox entry, and one that is due later as a timer. A job holds ids instead of
-/// content, so that it acts on the state at the time it runs. A ``JobHandler`` runs it.
+/// A job that is due now acts as an outbox entry, and one that is due later as a timer. A job usually holds ids instead
+/// of content, so that it acts on the state at the time it runs. A ``JobHandler`` runs it.
 public protocol Job: Record {
     static var kind: JobKind { get }
     /// The id of the entity the job concerns. ``subject`` and ``revision`` distinguish jobs with the same kind, due

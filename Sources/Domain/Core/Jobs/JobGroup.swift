@@ -1,6 +1,7 @@
 package import KVStore
 
-/// The context shared by jobs that run in one batch.
+/// The context shared by jobs that run in one batch. ``spansHomes``, ``isBusy``, ``isRetry`` and ``kinds`` are set only
+/// for ``JobHandler/together(_:_:)``.
 package struct JobGroup: Sendable {
     /// The node's estimate of cluster time.
     package let now: Instant

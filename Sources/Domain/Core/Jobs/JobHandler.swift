@@ -43,7 +43,8 @@ public struct JobHandler: Sendable {
     ///
     /// `plan` reads from ``JobRun/snapshot``, mints ids, and returns the writes. Snapshot reads are not protected
     /// against later changes, so the returned closure must re-read anything that a decision depends on. That closure
-    /// may run several times. Jobs that are due together share a transaction and a snapshot.
+    /// may run several times. Jobs that are due together share a transaction and a snapshot. A job that throws is
+    /// retried with backoff, and is dead after 12 attempts.
     public static func commit<J: Job>(
         _ type: J.Type = J.self,
         _ plan: @escaping @Sendable (J, JobRun) async throws -> JobChanges
@@ -54,8 +55,9 @@ public struct JobHandler: Sendable {
 
     /// Returns a handler for jobs that change records and are much cheaper in batches. See ``commit(_:_:)``.
     ///
-    /// If a batch has just run, these jobs wait briefly for more. `plan` receives all due jobs in order and returns the
-    /// writes for all of them. If it throws or the commit fails, it is called again with fewer jobs.
+    /// If a batch has just run, these jobs wait briefly for more. `plan` receives the batch's jobs of this kind in
+    /// order and returns the writes for all of them. If it throws or the commit fails, it is called again with fewer
+    /// jobs.
     package static func together<J: Job>(
         _ type: J.Type = J.self,
         _ plan: @escaping @Sendable ([J], JobGroup) async throws -> JobChanges
@@ -119,8 +121,8 @@ public struct JobHandler: Sendable {
         }
     }
 
-    /// Returns a handler that names the keys which a job's plan, or a call's two commits, usually read. Those of a whole
-    /// batch are fetched in one round trip.
+    /// Returns a handler that names the keys which a job's plan, or a call's two commits, usually read. Those of a
+    /// whole batch are fetched in one round trip.
     package func reading<J: Job>(_ type: J.Type, _ keys: @escaping @Sendable (J) -> [DomainKey]) -> JobHandler {
         var handler = self
         handler.usualReads = { content in (try? J(encoded: content)).map(keys) ?? [] }

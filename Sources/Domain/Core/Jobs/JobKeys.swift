@@ -16,8 +16,8 @@ extension Table {
 ///     queue        0x10 │ first bucket of the home │ 0x06 │ queue
 ///     queued job   0x10 │ first bucket of the home │ 0x06 │ queue │ number
 ///
-/// The jobs of a home are contiguous, ordered by due time, and in the same partition as their subjects. One reader
-/// therefore finds them all, and scheduling one adds no partition to a commit.
+/// The jobs of a home are contiguous, ordered by due time, and in the same partition as their subjects unless the home
+/// is split. One reader therefore finds them all, and scheduling one usually adds no partition to a commit.
 enum JobKeys {
     static func jobs(at home: Home) -> DomainKey { DomainKey(.jobs, in: home.firstBucket) }
 

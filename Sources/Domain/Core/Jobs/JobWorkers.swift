@@ -222,7 +222,7 @@ public struct JobCounts: Hashable, Sendable {
     public internal(set) var failed = 0
     /// Jobs that were given up.
     public internal(set) var dead = 0
-    /// Commits that completed jobs. Fewer than ``done``, because jobs share commits.
+    /// Commits that completed commit jobs. Several jobs may share one, and those of call jobs are not counted.
     public internal(set) var commits = 0
 }
 

@@ -1,7 +1,7 @@
 /// Makes outbound calls: emails, and HTTP requests to providers and webhook receivers.
 ///
-/// A call runs outside any transaction and may take up to ``OutboundLimits/callSeconds``. It never throws: every outcome
-/// is a ``CallResult``.
+/// A call runs outside any transaction and may take up to ``OutboundLimits/callSeconds``. It never throws: every
+/// outcome is a ``CallResult``.
 public protocol OutboundTransport: Sendable {
     /// Submits one email to the mail server.
     func send(_ mail: OutgoingMail) async -> CallResult
@@ -68,7 +68,8 @@ public struct OutgoingPost: Hashable, Sendable {
     }
 }
 
-/// The result of an outbound call.
+/// The result of an outbound call, or of any other call job. The statuses below are those of email and webhooks; Twilio
+/// and Web Push also treat some other HTTP statuses as permanent.
 public enum CallResult: Hashable, Sendable {
     /// The peer accepted it: SMTP 250 after the data, or HTTP 2xx.
     case done
@@ -78,7 +79,8 @@ public enum CallResult: Hashable, Sendable {
     /// All data was sent but no response arrived, so the outcome is unknown.
     case unanswered(reason: String)
     /// A permanent failure: SMTP 5xx for this email or its recipient, HTTP 410, or a forbidden address. `isRecipient`
-    /// is true if the mail server named the recipient's mailbox as unknown.
+    /// is true if later messages would fail too: the mailbox is unknown, the phone's owner has opted out, or the push
+    /// subscription has ended.
     case refusedForGood(reason: String, isRecipient: Bool = false)
 
     /// The failure reason for the delivery log, or nil on success.

@@ -102,7 +102,7 @@ extension PartitionWorker {
         }
     }
 
-    /// Marks a job as dead before any of its handler's code runs.
+    /// Marks a job as dead, in a commit that runs none of its handler's code. A call's `conclude` is thus skipped.
     func giveUp(_ job: StoredJob, _ reason: String) async {
         var record = job.record
         record.mayHaveHappened = record.mayHaveHappened || record.isClaimed

@@ -1,8 +1,10 @@
 package import KVStore
 
-/// Holds payouts after a recovery from the loss of a majority, which may have torn transactions and created money.
+/// Blocks approving and paying payouts after a recovery from the loss of a majority, which may have torn transactions
+/// and created money.
 ///
-/// The hold ends when a verification of a later timestamp passes, or when an operator releases the effects without one.
+/// The hold ends when a verification of a later timestamp passes, or when an admin or an operator sets ``Effects`` to
+/// `run` without one.
 package struct RecoveryHold: Record, Hashable {
     /// The time of the latest recovery. It is stored for the nodes that join later, which do not know of the recovery.
     private var recoveredAt = Timestamp.zero

@@ -12,9 +12,10 @@
 /// Claims are also lost if a node is killed for another reason. A node runs only one last attempt at a time, so that a
 /// job is not blamed for another job's crash.
 struct Takeover {
-    /// How long jobs that were due before the takeover wait. A supervisor restarts a crashed process within this time.
+    /// How long commit jobs that were due before the takeover wait. A supervisor restarts a crashed process within this
+    /// time.
     static let pause = Duration.seconds(5)
-    /// The time within which all jobs that were due before the takeover have been attempted.
+    /// How long after the takeover those jobs count as suspects, and are claimed before they run.
     static let caution = Duration.seconds(60)
 
     /// The time at which the home's jobs were first loaded.

@@ -1,8 +1,8 @@
 public import KVStore
 
 extension Services {
-    /// The node's estimate of cluster time, without a round trip. It may lag, so use it only to decide when jobs are
-    /// due.
+    /// The node's estimate of cluster time, without a round trip. It may lag or, after a failover, be ahead. It suits
+    /// the due time of a job; a rule that depends on the time uses `Transaction.now()`.
     public var now: Instant { database.estimatedNow.instant }
 }
 
@@ -19,7 +19,8 @@ extension Transaction {
         try insert(JobRecord.encoded(new: job), at: JobIdentity(of: job).key(due: due, at: home).bytes, isNew: isNew)
     }
 
-    /// Cancels a scheduled job. Does nothing if the job has already run.
+    /// Cancels a scheduled job. Does nothing if the job has already run. A job that has been claimed, retried or
+    /// replayed has another due time, so it is not cancelled and may still run.
     ///
     /// - Parameter due: The due time that the job was scheduled with.
     public func cancel(_ job: some Job, at home: Home, due: Instant) {
@@ -54,7 +55,8 @@ struct SerialJobQueue: Record, Hashable {
 }
 
 extension Transaction {
-    /// Schedules a job to run after all jobs that were added to the same serial queue before it.
+    /// Schedules a job to run after all jobs that were added to the same serial queue before it have ended or are dead.
+    /// `due` applies only if the queue is empty.
     ///
     /// This reads the queue's record, so concurrent additions to one queue conflict. Use it for rare events, or from a
     /// job.

@@ -4,8 +4,9 @@ public import KVStore
 ///
 ///     0x10 │ bucket: 2 bytes │ table: 1 or 3 bytes │ part │ part │ …
 ///
-/// All records and histories of an entity share its bucket, whatever their table. They therefore share a partition,
-/// because partitions are never split inside a bucket. Build a key by appending parts:
+/// Most records and histories of an entity share its bucket, whatever their table. They therefore share a partition,
+/// because partitions are never split inside a bucket. A cause also has rows in other homes: see ``PartitionHomes``.
+/// Build a key by appending parts:
 ///
 ///     DomainKey(.payments, in: Bucket(of: event)).appending(event).appendingNewestFirst(transaction)
 ///

@@ -3,12 +3,13 @@
 ///     bucket  15 … 10 │ 9 … 0          id  63 ……………… 6 │ 5 … 0
 ///             home    │                                  │ home
 ///
-/// The home of a user or event is the one that contains its bucket. Ids of transfers, donations and top-ups are minted
-/// for a home, which their low six bits encode. Such a record can be found by its id alone, and shares a home with the
-/// account it concerns. That is the same partition as long as partitions are split between homes.
+/// The home of a user or event is the one that contains its bucket. Some ids, such as those of transfers, donations and
+/// payments, are minted for a home, which their low six bits encode. Such a record can be found by its id alone, and
+/// shares a home with the account it concerns. That is the same partition as long as partitions are split between
+/// homes.
 ///
-/// Where a home is split, a value can be narrowed to a *slice*, one of its sixteenths. A slice stands in for a home as the
-/// place of a cause's funds, of platform accounts and of a job queue. No id encodes it, so records store it.
+/// Where a home is split, a value can be narrowed to a *slice*, one of its sixteenths. A slice stands in for a home as
+/// the place of a cause's funds, of platform accounts and of a job queue. No id encodes it, so records store it.
 ///
 /// The home in an id is public, so it must not be that of an anonymous user. The id of a donation's transfer therefore
 /// encodes the home of the cause, wherever the transfer is stored. See ``Transfer/home``.
@@ -83,7 +84,8 @@ public struct Home: Hashable, Comparable, Sendable {
 extension Bucket {
     /// Returns the bucket at the same offset in another home.
     ///
-    /// In a slice, the lowest bit is flipped. An entity's rows there are thus never those that it has in the whole home.
+    /// In a slice, the lowest bit is flipped. An entity's rows there are thus never those that it has in the whole
+    /// home.
     package func moved(to home: Home) -> Bucket {
         let homeSize = UInt16(Home.bucketCount)
         let sliceSize = UInt16(Home.bucketsPerSlice)

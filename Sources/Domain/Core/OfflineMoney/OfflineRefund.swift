@@ -4,11 +4,13 @@ package struct OfflineRefund: Record, Hashable {
     /// In minor units of the payment's currency.
     package let amount: Int64
     package let recordedAt: Instant
-    /// Whether staff have recorded the refund. False if it comes from an imported file.
+    /// Whether staff have recorded the refund. False if it comes from an imported file. It is unrelated to
+    /// ``isFromHand``.
     package var isByHand = false
     /// Whether the cheque or cash itself went back, and never reached the bank. Belongs to feature level 6.
     package var isFromHand = false
-    /// Whether an order owes the amount again. Otherwise the refund lowers its price. Belongs to feature level 6.
+    /// Whether an order owes the amount again. Otherwise the refund lowers its price. Belongs to feature level 6. An
+    /// order's refund from before that level has a zero ``recordedAt``, and does neither until staff classify it.
     package var isDueAgain = false
     package var unknownFields = UnknownFields()
 

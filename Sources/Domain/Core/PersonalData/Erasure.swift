@@ -9,11 +9,13 @@ package import KVStore
 package struct Erasure: Record, Hashable {
     package let user: UserID
     package let requestedAt: Instant
-    /// The user who has requested the erasure: the erased user, or an admin.
+    /// The user who has requested the erasure: the erased user, the account that has claimed an erased guest user, or
+    /// an admin.
     package let requestedBy: UserID
     /// The user's display name. Kept until the end of the first pass, for the receipts of older donations.
     package private(set) var name: String?
-    /// Kept until the end of the first pass, to find the records that quote the user name.
+    /// Kept until the end of the first pass, to find the records that quote the user name. The user's payouts that were
+    /// not undone keep a copy for good.
     package private(set) var username: String?
     /// The email addresses, in folded form, that the user had confirmed. Kept until the end of the first pass, from
     /// feature level 4.

@@ -3,7 +3,8 @@
 ///     Dr Anna van der Berg OBE      title │ first │ last, with its particles and honours
 ///     BERG, ANNA   BERG A           as banks write it
 ///
-/// No rule fits every name. A reading is therefore never stored: it sorts, suggests and warns.
+/// No rule fits every name. A reading is therefore never stored. It serves to sort names and to compare them, as when
+/// an import suggests a donor or Gift Aid checks that a gift is the declarant's.
 package struct PersonName: Hashable, Sendable {
     package enum Kind: Hashable, Sendable {
         case person

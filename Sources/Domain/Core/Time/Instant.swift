@@ -1,7 +1,7 @@
 /// A point in cluster time, in milliseconds since 1970 UTC without leap seconds, up to the end of the year 9999.
 ///
-/// Instants come from transaction timestamps, never from the local clock. The string form is RFC 3339 in UTC:
-/// `2026-03-01T12:00:00.000Z`.
+/// The domain takes the current instant from transaction timestamps or the node's estimate of them, and never reads the
+/// wall clock. The string form is RFC 3339 in UTC: `2026-03-01T12:00:00.000Z`.
 public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// Milliseconds since 1970.
     public let milliseconds: UInt64

@@ -12,7 +12,7 @@ public struct VerificationReport: Hashable, Sendable {
     public package(set) var breaches: [Breach] = []
     /// The total number of violations.
     public package(set) var breachCount = 0
-    /// Records that an earlier release has left for staff to correct, up to ``breachesLimit``. They do not count as
+    /// Records that staff should correct, such as outdated receipts, up to ``breachesLimit``. They do not count as
     /// violations.
     package private(set) var warnings: [Breach] = []
     package private(set) var warningCount = 0
