@@ -7,31 +7,47 @@ import Testing
 
 /// Changes: response contents.
 @Suite struct ChangeListTests {
-    /// As `b21 a30`; up to 50.
-    private func page(_ writes: String, limit: Int) -> String {
-        let writes = writes.split(separator: " ").map { word in
-            ChangesRequest.Position(
-                timestamp: Timestamp(UInt64(word.dropFirst()) ?? 0),
-                key: Array(word.prefix(1).utf8)
-            )
-        }
+    private func expectPage(
+        of writes: [ChangeList.Write],
+        limit: Int,
+        has expected: [ChangeList.Write],
+        through: Timestamp
+    ) {
         let page = ChangeList(writes: writes[...], through: Timestamp(50)).page(limit: limit)
-        let reported = page.writes.map { "\(String(decoding: $0.key, as: UTF8.self))\($0.timestamp)" }
-        return (reported + ["up to \(page.through)"]).joined(separator: " ")
+        expectEqual(Array(page.writes), expected, "limit \(limit)")
+        expectEqual(page.through, through, "limit \(limit)")
     }
 
-    @Test(arguments: [
-        (1, "a21 b21 up to 21"), (2, "b21 a30 up to 30"), (4, "b21 a30 up to 30"),
-        (5, "b21 a30 c41 d41 e41 up to 50"),
-    ])
-    func aPageHasAtLeastOneWholeCommitAndTheLastWriteOfEachKey(limit: Int, expected: String) {
-        expectEqual(page("a21 b21 a30 c41 d41 e41", limit: limit), expected)
+    @Test func aPageHasAtLeastOneWholeCommitAndTheLastWriteOfEachKey() {
+        let writes: [ChangeList.Write] = [
+            .write("a", at: 21), .write("b", at: 21), .write("a", at: 30), .write("c", at: 41), .write("d", at: 41),
+            .write("e", at: 41),
+        ]
+        expectPage(of: writes, limit: 1, has: [.write("a", at: 21), .write("b", at: 21)], through: 21)
+        for limit in [2, 4] {
+            expectPage(of: writes, limit: limit, has: [.write("b", at: 21), .write("a", at: 30)], through: 30)
+        }
+        expectPage(
+            of: writes,
+            limit: 5,
+            has: [
+                .write("b", at: 21), .write("a", at: 30), .write("c", at: 41), .write("d", at: 41), .write("e", at: 41),
+            ],
+            through: 50
+        )
     }
 
     @Test func writesToOneKeyCountOnceAgainstTheLimit() {
-        expectEqual(page("a1 a2 a3 a4", limit: 1), "a4 up to 50")
-        expectEqual(page("", limit: 1), "up to 50")
+        let writes: [ChangeList.Write] = [
+            .write("a", at: 1), .write("a", at: 2), .write("a", at: 3), .write("a", at: 4),
+        ]
+        expectPage(of: writes, limit: 1, has: [.write("a", at: 4)], through: 50)
+        expectPage(of: [], limit: 1, has: [], through: 50)
     }
+}
+
+extension ChangesRequest.Position {
+    static func write(_ key: String, at timestamp: Timestamp) -> Self { Self(timestamp: timestamp, key: bytes(key)) }
 }
 
 /// Changes: scanning a partition.
@@ -44,19 +60,23 @@ import Testing
         ChangesRequest(range: KeyRange(bytes("a"), bytes("z")), after: Timestamp(after), through: 100, limit: limit)
     }
 
-    private func reported(_ page: ChangesPage) -> [String] {
-        page.entries.map { change in
-            String(decoding: change.key, as: UTF8.self) + "=" + (change.entry?.text ?? "gone@\(change.timestamp)")
-        }
-    }
+    private func reported(_ page: ChangesPage) -> [ReadEntry] { page.entries.map { ReadEntry($0) } }
 
     @Test func deletionsAreReportedAndLaterWritesAreNot() throws {
         try machine.step(once(at: 10, draft(.put("a", "1"), .put("b", "1"), .add("n", 1))))
         try machine.step(once(at: 20, draft(.delete("b"), .delete("never"), .add("n", 1))))
         try machine.step(once(at: 30, draft(.put("c", "1"))))
         try machine.step(once(at: 101, draft(.put("a", "2"), .add("n", 5))))
-        expectEqual(reported(try machine.changes(request(after: 0))), ["a=1@10", "b=gone@20", "n=2@20", "c=1@30"])
-        expectEqual(reported(try machine.changes(request(after: 20))), ["c=1@30"])
+        expectEqual(
+            reported(try machine.changes(request(after: 0))),
+            [
+                ReadEntry(key: "a", value: "1", version: 10),
+                ReadEntry(key: "b", value: nil, version: 20),
+                ReadEntry(key: "n", value: "2", version: 20),
+                ReadEntry(key: "c", value: "1", version: 30),
+            ]
+        )
+        expectEqual(reported(try machine.changes(request(after: 20))), [ReadEntry(key: "c", value: "1", version: 30)])
         expectEqual(reported(try machine.changes(request(after: 30))), [])
     }
 
@@ -72,10 +92,13 @@ import Testing
         request.through = first.through
         request.from = .init(timestamp: 10, key: bytes("b"))
         let second = try machine.changes(request)
-        expectEqual(reported(second), ["c=\(value)@10"])
+        expectEqual(reported(second), [ReadEntry(key: "c", value: value, version: 10)])
         expect(second.isWhole)
         expectEqual(second.through, 10)
-        expectEqual(reported(try machine.changes(self.request(after: 10))), ["b=later@20"])
+        expectEqual(
+            reported(try machine.changes(self.request(after: 10))),
+            [ReadEntry(key: "b", value: "later", version: 20)]
+        )
     }
 
     @Test(arguments: [1, 4, 7])

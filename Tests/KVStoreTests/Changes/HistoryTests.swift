@@ -11,16 +11,13 @@ import Testing
     private static let b = [KeySpace.domain, 0x80, 0x00, 1]
 
     /// Reads all pages up to 100, each as its writes.
-    private func pages(of machine: StateMachine, limit: ScanLimit) throws -> [String] {
+    private func pages(of machine: StateMachine, limit: ScanLimit) throws -> [[ReadEntry]] {
         var request = ChangesRequest(range: KeyRange(bytes("a"), bytes("z")), after: .zero, through: 100, limit: limit)
         request.includesEveryWrite = true
-        var pages: [String] = []
+        var pages: [[ReadEntry]] = []
         while request.after < 100 {
             let page = try machine.changes(request)
-            let writes = page.entries.map {
-                String(decoding: $0.key, as: UTF8.self) + "=" + ($0.entry?.text ?? "gone@\($0.timestamp)")
-            }
-            pages.append(writes.joined(separator: " "))
+            pages.append(page.entries.map { ReadEntry($0) })
             request.from = page.isWhole ? nil : page.entries.last.map { .init(timestamp: $0.timestamp, key: $0.key) }
             (request.after, request.through) = page.isWhole ? (page.through, 100) : (request.after, page.through)
         }
@@ -52,12 +49,24 @@ import Testing
         try machine.step(once(at: 30, draft(.delete("a"))))
         try machine.step(once(at: 40, draft(.put("a", "4"), .delete("b"))))
         try machine.step(once(at: 101, draft(.put("a", "5"))))
-        let commits = ["a=1@10 b=1@10 c=1@10", "a=2@20", "a=gone@30", "a=4@40 b=gone@40"]
+        let commits: [[ReadEntry]] = [
+            [
+                ReadEntry(key: "a", value: "1", version: 10),
+                ReadEntry(key: "b", value: "1", version: 10),
+                ReadEntry(key: "c", value: "1", version: 10),
+            ],
+            [ReadEntry(key: "a", value: "2", version: 20)],
+            [ReadEntry(key: "a", value: nil, version: 30)],
+            [ReadEntry(key: "a", value: "4", version: 40), ReadEntry(key: "b", value: nil, version: 40)],
+        ]
         try expectEqual(pages(of: machine, limit: ScanLimit(entries: 1)), commits)
-        try expectEqual(pages(of: machine, limit: ScanLimit(entries: 3)), [commits[0], "a=2@20 a=gone@30", commits[3]])
-        let all = commits.joined(separator: " ")
+        try expectEqual(
+            pages(of: machine, limit: ScanLimit(entries: 3)),
+            [commits[0], commits[1] + commits[2], commits[3]]
+        )
+        let all = Array(commits.joined())
         try expectEqual(pages(of: machine, limit: ScanLimit()), [all])
-        try expectEqual(pages(of: machine, limit: ScanLimit(bytes: 1)), all.split(separator: " ").map(String.init))
+        try expectEqual(pages(of: machine, limit: ScanLimit(bytes: 1)), all.map { [$0] })
     }
 
     @Test(arguments: EngineKind.allCases)
@@ -70,9 +79,19 @@ import Testing
         ]
         for (timestamp, draft) in zip(UInt64(1)..., drafts) { try machine.step(once(at: timestamp, draft)) }
         try machine.step(once(at: 101, draft(.add("n", 9))))
+        let expected = [
+            ReadEntry(key: "n", value: "5", version: 1),
+            ReadEntry(key: "n", value: "5", version: 2),
+            ReadEntry(key: "n", value: "-2", version: 3),
+            ReadEntry(key: "n", value: nil, version: 4),
+            ReadEntry(key: "n", value: "x", version: 5),
+            ReadEntry(key: "n", value: nil, version: 6),
+            ReadEntry(key: "n", value: "1", version: 7),
+            ReadEntry(key: "n", value: "2", version: 8),
+        ]
         for limit in [1, 2, 100] {
-            let writes = try pages(of: machine, limit: ScanLimit(entries: limit)).joined(separator: " ")
-            expectEqual(writes, "n=5@1 n=5@2 n=-2@3 n=gone@4 n=x@5 n=gone@6 n=1@7 n=2@8")
+            let writes = try pages(of: machine, limit: ScanLimit(entries: limit)).flatMap { $0 }
+            expectEqual(writes, expected)
         }
         withExtendedLifetime(fixture) {}
     }

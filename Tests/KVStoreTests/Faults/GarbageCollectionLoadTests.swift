@@ -111,7 +111,7 @@ import Testing
             batches += 1
         } while machine.facts.sweep != nil && batches < 20
         expectEqual(batches, 5)
-        try expectEqual(machine.at(now - 1, "hot"), "19@\(now - 1)")
+        try expectEqual(machine.at(now - 1, "hot"), ReadValue(value: "19", version: now - 1))
     }
 
     @Test(arguments: [false, true]) func aResumedHistoryEndsWithItsTombstone(isDeletedLate: Bool) throws {

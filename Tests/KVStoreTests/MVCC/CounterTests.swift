@@ -16,25 +16,35 @@ import Testing
             try expectEqual(machine.step(once(at: timestamp, draft(.add("n", delta)))), committed(timestamp))
         }
         try expectNil(machine.at(9, "n"))
-        try expectEqual(machine.at(10, "n"), "1@10")
-        try expectEqual(machine.at(25, "n"), "5@20")
-        try expectEqual(machine.at(30, "n"), "10@30")
-        try expectEqual(machine.last("n"), "12@40")
+        try expectEqual(machine.at(10, "n"), ReadValue(value: "1", version: 10))
+        try expectEqual(machine.at(25, "n"), ReadValue(value: "5", version: 20))
+        try expectEqual(machine.at(30, "n"), ReadValue(value: "10", version: 30))
+        try expectEqual(machine.last("n"), ReadValue(value: "12", version: 40))
         // The same after the counter has been replaced twice.
         try machine.step(once(at: 50, draft(.delete("n"))))
         try machine.step(once(at: 60, draft(.put("n", "x"))))
         try machine.step(once(at: 70, draft(.delete("n"))))
         try machine.step(once(at: 90, draft(.add("n", 7))))
         try machine.step(once(at: 80, draft(.add("n", 1))))
-        let expected: [(UInt64, String?)] = [
-            (9, nil), (10, "1@10"), (29, "5@20"), (39, "10@30"), (40, "12@40"), (49, "12@40"), (50, nil), (60, "x@60"),
-            (70, nil), (79, nil), (80, "1@80"), (90, "8@90"),
+        let expected: [(UInt64, ReadValue?)] = [
+            (9, nil),
+            (10, ReadValue(value: "1", version: 10)),
+            (29, ReadValue(value: "5", version: 20)),
+            (39, ReadValue(value: "10", version: 30)),
+            (40, ReadValue(value: "12", version: 40)),
+            (49, ReadValue(value: "12", version: 40)),
+            (50, nil),
+            (60, ReadValue(value: "x", version: 60)),
+            (70, nil),
+            (79, nil),
+            (80, ReadValue(value: "1", version: 80)),
+            (90, ReadValue(value: "8", version: 90)),
         ]
-        for (timestamp, text) in expected { try expectEqual(machine.at(timestamp, "n"), text, "at \(timestamp)") }
+        for (timestamp, value) in expected { try expectEqual(machine.at(timestamp, "n"), value, "at \(timestamp)") }
         for safePoint: UInt64 in [5, 15, 25, 35, 45, 55, 65, 75, 85, 95] {
             try machine.step(collect(safePoint))
-            for (timestamp, text) in expected where timestamp >= safePoint {
-                try expectEqual(machine.at(timestamp, "n"), text, "at \(timestamp), safe point \(safePoint)")
+            for (timestamp, value) in expected where timestamp >= safePoint {
+                try expectEqual(machine.at(timestamp, "n"), value, "at \(timestamp), safe point \(safePoint)")
             }
         }
     }
@@ -51,7 +61,7 @@ import Testing
         try machine.step(once(at: 40, draft(.add("c", 9))))
         try expectEqual(machine.step(once(at: 25, draft(.add("c", -3, floor: 0)))), needsNewer("c"))
         try expectEqual(machine.step(once(at: 25, draft(.add("c", -1, floor: 0)))), committed(25))
-        try expectEqual(machine.at(30, "c"), "0@30")
+        try expectEqual(machine.at(30, "c"), ReadValue(value: "0", version: 30))
     }
 
     @Test func anAdditionDoesNotBreakTheBoundsOfAdditionsWithLaterTimestamps() throws {
@@ -101,7 +111,7 @@ import Testing
         try machine.step(decide(1, primary: "c", mustEnd: true))
         try expectEqual(machine.step(once(at: 11, draft(.add("c", -1, floor: 0)))), committed(11))
         try expectEqual(machine.step(commit(3, primary: "c", at: 12)), committed(12))
-        try expectEqual(machine.last("c"), "13@12")
+        try expectEqual(machine.last("c"), ReadValue(value: "13", version: 12))
     }
 
     @Test func anAdditionBelowOtherVersionsLeavesCapacityForPendingOnes() throws {
@@ -111,8 +121,8 @@ import Testing
         try expectEqual(machine.step(once(at: 15, draft(.add("c", -3))))?.blocker, "c by 1")
         try expectEqual(machine.step(once(at: 35, draft(.add("c", -3)))), committed(35))
         try expectEqual(machine.step(commit(1, primary: "c", at: 20)), committed(20))
-        try expectEqual(machine.at(20, "c"), "0@20")
-        try expectEqual(machine.last("c"), "7@35")
+        try expectEqual(machine.at(20, "c"), ReadValue(value: "0", version: 20))
+        try expectEqual(machine.last("c"), ReadValue(value: "7", version: 35))
     }
 
     @Test func theSumOfPendingAdditionsNeverOverflows64Bits() throws {
@@ -122,6 +132,6 @@ import Testing
         try expectEqual(machine.step(prepare(4, primary: "c", draft(.add("c", -1))))?.blocker, "c by 3")
         try expectEqual(machine.step(commit(3, primary: "c", at: 10)), committed(10))
         try expectEqual(machine.step(commit(1, primary: "c", at: 20)), committed(20))
-        try expectEqual(machine.last("c"), "-1@20")
+        try expectEqual(machine.last("c"), ReadValue(value: "-1", version: 20))
     }
 }

@@ -12,28 +12,29 @@ import Testing
     init() throws { machine = try open(EngineFixture(.memory).engine) }
 
     /// The result of a leader's scan from b to d.
-    private func scan(at timestamp: UInt64) throws -> [String] {
+    private func scan(at timestamp: UInt64) throws -> [ReadValue] {
         let range = KeyRange(bytes("b"), bytes("d"))
-        return try machine.entries(in: range, at: Timestamp(timestamp), limit: ScanLimit()).entries.map(\.entry.text)
+        let page = try machine.entries(in: range, at: Timestamp(timestamp), limit: ScanLimit())
+        return page.entries.map { ReadValue($0.entry) }
     }
 
     @Test func aScanFindsKeysWrittenAfterAnEmptyScanInOneRoundOrInTwoPhases() throws {
         try expectEqual(scan(at: 5), [])
         try machine.step(once(at: 10, draft(.insert("b", "1"))))
-        try expectEqual(scan(at: 15), ["1@10"])
+        try expectEqual(scan(at: 15), [ReadValue(value: "1", version: 10)])
         try machine.step(once(at: 20, draft(.delete("b"))))
         try machine.step(collect(25))
         try machine.step(prepare(1, primary: "c", draft(.add("c", 2))))
         try expectEqual(scan(at: 25), [])
         expectThrows(StateMachineError.self) { try scan(at: 15) }
         try machine.step(commit(1, primary: "c", at: 30))
-        try expectEqual(scan(at: 35), ["2@30"])
+        try expectEqual(scan(at: 35), [ReadValue(value: "2", version: 30)])
     }
 
     @Test func aRangeThatIsEmptyAtOneTimestampKeepsItsKeysAtOthers() throws {
         try machine.step(once(at: 10, draft(.put("c", "1"))))
         try machine.step(once(at: 20, draft(.delete("c"))))
-        try expectEqual([5, 25, 15].map { try scan(at: $0) }, [[], [], ["1@10"]])
+        try expectEqual([5, 25, 15].map { try scan(at: $0) }, [[], [], [ReadValue(value: "1", version: 10)]])
     }
 
     @Test func aScanFindsKeysInstalledByASnapshot() throws {
@@ -43,7 +44,7 @@ import Testing
         let receiver = machine.receiveSnapshot()
         for chunk in try chunks(of: other, chunkBytes: 1_000) { try receiver.receive(chunk) }
         try machine.install(receiver)
-        try expectEqual(scan(at: 15), ["1@10"])
+        try expectEqual(scan(at: 15), [ReadValue(value: "1", version: 10)])
     }
 
     @Test(arguments: 1...8)

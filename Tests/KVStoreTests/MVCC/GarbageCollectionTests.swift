@@ -28,15 +28,25 @@ import Testing
         try expectEqual(rows(5), 3 + 4 + 1)
         try expectEqual(machine.step(collect(27)), .done)
         try expectEqual(rows(5), 2 + 3 + 1)
-        try expectEqual(machine.at(27, "a"), "25@25")
-        try expectEqual(machine.at(27, "n"), "2@25")
+        try expectEqual(machine.at(27, "a"), ReadValue(value: "25", version: 25))
+        try expectEqual(machine.at(27, "n"), ReadValue(value: "2", version: 25))
         try expectEqual(machine.step(collect(50)), .done)
         // A counter keeps its last addition.
         try expectEqual(rows(5), 1)
         try expectEqual(rows(4), 2)
         try machine.step(once(at: 60, draft(.add("n", 1), .put("b", "2"))))
-        try expectEqual(machine.range("a", "z", at: 59), ["a=40@40", "n=4@40"])
-        try expectEqual(machine.range("a", "z", at: 60), ["a=40@40", "b=2@60", "n=5@60"])
+        try expectEqual(
+            machine.range("a", "z", at: 59),
+            [ReadEntry(key: "a", value: "40", version: 40), ReadEntry(key: "n", value: "4", version: 40)]
+        )
+        try expectEqual(
+            machine.range("a", "z", at: 60),
+            [
+                ReadEntry(key: "a", value: "40", version: 40),
+                ReadEntry(key: "b", value: "2", version: 60),
+                ReadEntry(key: "n", value: "5", version: 60),
+            ]
+        )
     }
 
     @Test func expiredUnsettledCommitsAreFoundAFewRecordsAtATime() throws {
@@ -86,7 +96,7 @@ import Testing
         try expectNil(machine.at(25, "a"))
         try machine.step(collect(25, from: machine.facts.sweep ?? [], limit: 1))
         try expectNil(machine.at(25, "a"))
-        try expectEqual(machine.at(30, "a"), "2@30")
+        try expectEqual(machine.at(30, "a"), ReadValue(value: "2", version: 30))
         try machine.step(collect(25))
         try expectEqual(rows(5), 0)
     }
@@ -101,7 +111,7 @@ import Testing
         expectThrows(error) { try machine.at(14, "a") }
         expectThrows(error) { try machine.at(14, "b") }
         expectThrows(error) { try machine.range("a", "b", at: 14) }
-        try expectEqual(machine.at(15, "a"), "1@10")
+        try expectEqual(machine.at(15, "a"), ReadValue(value: "1", version: 10))
         let query = ReadQuery.entries([bytes("a")], at: Timestamp(14))
         try expectEqual(query.evaluate(from: machine), .tooOld(safePoint: Timestamp(15)))
         // Garbage collection sees earlier writes of its own batch.

@@ -80,11 +80,14 @@ import Testing
             machine.step(prepare(1, primary: "a", floor: 5, draft(.put("a", "1"), .add("n", 1)))),
             .prepared
         )
-        try expectEqual(machine.last("a"), "0@1")
+        try expectEqual(machine.last("a"), ReadValue(value: "0", version: 1))
         try expectEqual(machine.step(commit(1, primary: "a", at: 5)), needsNewer("a"))
         try expectEqual(machine.step(commit(1, primary: "a", at: 6)), committed(6))
         try expectEqual(machine.step(commit(1, primary: "a", at: 9)), committed(6))
-        try expectEqual(machine.range("a", "z", at: 6), ["a=1@6", "n=11@6"])
+        try expectEqual(
+            machine.range("a", "z", at: 6),
+            [ReadEntry(key: "a", value: "1", version: 6), ReadEntry(key: "n", value: "11", version: 6)]
+        )
         try expectEqual(machine.step(once(at: 8, draft(.delete("a"), .delete("n")))), committed(8))
         expect(machine.intents.isEmpty)
         let rows = try fixture.engine.contents().filter { [7, 8].contains($0.key[9]) }
@@ -95,7 +98,7 @@ import Testing
         try expectEqual(machine.step(commit(1, primary: "a", at: 10)), .rolledBack)
         try expectEqual(machine.step(prepare(1, primary: "a", draft(.put("a", "1")))), .rolledBack)
         try expectEqual(machine.step(commit(1, primary: "a", at: 10)), .rolledBack)
-        try expectEqual(machine.last("a"), "0@1")
+        try expectEqual(machine.last("a"), ReadValue(value: "0", version: 1))
     }
 
     @Test func aCommitAfterTheDeadlineIsARollback() throws {
@@ -120,7 +123,7 @@ import Testing
         try machine.step(prepare(2, primary: "a", expires: 100, draft(.put("a", "2"))))
         try expectEqual(machine.step(decide(2, primary: "a", now: 101)), .rolledBack)
         try expectEqual(machine.step(commit(2, primary: "a", at: 60)), .rolledBack)
-        try expectEqual(machine.last("a"), "1@50")
+        try expectEqual(machine.last("a"), ReadValue(value: "1", version: 50))
         // An unknown transaction is rolled back and cannot start later.
         try expectEqual(machine.step(decide(3, primary: "a", now: 0)), .rolledBack)
         try expectEqual(machine.step(prepare(3, primary: "a", draft(.put("a", "3")))), .rolledBack)
@@ -133,7 +136,7 @@ import Testing
         try expectEqual(machine.step(decide(5, primary: "b", mustEnd: true)), committed(10))
         try expectEqual(machine.step(decide(6, primary: "b", mustEnd: true)), .rolledBack)
         try expectEqual(machine.step(once(at: 20, draft(.put("b", "2"))), id: 6, mintedAt: 0), .rolledBack)
-        try expectEqual(machine.last("b"), "1@10")
+        try expectEqual(machine.last("b"), ReadValue(value: "1", version: 10))
     }
 
     @Test func aLateStepFindsItsTransactionFinishedAtEveryParticipant() throws {
@@ -154,7 +157,7 @@ import Testing
         try expectEqual(machine.step(resolve(3, anchor: "k", committed: 20)), .done)
         try expectEqual(machine.step(third), committed(20))
         try expectEqual(machine.step(resolve(3, anchor: "c", committed: 20)), .done)
-        try expectEqual(machine.last("c"), "3@20")
+        try expectEqual(machine.last("c"), ReadValue(value: "3", version: 20))
         expect(machine.intents.isEmpty)
     }
 
@@ -169,7 +172,7 @@ import Testing
         try expectEqual(machine.step(decide(1, primary: "a", now: 60)), .pending(expires: Timestamp(80)))
         try expectEqual(machine.step(prepare(1, step: 3, primary: "a", draft(.delete("a")))), refused(.wrongType, "a"))
         try expectEqual(machine.step(commit(1, primary: "a", at: 10)), committed(10))
-        try expectEqual(machine.last("a"), "1@10")
+        try expectEqual(machine.last("a"), ReadValue(value: "1", version: 10))
         // Now another transaction shares it.
         try machine.step(prepare(2, primary: "a", draft(start: .max, reads: ["a"])))
         try machine.step(prepare(3, primary: "a", draft(start: .max, reads: ["a"])))

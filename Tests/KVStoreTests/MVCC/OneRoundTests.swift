@@ -16,15 +16,18 @@ import Testing
         try expectEqual(machine.step(once(at: 20, draft(.put("a", "2"), .add("n", -2)))), committed(20))
         try expectEqual(machine.step(once(at: 30, draft(.delete("a"), .delete("n")))), committed(30))
         try expectNil(machine.at(9, "a"))
-        try expectEqual(machine.at(10, "a"), "1@10")
-        try expectEqual(machine.at(19, "a"), "1@10")
-        try expectEqual(machine.at(20, "a"), "2@20")
+        try expectEqual(machine.at(10, "a"), ReadValue(value: "1", version: 10))
+        try expectEqual(machine.at(19, "a"), ReadValue(value: "1", version: 10))
+        try expectEqual(machine.at(20, "a"), ReadValue(value: "2", version: 20))
         try expectNil(machine.at(30, "a"))
         try expectNil(machine.at(9, "n"))
-        try expectEqual(machine.at(10, "n"), "5@10")
-        try expectEqual(machine.at(29, "n"), "3@20")
+        try expectEqual(machine.at(10, "n"), ReadValue(value: "5", version: 10))
+        try expectEqual(machine.at(29, "n"), ReadValue(value: "3", version: 20))
         try expectNil(machine.last("n"))
-        try expectEqual(machine.range("a", "z", at: 25), ["a=2@20", "n=3@20"])
+        try expectEqual(
+            machine.range("a", "z", at: 25),
+            [ReadEntry(key: "a", value: "2", version: 20), ReadEntry(key: "n", value: "3", version: 20)]
+        )
         try expectEqual(machine.range("a", "z", at: 30), [])
     }
 
@@ -39,8 +42,8 @@ import Testing
             )
             expectEqual(outcomes, [committed(10), refused(.checkFailed, "a"), committed(30)])
             try expectEqual(machine.step(once(at: 40, draft(.put("a", "5")))), committed(40))
-            try expectEqual(machine.at(10, "a"), "1@10")
-            try expectEqual(machine.at(30, "a"), "4@30")
+            try expectEqual(machine.at(10, "a"), ReadValue(value: "1", version: 10))
+            try expectEqual(machine.at(30, "a"), ReadValue(value: "4", version: 30))
         }
         try expectEqual(machine.checksum(), other.checksum())
     }
@@ -84,7 +87,7 @@ import Testing
         try machine.step(once(at: 60, draft(.delete("a"))))
         try expectEqual(check(.isAbsent("a"), at: 70), committed(70))
         try expectEqual(machine.step(once(at: 80, draft(.insert("a", "3")))), committed(80))
-        try expectEqual(machine.at(80, "a"), "3@80")
+        try expectEqual(machine.at(80, "a"), ReadValue(value: "3", version: 80))
     }
 
     @Test func countersAndBytesDoNotMixOnAKey() throws {
@@ -94,8 +97,14 @@ import Testing
         try expectEqual(machine.step(once(at: 20, draft(.insert("n", "1")))), refused(.checkFailed, "n"))
         try machine.step(once(at: 20, draft(.delete("a"), .delete("n"))))
         try expectEqual(machine.step(once(at: 30, draft(.add("a", 1), .put("n", "x")))), committed(30))
-        try expectEqual(machine.range("a", "z", at: 30), ["a=1@30", "n=x@30"])
-        try expectEqual(machine.range("a", "z", at: 10), ["a=1@10", "n=1@10"])
+        try expectEqual(
+            machine.range("a", "z", at: 30),
+            [ReadEntry(key: "a", value: "1", version: 30), ReadEntry(key: "n", value: "x", version: 30)]
+        )
+        try expectEqual(
+            machine.range("a", "z", at: 10),
+            [ReadEntry(key: "a", value: "1", version: 10), ReadEntry(key: "n", value: "1", version: 10)]
+        )
     }
 
     @Test func aWriteHasALaterTimestampThanTheVersionItReplaces() throws {
@@ -109,8 +118,8 @@ import Testing
         try expectEqual(machine.step(once(at: 28, draft(.add("a", 1)))), needsNewer("a"))
         try expectEqual(machine.step(once(at: 35, draft(.add("a", 1)))), committed(35))
         try expectNil(machine.at(34, "a"))
-        try expectEqual(machine.at(35, "a"), "1@35")
-        try expectEqual(machine.at(29, "a"), "1@20")
+        try expectEqual(machine.at(35, "a"), ReadValue(value: "1", version: 35))
+        try expectEqual(machine.at(29, "a"), ReadValue(value: "1", version: 20))
     }
 
     @Test func aTimestampIsValidOnlyInTheTermInWhichItWasFetched() throws {
@@ -128,7 +137,7 @@ import Testing
             try Entry(3, id: 5, mintedAt: 0, once(at: 30, add)), try Entry(4, id: 6, mintedAt: 0, once(at: 30, add)),
         ]
         try expectEqual(machine.apply(again).map(\.transactionOutcome), [committed(10), committed(30)])
-        try expectEqual(machine.last("n"), "2@30")
+        try expectEqual(machine.last("n"), ReadValue(value: "2", version: 30))
     }
 
     @Test func aRejectionIsFinalEvenIfItsReasonNoLongerHolds() throws {

@@ -68,8 +68,15 @@ import Testing
                 try expectEqual(replica.step(once(at: 5, draft(.delete(key))))?.blocker, "\(key) by 1")
             }
             try expectEqual(batch((1, 9), in: replica), .transaction(.done))
-            try expectEqual(replica.range("m", "z", at: 9), ["n=11@9", "o=1@9", "p=1@9"])
-            try expectEqual(replica.at(8, "o"), "0@1")
+            try expectEqual(
+                replica.range("m", "z", at: 9),
+                [
+                    ReadEntry(key: "n", value: "11", version: 9),
+                    ReadEntry(key: "o", value: "1", version: 9),
+                    ReadEntry(key: "p", value: "1", version: 9),
+                ]
+            )
+            try expectEqual(replica.at(8, "o"), ReadValue(value: "0", version: 1))
         }
         try expectEqual(machine.checksum(), copy.checksum())
         try expectEqual(intentRows(), 0)
@@ -93,15 +100,29 @@ import Testing
         try expectEqual(intentRows(), 3)
         try restarted.step(resolve(1, anchor: "n", committed: 9))
         try restarted.step(resolve(2, anchor: "n", committed: 8))
-        try expectEqual(restarted.range("n", "z", at: 9), ["n=13@9", "o=0@1", "p=1@9", "q=1@8"])
+        try expectEqual(
+            restarted.range("n", "z", at: 9),
+            [
+                ReadEntry(key: "n", value: "13", version: 9),
+                ReadEntry(key: "o", value: "0", version: 1),
+                ReadEntry(key: "p", value: "1", version: 9),
+                ReadEntry(key: "q", value: "1", version: 8),
+            ]
+        )
         try expectEqual(intentRows(), 0)
     }
 
     @Test func additionsInOneBatchAllCountOnce() throws {
         for id: UInt128 in 1...3 { try machine.step(packed(id, draft(.add("n", Int64(id)), .add("new", 1)))) }
         try expectEqual(batch((2, 8), (1, 9), (2, 8), (3, 7), in: machine), .transaction(.done))
-        try expectEqual(machine.range("n", "o", at: 9), ["n=16@9", "new=3@9"])
-        try expectEqual(machine.range("n", "o", at: 7), ["n=13@7", "new=1@7"])
+        try expectEqual(
+            machine.range("n", "o", at: 9),
+            [ReadEntry(key: "n", value: "16", version: 9), ReadEntry(key: "new", value: "3", version: 9)]
+        )
+        try expectEqual(
+            machine.range("n", "o", at: 7),
+            [ReadEntry(key: "n", value: "13", version: 7), ReadEntry(key: "new", value: "1", version: 7)]
+        )
     }
 
     @Test func aKeyWrittenAfterTheLeaderFoundItVacantRefusesThePrepare() throws {
@@ -116,7 +137,7 @@ import Testing
         try expectEqual(machine.step(primaryCommit(at: 8, settling: [7], draft(.add("n", 1)))), .tooLate)
         try machine.step(collect(0, records: farAway + 1))
         try expectNil(machine.reader.outcome(of: TransactionID(7), primary: bytes("n")))
-        try expectEqual(machine.last("n"), "11@5")
+        try expectEqual(machine.last("n"), ReadValue(value: "11", version: 5))
     }
 
     @Test func noCopyOfARefusedPrimaryCommitSucceeds() throws {

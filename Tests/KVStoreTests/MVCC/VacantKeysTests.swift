@@ -32,7 +32,10 @@ import Testing
         try expectEqual(machine.step(insert("b", "2", at: 40, vacantAt: start)), refused(.checkFailed, "b"))
         machine.releaseMemory()
         try expectEqual(machine.step(insert("b", "3", at: 50, vacantAt: start)), refused(.checkFailed, "b"))
-        try expectEqual(machine.range("a", "z", at: 60), ["a=1@10", "b=1@30"])
+        try expectEqual(
+            machine.range("a", "z", at: 60),
+            [ReadEntry(key: "a", value: "1", version: 10), ReadEntry(key: "b", value: "1", version: 30)]
+        )
     }
 
     @Test func aKeyIsNotVacantIfItEverHadAValueOrCannotBeProvenNew() throws {

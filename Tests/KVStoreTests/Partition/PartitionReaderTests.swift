@@ -31,15 +31,15 @@ import Testing
         let machine = try open(engine)
         try expectEqual(machine.contents(), [])
         try machine.run(put("a", "1"), put("b", "2"), put("bb", "3"), put("c", "4"))
-        func keys(_ from: String, _ upTo: String?) throws -> String {
+        func keys(_ from: String, _ upTo: String?) throws -> [String] {
             try machine.reader.scan(from: bytes(from)[...], upTo: upTo.map { bytes($0)[...] }).entries
-                .map { String(decoding: $0.key, as: UTF8.self) }.joined(separator: " ")
+                .map { String(decoding: $0.key, as: UTF8.self) }
         }
-        try expectEqual(keys("", nil), "a b bb c")
-        try expectEqual(keys("b", "c"), "b bb")
-        try expectEqual(keys("b", "b"), "")
-        try expectEqual(keys("c", "b"), "")
-        try expectEqual(keys("ba", nil), "bb c")
+        try expectEqual(keys("", nil), ["a", "b", "bb", "c"])
+        try expectEqual(keys("b", "c"), ["b", "bb"])
+        try expectEqual(keys("b", "b"), [])
+        try expectEqual(keys("c", "b"), [])
+        try expectEqual(keys("ba", nil), ["bb", "c"])
         let page = try machine.reader.scan(limit: ScanLimit(bytes: 3))
         expectEqual(page.entries.count, 2)
         expectEqual(page.next, bytes("bb"))

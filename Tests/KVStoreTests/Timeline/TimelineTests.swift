@@ -26,8 +26,8 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
         expectEqual(machine.facts.timeline, .off)
         try machine.take(.timeline(.recording, epoch: 0), .timeline(.complete(after: 5), epoch: 0))
         try machine.step(once(at: 7, draft(.put(key("b"), "1"), .put(namespace + "\u{3}", "1"), .put("gift", "1"))))
-        try expectEqual(machine.timelineRows(), ["b@7"])
-        try expectEqual(machine.writes(after: 0), ["a@3", "b@7"])
+        try expectEqual(machine.timelineRows(), [.write(key("b"), at: 7)])
+        try expectEqual(machine.writes(after: 0), [.write(key("a"), at: 3), .write(key("b"), at: 7)])
         try expectEqual([4, 6, 8].map { try machine.bounds(around: $0).last }, [4, 5, 7])
     }
 
@@ -42,7 +42,10 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
         try machine.step(once(at: 30, draft(.delete(key("a")), .delete(key("b")))))
         try machine.step(once(at: 90, draft(.delete(key("kept")))))
         try machine.step(collect(50))
-        try expectEqual(machine.timelineRows(), ["a@30", "b@30", "kept@90"])
+        try expectEqual(
+            machine.timelineRows(),
+            [.write(key("a"), at: 30), .write(key("b"), at: 30), .write(key("kept"), at: 90)]
+        )
         try expectEqual(machine.bounds(around: 60).last, 30)
         let bounds = try machine.bounds(around: 30)
         expectEqual(bounds.unchangedThrough, 89)
@@ -87,7 +90,13 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
         let page = try require(try child.mergePage(from: [], maxBytes: .max))
         try parent.take(.release(right.id), .absorb(page, into: require(parent.facts.descriptor), making: whole))
         expectEqual(parent.facts.timeline, .complete(after: 5))
-        try expectEqual(parent.writes(after: 40), ["x@41", "b@50", "y@50", "c@60", "x@70"])
+        try expectEqual(
+            parent.writes(after: 40),
+            [
+                .write(key("x"), at: 41), .write(key("b"), at: 50), .write(key("y"), at: 50), .write(key("c"), at: 60),
+                .write(key("x"), at: 70),
+            ]
+        )
     }
 
     @Test func aMergeWithUnindexedNamespacesMakesItIncomplete() {
@@ -130,8 +139,8 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
                 try machine.step(once(at: 500 + UInt64(index), last))
                 let rows = MoveCounter(try machine.engine.snapshot())
                 try expectEqual(
-                    PartitionReader(machine.keys, of: rows).entry(of: bytes(key("n")), at: 14)?.text,
-                    "5@14"
+                    PartitionReader(machine.keys, of: rows).entry(of: bytes(key("n")), at: 14).map { ReadValue($0) },
+                    ReadValue(value: "5", version: 14)
                 )
                 return rows.moves
             }
@@ -153,7 +162,8 @@ private func key(_ name: String) -> String { namespace + "\u{1}" + name }
         _ = try batched.apply(steps.enumerated().map { try Entry(first + UInt64($0), $1) })
         try expectEqual(single.checksum(), batched.checksum())
         for time: UInt64 in 15..<30 {
-            try expectEqual(batched.at(time, key("n")), "\((10...time).reduce(0, +))@\(time)")
+            let sum = (10...time).reduce(0, +)
+            try expectEqual(batched.at(time, key("n")), ReadValue(value: "\(sum)", version: time))
         }
     }
 
@@ -187,22 +197,18 @@ extension StateMachine {
         return try require(try reader.commits(of: bytes(namespace), for: request, facts))
     }
 
-    fileprivate func writes(after: Timestamp) throws -> [String] {
+    fileprivate func writes(after: Timestamp) throws -> [ChangeList.Write] {
         var scan = try scanChanges(in: watched, after: after, maxWrites: 100)
-        return try scan.run().writes.map(Self.name)
+        return try Array(scan.run().writes)
     }
 
-    fileprivate func timelineRows() throws -> [String] {
+    fileprivate func timelineRows() throws -> [ChangeList.Write] {
         let rows = try engine.iterator(over: keys.all(PartitionKeys.Space.timeline))
-        var names: [String] = []
-        while try names.isEmpty ? rows.seekToFirst() : rows.next() {
-            names.append(Self.name(try keys.write(ofTimelineRow: rows.key)))
+        var writes: [ChangeList.Write] = []
+        while try writes.isEmpty ? rows.seekToFirst() : rows.next() {
+            writes.append(try keys.write(ofTimelineRow: rows.key))
         }
-        return names
-    }
-
-    private static func name(_ write: ChangeList.Write) -> String {
-        "\(String(decoding: write.key.dropFirst(10), as: UTF8.self))@\(write.timestamp)"
+        return writes
     }
 }
 

@@ -187,27 +187,16 @@ extension StateMachine {
         return try apply(entries).map(\.transactionOutcome)
     }
 
-    /// A key's entry as `value@version`.
-    func at(_ timestamp: UInt64, _ key: String) throws -> String? {
-        try reader.entry(of: bytes(key), at: Timestamp(timestamp))?.text
+    func at(_ timestamp: UInt64, _ key: String) throws -> ReadValue? {
+        try reader.entry(of: bytes(key), at: Timestamp(timestamp)).map { ReadValue($0) }
     }
 
-    func last(_ key: String) throws -> String? { try reader.latest(of: bytes(key))?.text }
+    func last(_ key: String) throws -> ReadValue? { try reader.latest(of: bytes(key)).map { ReadValue($0) } }
 
-    /// A range's entries as `key=value@version`.
-    func range(_ lower: String, _ upper: String, at timestamp: UInt64) throws -> [String] {
+    func range(_ lower: String, _ upper: String, at timestamp: UInt64) throws -> [ReadEntry] {
         let page = try reader.entries(in: KeyRange(bytes(lower), bytes(upper)), at: Timestamp(timestamp))
         precondition(page.next == nil, "a test has more data than one page")
-        return page.entries.map { "\(String(decoding: $0.key, as: UTF8.self))=\($0.entry.text)" }
-    }
-}
-
-extension StoredEntry {
-    var text: String {
-        switch content {
-        case .bytes(let bytes): "\(String(decoding: bytes, as: UTF8.self))@\(version)"
-        case .counter(let sum): "\(sum)@\(version)"
-        }
+        return page.entries.map { ReadEntry(key: $0.key, $0.entry) }
     }
 }
 
