@@ -58,16 +58,16 @@ import Testing
         let (_, shop) = try await make()
         var watch = try await shop.watch(KeySelection(), after: nil)
         let written = try await shop.putWithoutReading(b("1"), at: b("a"))
-        try await expectEqual(shop.keys.get(b("a"))?.text, "1")
-        try await expectEqual(shop.keys.get(b("a"), at: written)?.text, "1")
-        try await expectEqual(shop.export(KeySelection(), at: nil, cursor: nil).text, "a=1")
-        try await expectEqual(watch.next(wait: .zero).texts, ["a=1"])
+        try await expectEqual(shop.keys.get(b("a"))?.plainValue, "1")
+        try await expectEqual(shop.keys.get(b("a"), at: written)?.plainValue, "1")
+        try await expectEqual(shop.export(KeySelection(), at: nil, cursor: nil).contents, ["a": "1"])
+        try await expectEqual(watch.next(wait: .zero).plainCommits, [[.put(key: "a", value: "1")]])
         let reads = try await shop.run {
             $0.reads = [b("a")]
             $0.rangeReads = [(KeySelection(), 1)]
         }.reads
-        expectEqual(reads?.entries.first??.text, "1")
-        expectEqual(reads?.ranges.first?.items.first?.entry.text, "1")
+        expectEqual(reads?.entries.first??.plainValue, "1")
+        expectEqual(reads?.ranges.first?.items.first?.entry.plainValue, "1")
         expect(try await shop.import([(b("a"), .bytes(b("1")))]).isEmpty)
         expectNil(shop.beginRead(of: b("a"), trace: "") { _ in })
         expectNil(shop.beginPut([], at: b("a"), timeout: .seconds(1), trace: "") { _ in })
@@ -90,7 +90,7 @@ import Testing
         try await expectEqual(code { try await shop.import([(b("a"), .counter(1))]) }, .wrongType)
         let largest = [UInt8](repeating: 0, count: limit)
         try await expectEqual(code { try await shop.keys.put(largest + [0], at: b("a")) }, .invalid)
-        try await expectEqual(shop.contents, "a=1")
+        try await expectEqual(shop.contents, ["a": "1"])
         try await shop.keys.put(largest, at: b("a"))
     }
 

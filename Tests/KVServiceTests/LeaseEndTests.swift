@@ -70,7 +70,7 @@ import Testing
         _ = try await shop.keys.delete(KeySelection(prefix: b("k")))
         var watch = try await shop.watch(KeySelection(), after: nil)
         try await shop.revokeLease(lease)
-        try await expectEqual(watch.next(wait: .zero).texts, ["-a -z"])
+        try await expectEqual(watch.next(wait: .zero).plainCommits, [[.delete(key: "a"), .delete(key: "z")]])
     }
 
     @Test func theAttachmentsOfFormerKeysArePrunedInTheBackground() async throws {
@@ -113,12 +113,12 @@ import Testing
         let stuck = shop.layout.key(.data, b("k0"))
         world.model.fillDisk { !$0.changes.contains { $0.key == stuck } }
         try await world.pass(seconds: 1.5, &worker)
-        try await expectEqual(shop.contents, "k0=1 ttl=1")
+        try await expectEqual(shop.contents, ["k0": "1", "ttl": "1"])
         try await world.pass(seconds: 1, &worker)
-        try await expectEqual(shop.contents, "k0=1")
+        try await expectEqual(shop.contents, ["k0": "1"])
         world.model.fillDisk { _ in true }
         try await world.pass(seconds: 0.5, &worker)
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 
     @Test func aNamespacesBacklogIsLimitedToItsOwnJobs() async throws {
@@ -137,7 +137,7 @@ import Testing
         expectEqual(hangingJobs, 8)
         try await shop.put("a", "1", .lease(shop.grant(1)))
         try await world.pass(seconds: 1.5, &worker)
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 }
 

@@ -23,7 +23,7 @@ import Testing
         try await world.pass(seconds: 10.5, &worker)
         try await expectEqual(shop.lease(lease).keys, [b("a"), b("b")])
         try await world.pass(seconds: 0.5, &worker)
-        try await expectEqual(watch.next(wait: .zero).texts, ["-a -b"])
+        try await expectEqual(watch.next(wait: .zero).plainCommits, [[.delete(key: "a"), .delete(key: "b")]])
         try await expectEqual(code { try await shop.renewLease(lease) }, .leaseNotFound)
         try await expectEqual(code { try await shop.put("a", "1", .lease(lease)) }, .leaseNotFound)
         expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
@@ -52,9 +52,9 @@ import Testing
         try await shop.put("e", "2", .seconds(3_600))
         var worker = try await world.worker()
         try await world.pass(seconds: 1, &worker)
-        try await expectEqual(shop.contents, "a=2 b=2 c=1 d=2 e=2 f=1")
+        try await expectEqual(shop.contents, ["a": "2", "b": "2", "c": "1", "d": "2", "e": "2", "f": "1"])
         try await world.pass(seconds: 1.5, &worker)
-        try await expectEqual(shop.contents, "a=2 b=2 d=2 e=2")
+        try await expectEqual(shop.contents, ["a": "2", "b": "2", "d": "2", "e": "2"])
         try await expectEqual(world.breaches, [])
     }
 
@@ -68,7 +68,7 @@ import Testing
         await expectThrows(TransactionError.diskFull) { try await shop.put("c") }
         _ = try await shop.renewLease(lease)
         try await world.pass(seconds: 3, &worker)
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 
     @Test func aLeaseWithSmallValuesEndsInStepsIfAFullDiskRefusesItWhole() async throws {
@@ -78,7 +78,7 @@ import Testing
         var worker = try await world.worker()
         world.model.fillDisk { DraftParts($0).fitsReserve && $0.changes.count < 20 }
         try await world.pass(seconds: 3, &worker)
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 
     @Test func belowLevel6ALeaseHasOnlyAsManyKeysAsOneTransactionDeletes() async throws {
@@ -93,7 +93,7 @@ import Testing
         try await shop.put("more", "1", .lease(lease))
         var worker = try await world.worker()
         try await expectEqual(world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count, 1)
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 
     @Test func theNumberOfLeasesIsLimited() async throws {
@@ -133,12 +133,12 @@ import Testing
         // It has held up the worker between two polls.
         world.model.advance(by: .seconds(60))
         try await world.pass(seconds: 4.5, &worker)
-        try await expectEqual(shop.contents, "a=1")
+        try await expectEqual(shop.contents, ["a": "1"])
         world.model.failures.noLeader = 1_000
         try? await worker.follow(wait: .zero)
         world.model.failures = .none
         try await world.pass(seconds: 1, &worker)
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 
     @Test func aNewLeaderDoesNotRestartTheTimers() async throws {
@@ -147,10 +147,10 @@ import Testing
         var worker = try await world.worker()
         world.model.lead { _ in false }
         try await world.pass(seconds: 12, &worker)
-        try await expectEqual(shop.contents, "a=1")
+        try await expectEqual(shop.contents, ["a": "1"])
         world.model.lead { _ in true }
         try await world.pass(seconds: 0.5, &worker)
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 
     @Test(arguments: World.Break.allCases)
@@ -169,10 +169,10 @@ import Testing
         shop = try await world.shop
         try await expectEqual(code { try await shop.grant() }, .namespaceWaiting)
         try await expectEqual(code { try await shop.take("other", lease) }, .namespaceWaiting)
-        try await expectEqual(shop.contents, "a=1")
+        try await expectEqual(shop.contents, ["a": "1"])
         try await world.pass(seconds: 2, &worker)
         shop = try await world.shop
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
         try await expectComparison(shop.take("job", shop.grant()), >, token)
         try await expectEqual(world.breaches, [])
     }
@@ -199,6 +199,6 @@ import Testing
         try await expectNil(world.service.resume("shop").waitsUntil)
         _ = try await world.shop.grant(1)
         try await world.pass(seconds: 0.5, &worker)
-        try await expectEqual(world.shop.contents, "")
+        try await expectEqual(world.shop.contents, [:])
     }
 }

@@ -14,7 +14,7 @@ import Testing
         try await expectEqual(code { try await world.shop }, .namespaceNotFound)
         try await expectEqual(code { try await watch.next(wait: .zero) }, .namespaceNotFound)
         try await expectComparison(world.service.create("shop").id, >, old.namespace.id)
-        try await expectEqual(world.shop.contents, "")
+        try await expectEqual(world.shop.contents, [:])
         try await expectEqual(code { try await world.shop.watch(KeySelection(), after: watch.cursor) }, .cursorExpired)
         try await expectEqual(world.breaches, [])
         world.model.advance(by: .seconds(200))
@@ -65,12 +65,12 @@ import Testing
         try await shop.run(id: "t") { $0.reads = [[1]] }
         let rows = world.model.contents
         for selection in [KeySelection(), KeySelection(prefix: [255]), KeySelection(start: [], end: [255, 255])] {
-            try await expectEqual(shop.keys.list(selection, isReversed: true).text, "")
-            try await expectEqual(shop.export(selection, at: nil, cursor: nil).text, "")
+            try await expectEqual(shop.keys.list(selection, isReversed: true).plainItems, [])
+            try await expectEqual(shop.export(selection, at: nil, cursor: nil).plainItems, [])
             try await expectEqual(shop.revert(selection, to: before, cursor: nil, isPreview: false).transfers, [])
             try await expectEqual(shop.keys.delete(selection).reads?.deleted, [0])
         }
-        try await expectEqual(watch.next(wait: .zero).texts, [])
+        try await expectEqual(watch.next(wait: .zero).plainCommits, [])
         expectEqual(world.model.contents, rows)
     }
 
@@ -79,26 +79,26 @@ import Testing
         let (_, shop) = try await World.make()
         for key in ["a", "b", "b/1", "b/2", "b0", "c"] { try await shop.put(key) }
         let keys = shop.limited(to: b("b/")).keys
-        let all = isReversed ? "b/2=1 b/1=1" : "b/1=1 b/2=1"
+        let all = (isReversed ? ["b/2", "b/1"] : ["b/1", "b/2"]).map { PlainItem(key: $0, value: "1") }
         for selection in [KeySelection(), KeySelection(prefix: b("b")), KeySelection(start: b("a"), end: b("z"))] {
             try await expectEqual(
-                keys.list(selection, cursor: b(isReversed ? "z" : ""), isReversed: isReversed).text,
+                keys.list(selection, cursor: b(isReversed ? "z" : ""), isReversed: isReversed).plainItems,
                 all
             )
             try await expectEqual(
-                keys.list(selection, cursor: b(isReversed ? "b" : "b0"), isReversed: isReversed).text,
-                ""
+                keys.list(selection, cursor: b(isReversed ? "b" : "b0"), isReversed: isReversed).plainItems,
+                []
             )
         }
         let first = try await keys.list(KeySelection(), isReversed: isReversed, limit: 1)
         try await shop.put("b/15")
         let second = try await keys.list(KeySelection(), at: first.at, cursor: first.next, isReversed: isReversed)
-        expectEqual("\(first.text) \(second.text)", all)
+        expectEqual([first.plainItems, second.plainItems], [[all[0]], [all[1]]])
         expectNil(second.next)
-        try await expectEqual(keys.list(KeySelection(prefix: b("c")), isReversed: isReversed).text, "")
+        try await expectEqual(keys.list(KeySelection(prefix: b("c")), isReversed: isReversed).plainItems, [])
         try await expectEqual(code { try await keys.get(b("b")) }, .outsidePrefix)
         try await expectEqual(keys.delete(KeySelection()).reads?.deleted, [3])
-        try await expectEqual(shop.contents, "a=1 b=1 b0=1 c=1")
+        try await expectEqual(shop.contents, ["a": "1", "b": "1", "b0": "1", "c": "1"])
     }
 
     @Test func aPrefixLimitsLeasesLocksAndOutcomesAndARotatedKeyKeepsThem() async throws {

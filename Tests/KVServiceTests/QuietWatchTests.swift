@@ -28,8 +28,11 @@ struct QuietWatchTests {
         try await shop.put("q/a", "2")
         // Another client's later period does not replace the first.
         try await pass(minutes: 30, watching: open())
-        try await expectEqual(events(from: created), ["q/a=1 -q/gone", "q/a=2"])
-        try await expectEqual(events(from: created.next), ["q/a=2"])
+        try await expectEqual(
+            events(from: created),
+            [[.put(key: "q/a", value: "1"), .delete(key: "q/gone")], [.put(key: "q/a", value: "2")]]
+        )
+        try await expectEqual(events(from: created.next), [[.put(key: "q/a", value: "2")]])
         try await expectNil(events(from: Timestamp(created.rawValue - 1)))
         try await expectNil(events(of: KeySelection(prefix: b("q")), from: created))
     }
@@ -71,10 +74,10 @@ struct QuietWatchTests {
         let put = try await shop.put("q/a")
         try await pass(minutes: 90, watching: open())
         try await expectEqual(recordCount, 0)
-        try await expectEqual(events(of: key, from: put), ["q/a=1"])
+        try await expectEqual(events(of: key, from: put), [[.put(key: "q/a", value: "1")]])
         try await expectNil(events(of: KeySelection(key: b("q/absent")), from: put))
         try await shop.put("q/a", "2")
-        try await expectEqual(events(of: key, from: put.next), ["q/a=2"])
+        try await expectEqual(events(of: key, from: put.next), [[.put(key: "q/a", value: "2")]])
         try await pass(minutes: 90, watching: nil)
         try await expectNil(events(of: key, from: put.next))
     }
@@ -84,7 +87,7 @@ struct QuietWatchTests {
         try await shop.put(count: keys, prefix: "q/" + String(repeating: "k", count: 1_000))
         let deleted = try await shop.keys.delete(quiet).timestamp
         try await pass(minutes: 80, watching: open())
-        let repeated = try await events(from: deleted)?.first?.utf8.count { $0 == UInt8(ascii: "-") }
+        let repeated = try await events(from: deleted)?.first?.count { if case .delete = $0 { true } else { false } }
         expectEqual(repeated, keys == 40 ? keys : nil)
         try await expectEqual(events(from: deleted.next), [])
     }
@@ -134,11 +137,11 @@ struct QuietWatchTests {
     }
 
     /// Watches on a new node. Returns nil if the revision has expired.
-    private func events(of selection: KeySelection? = nil, from start: Timestamp) async throws -> [String]? {
+    private func events(of selection: KeySelection? = nil, from start: Timestamp) async throws -> [[PlainEvent]]? {
         let view = try await World(world.model).shop
         var watch = try await view.watch(selection ?? quiet, from: start, view.present(), in: nil)
         do {
-            return try await watch.next(wait: .zero).texts + watch.next(wait: .zero).texts
+            return try await watch.next(wait: .zero).plainCommits + watch.next(wait: .zero).plainCommits
         } catch let error as ServiceError where error.code == .cursorExpired {
             return nil
         }

@@ -32,7 +32,7 @@ struct RangeDeletionTests {
         world.model.forget(before: try await world.now)
         var count = 0
         while !deletion.isFinished { count += try await deletion.deleteBatch().count }
-        try await expectEqual(shop.contents, "a/0=2 a/99=2 a/new=2 outside=1")
+        try await expectEqual(shop.contents, ["a/0": "2", "a/99": "2", "a/new": "2", "outside": "1"])
         expectEqual(count, 598)
     }
 
@@ -42,6 +42,6 @@ struct RangeDeletionTests {
         var deletion = try RangeDeletion(of: KeySelection(), unchangedSince: await world.now, in: shop)
         world.model.fillDisk { $0.changes.count <= 10 && $0.checks.map(\.key) == $0.changes.map(\.key) }
         while !deletion.isFinished { _ = try await deletion.deleteBatch() }
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 }

@@ -52,7 +52,7 @@ struct RevisionTests {
         await expectThrows(CompactedError(floor: revision)) { try await shop.value(at: put) }
         try await shop.put("a", "2")
         try await expectEqual(shop.value(at: revision), "1")
-        try await expectEqual(shop.events(from: revision), ["a=2"])
+        try await expectEqual(shop.events(from: revision), [[.put(key: "a", value: "2")]])
     }
 
     @Test func aRevisionFromBeforeTheNamespaceIsCompacted() async throws {
@@ -63,7 +63,7 @@ struct RevisionTests {
             await expectThrows(CompactedError(floor: put)) { try await shop.events(from: foreign) }
         }
         try await expectNil(shop.value(at: Timestamp(1)))
-        try await expectEqual(shop.events(from: Timestamp(1)), ["a=1"])
+        try await expectEqual(shop.events(from: Timestamp(1)), [[.put(key: "a", value: "1")]])
     }
 
     @Test func anOldRevisionLastsForTheRetentionAfterTheNextCommit() async throws {
@@ -75,8 +75,11 @@ struct RevisionTests {
         world.model.forget(before: try await world.now)
         let next = try await shop.put("a", "2")
         try await expectEqual(shop.value(at: old), "1")
-        try await expectEqual(shop.events(from: old), ["a=1 -gone", "a=2"])
-        try await expectEqual(shop.events(from: Timestamp(old.rawValue + 1)), ["a=2"])
+        try await expectEqual(
+            shop.events(from: old),
+            [[.put(key: "a", value: "1"), .delete(key: "gone")], [.put(key: "a", value: "2")]]
+        )
+        try await expectEqual(shop.events(from: Timestamp(old.rawValue + 1)), [[.put(key: "a", value: "2")]])
         world.model.forget(before: next)
         await expectThrows(TransactionError.snapshotTooOld) { try await shop.value(at: old) }
         try await expectEqual(code { try await shop.events(from: old) }, .cursorExpired)
@@ -104,7 +107,7 @@ struct RevisionTests {
             .cursorExpired
         )
         try await expectEqual(shop.value(at: floor), "2")
-        try await expectEqual(shop.events(from: floor), ["a=2", "a=3"])
+        try await expectEqual(shop.events(from: floor), [[.put(key: "a", value: "2")], [.put(key: "a", value: "3")]])
         try await expectEqual(world.service.database.snapshot(at: old).get(shop.scope.stored(b("a")))?.version, old)
     }
 
@@ -153,8 +156,8 @@ struct RevisionTests {
                 tasks.addTask {
                     var watch = opened
                     while !Task.isCancelled {
-                        let texts = try await watch.next(wait: .seconds(30)).texts
-                        log.events.withLock { $0 += texts }
+                        let commits = try await watch.next(wait: .seconds(30)).plainCommits
+                        log.commits.withLock { $0 += commits }
                     }
                 }
             }
@@ -164,7 +167,7 @@ struct RevisionTests {
                     expectEqual(revision, latest)
                     latest = try await shop.put("a", "\(round + 1)")
                     for _ in 0..<20 { await Task.yield() }
-                    expectEqual(log.events.withLock { $0.last }, "a=\(round)")
+                    expectEqual(log.commits.withLock { $0.last }, [.put(key: "a", value: "\(round)")])
                 }
             }
             tasks.cancelAll()
@@ -172,17 +175,17 @@ struct RevisionTests {
     }
 
     private final class Log: Sendable {
-        let events = Mutex<[String]>([])
+        let commits = Mutex<[[PlainEvent]]>([])
     }
 }
 
 extension NamespaceView {
-    fileprivate func value(at revision: Timestamp) async throws -> String? {
-        try await snapshot(atRevision: revision, present()).get(scope.stored(b("a"))).map(scope.plain)?.text
+    fileprivate func value(at revision: Timestamp) async throws -> PlainValue? {
+        try await snapshot(atRevision: revision, present()).get(scope.stored(b("a"))).map(scope.plain)?.plainValue
     }
 
-    fileprivate func events(from revision: Timestamp) async throws -> [String] {
+    fileprivate func events(from revision: Timestamp) async throws -> [[PlainEvent]] {
         var watch = try await watch(KeySelection(), from: revision, present(), in: nil)
-        return try await watch.next(wait: .zero).texts + watch.next(wait: .zero).texts
+        return try await watch.next(wait: .zero).plainCommits + watch.next(wait: .zero).plainCommits
     }
 }

@@ -44,10 +44,10 @@ import Testing
         await until { pool.take(0, for: id) == nil }
         expectEqual(world.model.rowsRead, rows)
         expectNil(shop.beginRead(of: b("a"), trace: "") { _ in })
-        try await expectEqual(world.service.open("other").contents, "")
+        try await expectEqual(world.service.open("other").contents, [:])
         held.removeAll()
-        let text = try await contents
-        expectEqual(text, "a=1")
+        let read = try await contents
+        expectEqual(read, ["a": "1"])
         expectEqual(pool.held(by: id), 0)
     }
 

@@ -21,8 +21,8 @@ import Testing
         shortenDisks(of: world, shop.layout)
         var watch = try await shop.watch(KeySelection(), after: nil)
         if isRevoked { try await shop.revokeLease(lease) } else { try await world.pass(seconds: 1.5, &worker) }
-        try await expectComparison(watch.next(wait: .zero).texts.count, >=, 7)
-        try await expectEqual(shop.contents, "")
+        try await expectComparison(watch.next(wait: .zero).plainCommits.count, >=, 7)
+        try await expectEqual(shop.contents, [:])
         try await expectNil(shop.lockState(b("job")))
         try await expectEqual(shop.leases(after: nil, limit: 9).leases, [])
         try await expectEqual(world.breaches, [])
@@ -34,6 +34,6 @@ import Testing
         var worker = try await world.worker()
         shortenDisks(of: world, shop.layout)
         try await world.pass(seconds: 4, &worker)
-        try await expectEqual(shop.contents, "")
+        try await expectEqual(shop.contents, [:])
     }
 }

@@ -22,14 +22,14 @@ import Testing
         world.model.failures = .none
         try await shop.put("a", "new")
         let again = try await send()
-        expectEqual(again.reads?.entries.map { $0?.text }, ["old"])
+        expectEqual(again.reads?.entries.map { $0?.plainValue }, ["old"])
         expectEqual(again.reads?.deleted, [1])
         expectEqual(again.reads?.ranges.first?.items.count, 1)
         world.model.forget(before: try await world.now)
         let late = try await send()
         expectEqual(late.timestamp, again.timestamp)
         expectNil(late.reads)
-        try await expectEqual(shop.contents, "a=new n=#1")
+        try await expectEqual(shop.contents, ["a": "new", "n": .counter(1)])
     }
 
     @Test func aRejectionIsFinalUntilItsRecordExpires() async throws {
@@ -83,7 +83,7 @@ import Testing
             request.writes = [.init(key: b("c/n"), .add(.init(1, ceiling: 1))), .init(key: b("c/v"), .insert(b("2")))]
         }
         expectEqual(result.reads?.deleted, [2])
-        try await expectEqual(shop.contents, "c/n=#1 c/v=2")
+        try await expectEqual(shop.contents, ["c/n": .counter(1), "c/v": "2"])
     }
 
     @Test(arguments: [false, true]) func roundTripsDoNotGrowWithTheOperations(hasKeyMetadata: Bool) async throws {
@@ -139,7 +139,7 @@ import Testing
         try await shop.add(.min, to: "n")
         try await shop.add(0, to: "zero")
         let page = try await shop.export(KeySelection(), at: nil, cursor: nil)
-        expectEqual(page.text, "detached=1 n=#\(Int64.min) zero=#0")
+        expectEqual(page.contents, ["detached": "1", "n": .counter(.min), "zero": .counter(0)])
         _ = try await world.service.create("copy")
         let copy = try await world.service.open("copy")
         try await copy.add(1, to: "detached")
@@ -147,7 +147,7 @@ import Testing
         try await copy.put("zero")
         let items = page.items.map { ($0.key, $0.entry.content) }
         try await expectEqual(copy.import(items).map(\.action), [.put, .put, .put])
-        try await expectEqual(copy.contents, page.text)
+        try await expectEqual(copy.contents, page.contents)
         try await expectEqual(copy.import(items), [])
         try await expectEqual(shop.import([(b("leased"), .bytes([]))]).map(\.action), [.skip])
         try await expectEqual(code { try await copy.limited(to: b("n")).import(items) }, .outsidePrefix)
@@ -176,7 +176,10 @@ import Testing
             expectEqual(actions, Array(repeating: .delete, count: 300) + [.put, .put, .skip, .put, .skip])
             expectEqual(world.model.commits == commits, isPreview)
         }
-        try await expectEqual(shop.contents, "changed=1 deleted=1 leased=1 n=#5 same=1")
+        try await expectEqual(
+            shop.contents,
+            ["changed": "1", "deleted": "1", "leased": "1", "n": .counter(5), "same": "1"]
+        )
         try expectComparison(require(await shop.keys.get(b("changed"))).version, >, last)
         world.model.forget(before: last)
         await expectThrows(TransactionError.snapshotTooOld) {

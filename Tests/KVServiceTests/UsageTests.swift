@@ -140,7 +140,7 @@ import Testing
         try await full.run(id: "t") { $0.checks = [.init(key: absent, .isAbsent)] }
         try await expectComparison(world.exactUsage().outcomeBytes, >, 4_096)
         try await full.keys.delete(b("a"))
-        try await expectEqual(full.contents, "")
+        try await expectEqual(full.contents, [:])
     }
 }
 

@@ -16,11 +16,20 @@ import Testing
         try await shop.run { $0.writes = [.init(key: b("a2"), .add(.init(3))), .init(key: b("a1"), .delete)] }
         var watch = try await shop.limited(to: b("a")).watch(KeySelection(), after: shop.cursor(at: listed.at))
         let page = try await watch.next(wait: wait)
-        expectEqual(page.texts, ["a1=1", "a1=2", "-a1 a2=#3"])
+        expectEqual(
+            page.plainCommits,
+            [
+                [.put(key: "a1", value: "1")], [.put(key: "a1", value: "2")],
+                [.delete(key: "a1"), .put(key: "a2", value: .counter(3))],
+            ]
+        )
         let cursor = WatchCursor(watch.cursor(after: page.commits[0]).description)
         var resumed = try await shop.watch(KeySelection(key: b("a1")), after: cursor)
-        try await expectEqual(resumed.next(wait: wait).texts, ["a1=2", "-a1"])
-        try await expectEqual(watch.next(wait: .zero).texts, [])
+        try await expectEqual(
+            resumed.next(wait: wait).plainCommits,
+            [[.put(key: "a1", value: "2")], [.delete(key: "a1")]]
+        )
+        try await expectEqual(watch.next(wait: .zero).plainCommits, [])
     }
 
     @Test(arguments: [Duration.zero, .seconds(5)])
@@ -86,8 +95,10 @@ import Testing
         let watchers = (0..<24).map { number in
             Task {
                 var watch = try await shop.watch(KeySelection(prefix: b("\(number % 4)/")), after: start)
-                var seen: [String] = []
-                while seen.count < 10, !Task.isCancelled { seen += try await watch.next(wait: .seconds(60)).texts }
+                var seen: [[PlainEvent]] = []
+                while seen.count < 10, !Task.isCancelled {
+                    seen += try await watch.next(wait: .seconds(60)).plainCommits
+                }
                 return seen
             }
         }
@@ -98,7 +109,7 @@ import Testing
         }
         for (number, watcher) in watchers.enumerated() {
             let seen = try await watcher.value
-            let all = (0..<10).map { "\(number % 4)/key=\($0)" }
+            let all = (0..<10).map { [PlainEvent.put(key: "\(number % 4)/key", value: "\($0)")] }
             expectEqual(number < 10 ? Array(all.prefix(seen.count)) : all, seen)
         }
     }
@@ -108,9 +119,9 @@ import Testing
         var first = try await shop.watch(KeySelection(), after: nil)
         var second = try await shop.watch(KeySelection(key: b("a")), after: first.cursor)
         try await shop.put("a")
-        try await expectEqual(first.next(wait: .seconds(5)).texts, ["a=1"])
+        try await expectEqual(first.next(wait: .seconds(5)).plainCommits, [[.put(key: "a", value: "1")]])
         world.model.failures.noLeader = 1_000
-        try await expectEqual(second.next(wait: .seconds(5)).texts, ["a=1"])
+        try await expectEqual(second.next(wait: .seconds(5)).plainCommits, [[.put(key: "a", value: "1")]])
     }
 
     @Test func aWatcherThatFallsBehindTheBufferSkipsNothing() async throws {
@@ -134,7 +145,7 @@ import Testing
         world.model.failures.noLeader = 1_000
         await expectThrows(TransactionError.noLeader) { try await watch.next(wait: .seconds(5)) }
         world.model.failures = .none
-        try await expectEqual(watch.next(wait: .seconds(5)).texts, ["a=1"])
+        try await expectEqual(watch.next(wait: .seconds(5)).plainCommits, [[.put(key: "a", value: "1")]])
     }
 
     @Test(arguments: World.Break.allCases)
@@ -148,6 +159,6 @@ import Testing
         if kind == .recovery { try await expectEqual(code { try await open.next(wait: .zero) }, .cursorExpired) }
         var watch = try await shop.watch(KeySelection(), after: nil)
         try await shop.put("b")
-        try await expectEqual(watch.next(wait: .seconds(5)).texts, ["b=1"])
+        try await expectEqual(watch.next(wait: .seconds(5)).plainCommits, [[.put(key: "b", value: "1")]])
     }
 }

@@ -103,27 +103,8 @@ func until(_ holds: () async throws -> Bool) async rethrows {
     while try await !holds() { await Task.yield() }
 }
 
-extension StoredEntry {
-    /// A counter begins with `#`.
-    var text: String { (sum == nil ? "" : "#") + KVServiceTests.text(VersionedValue(self).bytes) }
-}
-
-extension KeyPage {
-    var text: String { items.map { "\(KVServiceTests.text($0.key))=\($0.entry.text)" }.joined(separator: " ") }
-}
-
-extension WatchPage {
-    /// As `a=1 -b`, for each commit.
-    var texts: [String] {
-        commits.map { commit in
-            commit.events.map { event in event.entry.map { "\(text(event.key))=\($0.text)" } ?? "-\(text(event.key))" }
-                .joined(separator: " ")
-        }
-    }
-}
-
 extension NamespaceView {
-    var contents: String { get async throws { try await keys.list(KeySelection()).text } }
+    var contents: [String: PlainValue] { get async throws { try await keys.list(KeySelection()).contents } }
 
     @discardableResult
     func put(_ key: String, _ value: String = "1", _ lifetime: KeyLifetime = .permanent) async throws -> Timestamp {
