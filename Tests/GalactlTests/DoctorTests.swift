@@ -5,6 +5,19 @@ import Testing
 @testable import GalactlCommands
 
 @Suite struct DoctorTests {
+    private struct Finding: Equatable {
+        let mark: String
+        /// Nil for the node that the doctor has asked.
+        var subject: String?
+        let text: String
+    }
+
+    private static let uncheckedNode = Finding(
+        mark: "warn",
+        subject: "node 2",
+        text: "its certificates and connections were not checked: add its URL to --endpoint"
+    )
+
     private static let notFound = (404, #"{"type": "urn:gala:problem:not-found", "code": "not-found"}"#)
 
     private static let cluster = """
@@ -13,7 +26,7 @@ import Testing
         """
 
     /// Returns the findings other than ok, from node 1 alone.
-    private func findings(diagnostics: (status: Int, body: String)) async throws -> [String] {
+    private func findings(diagnostics: (status: Int, body: String)) async throws -> [Finding] {
         let node = try ScriptedNode { request in
             switch request {
             case "GET /v1/cluster": (200, Self.cluster)
@@ -25,7 +38,8 @@ import Testing
         defer { node.end() }
         let doctor = try Doctor.parse(["--endpoint", node.endpoint, "--token", "t", "--timeout", "600"])
         return try await doctor.findings().filter { $0.mark != "ok" }.map { finding in
-            "\(finding.mark) \(finding.subject == node.endpoint ? "here" : finding.subject): \(finding.text.prefix(16))"
+            let subject = finding.subject == node.endpoint ? nil : finding.subject
+            return Finding(mark: finding.mark, subject: subject, text: finding.text)
         }
     }
 
@@ -37,7 +51,11 @@ import Testing
             """
         try await expectEqual(
             findings(diagnostics: (200, checks)),
-            ["!! here: peers: no node 2", "warn here: node-certificate", "warn node 2: its certificates"]
+            [
+                Finding(mark: "!!", text: "peers: no node 2"),
+                Finding(mark: "warn", text: "node-certificate: soon"),
+                Self.uncheckedNode,
+            ]
         )
     }
 
@@ -77,6 +95,6 @@ import Testing
     }
 
     @Test func aNodeOfAnEarlierReleaseDoesNotFail() async throws {
-        try await expectEqual(findings(diagnostics: Self.notFound), ["warn node 2: its certificates"])
+        try await expectEqual(findings(diagnostics: Self.notFound), [Self.uncheckedNode])
     }
 }

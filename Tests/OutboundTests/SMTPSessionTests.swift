@@ -5,35 +5,51 @@ import Testing
 
 /// The sandbox's side of SMTP.
 @Suite struct SMTPSessionTests {
-    private func answers(_ text: String) -> [String] {
+    /// An action of the session, without the text of a reply or the content of an email.
+    enum Answer: Equatable {
+        case reply(Int?)
+        case keep(sender: String, recipients: [String])
+        case close
+    }
+
+    private func answers(_ text: String) -> [Answer] {
         var session = SMTPSession()
         return session.receive(text.utf8).map { action in
             switch action {
-            case .reply(let line): String(line.prefix(3))
-            case .keep(let mail): "\(mail.sender)>\(mail.recipients.joined(separator: ","))"
-            case .close: "close"
+            case .reply(let line): .reply(Int(line.prefix(3)))
+            case .keep(let mail): .keep(sender: mail.sender, recipients: mail.recipients)
+            case .close: .close
             }
         }
     }
 
-    @Test(arguments: [
+    static let dialogues: [(String, [Answer])] = [
         (
             "MAIL FROM:<a@b>\r\nRCPT TO:<c@d>\r\nRCPT TO:<e@f>\r\nDATA\r\nx\r\n.\r\n",
-            ["250", "250", "250", "354", "a@b>c@d,e@f"]
+            [.reply(250), .reply(250), .reply(250), .reply(354), .keep(sender: "a@b", recipients: ["c@d", "e@f"])]
         ),
-        ("mail from: <ä@bücher.example> SMTPUTF8 BODY=8BITMIME\r\n", ["250"]),
-        ("MAIL FROM:a@b SIZE=10\r\nRCPT TO:c@d\r\n", ["250", "250"]),
-        ("MAIL FROM:<>\r\nRCPT TO:<>\r\n", ["250", "501"]),
-        ("MAIL FROM:<a@b> SIZE=99999999999\r\n", ["552"]), ("MAIL FROM:<a@b> MAGIC=1\r\n", ["555"]),
-        ("MAIL FROM:<a b@c>\r\n", ["501"]), ("MAIL\r\n", ["501"]), ("MAIL FROM:\r\n", ["501"]), ("DATA\r\n", ["503"]),
-        ("RCPT TO:<a@b>\r\n", ["503"]), ("MAIL FROM:<a@b>\r\nMAIL FROM:<a@b>\r\n", ["250", "503"]),
-        ("MAIL FROM:<a@b>\r\nRSET\r\nRCPT TO:<a@b>\r\n", ["250", "250", "503"]), ("\r\n", ["502"]),
-        ("MAIL FROM:<a@b>\r\nRCPT TO:<c@mistyped.invalid>\r\nDATA\r\n", ["250", "450", "503"]),
-        ("STARTTLS\r\n", ["502"]),
-        ("QUIT\r\nNOOP\r\n", ["221", "close"]), ("NOOP\nVRFY x\nHELP\nHELO me\n", ["250", "252", "214", "250"]),
-        (String(repeating: "x", count: 5_000), ["500", "close"]),
-    ])
-    func commands(text: String, expected: [String]) {
+        ("mail from: <ä@bücher.example> SMTPUTF8 BODY=8BITMIME\r\n", [.reply(250)]),
+        ("MAIL FROM:a@b SIZE=10\r\nRCPT TO:c@d\r\n", [.reply(250), .reply(250)]),
+        ("MAIL FROM:<>\r\nRCPT TO:<>\r\n", [.reply(250), .reply(501)]),
+        ("MAIL FROM:<a@b> SIZE=99999999999\r\n", [.reply(552)]),
+        ("MAIL FROM:<a@b> MAGIC=1\r\n", [.reply(555)]),
+        ("MAIL FROM:<a b@c>\r\n", [.reply(501)]),
+        ("MAIL\r\n", [.reply(501)]),
+        ("MAIL FROM:\r\n", [.reply(501)]),
+        ("DATA\r\n", [.reply(503)]),
+        ("RCPT TO:<a@b>\r\n", [.reply(503)]),
+        ("MAIL FROM:<a@b>\r\nMAIL FROM:<a@b>\r\n", [.reply(250), .reply(503)]),
+        ("MAIL FROM:<a@b>\r\nRSET\r\nRCPT TO:<a@b>\r\n", [.reply(250), .reply(250), .reply(503)]),
+        ("\r\n", [.reply(502)]),
+        ("MAIL FROM:<a@b>\r\nRCPT TO:<c@mistyped.invalid>\r\nDATA\r\n", [.reply(250), .reply(450), .reply(503)]),
+        ("STARTTLS\r\n", [.reply(502)]),
+        ("QUIT\r\nNOOP\r\n", [.reply(221), .close]),
+        ("NOOP\nVRFY x\nHELP\nHELO me\n", [.reply(250), .reply(252), .reply(214), .reply(250)]),
+        (String(repeating: "x", count: 5_000), [.reply(500), .close]),
+    ]
+
+    @Test(arguments: dialogues)
+    func commands(text: String, expected: [Answer]) {
         expectEqual(answers(text), expected)
     }
 

@@ -40,10 +40,10 @@ import Testing
         return names
     }
 
-    /// Returns the sidebar's open sections and its current page, such as `Reports > Queries`.
-    private static func position(of page: Browser.Window) -> String {
+    /// Returns the sidebar's open sections and its current page, from the outermost to the innermost.
+    private static func position(of page: Browser.Window) -> [String] {
         page.html.matches(of: #/<a href="[^"]*" (?:aria-current="page"|class="open-section")[^>]*>([^<]*)/#)
-            .map { String($0.1) }.joined(separator: " > ")
+            .map { String($0.1) }
     }
 
     @Test func everyPageOfAnOrganizerHasTheSameSectionsAndShowsItsPosition() async throws {
@@ -62,10 +62,10 @@ import Testing
             expect(Set(overview.entries(of: "Sections")).isSuperset(of: ["Year end", "Deposits", "Activity"]))
             let positions = pages.map(Self.position)
             for start in [
-                "Gifts > Matching > Causes and events", "Donors > Import", "Reports > Queries",
-                "Meetings", "Helpers and orders > Invoices",
+                ["Gifts", "Matching", "Causes and events"], ["Donors", "Import"], ["Reports", "Queries"],
+                ["Meetings"], ["Helpers and orders", "Invoices"],
             ] {
-                expect(positions.contains { $0.hasPrefix(start) }, "\(positions)")
+                expect(positions.contains { $0.starts(with: start) }, "\(positions)")
             }
         }
     }

@@ -49,7 +49,7 @@ import Testing
             let dispute = try require(sandbox.dispute(charge.id, amount: 1_000, at: now))
             try await disputes.heard(ofDispute: dispute)
             try await api.expectLatest("order-chargeback", of: api.alan, has: "was charged back", "by -8.50 USD")
-            try await expectEqual(api.texts("order-chargeback", of: api.rita), [])
+            try await expectEqual(api.notifications("order-chargeback", of: api.rita), [])
 
             sandbox.win(dispute: dispute, at: now)
             try await disputes.heard(ofDispute: dispute)
@@ -65,7 +65,7 @@ import Testing
         try await DispatchAPI.run { api in
             _ = try await api.finishedOrder(api.service(#", "baseFee": 0, "minuteFee": 0"#))
             for user in [api.rita, api.alan] {
-                try await expectEqual(api.texts("order-bill", of: user), [])
+                try await expectEqual(api.notifications("order-bill", of: user), [])
                 try await api.expectLatest("order-closed", of: user, has: "nothing to pay")
             }
         }
@@ -93,7 +93,7 @@ import Testing
             let order = try await api.finishedOrder(service)
             for (seconds, reminders) in [(Self.day, 0), (301, 1), (100 * Self.day, 1)] {
                 try await api.pass(seconds: seconds)
-                try await expectEqual(api.texts("order-reminder", of: api.rita).count, reminders)
+                try await expectEqual(api.notifications("order-reminder", of: api.rita).count, reminders)
             }
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), ["unpaid"])
             try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
@@ -111,7 +111,7 @@ import Testing
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), [])
             api.server.backend.level = .newest
             try await Backfills(api.server.platform.services.database, capabilities: Capabilities.all).complete()
-            try await expectEqual(api.texts("order-reminder", of: api.rita), [])
+            try await expectEqual(api.notifications("order-reminder", of: api.rita), [])
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), ["unpaid"])
         }
     }
@@ -122,9 +122,9 @@ import Testing
         try await DispatchAPI.run { api in
             try await api.request(api.service(DispatchAPI.prices + #", "offerSeconds": 5"#))
             for _ in 0..<6 { try await api.pass(seconds: 6) }
-            try await expectEqual(api.texts("associate-offline", of: api.alan).count, 1)
+            try await expectEqual(api.notifications("associate-offline", of: api.alan).count, 1)
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
-            try await expectEqual(api.texts("associate-removed", of: api.alan).count, 1)
+            try await expectEqual(api.notifications("associate-removed", of: api.alan).count, 1)
             try await expectEqual(api.alerts(of: api.mia), [])
         }
     }
@@ -133,7 +133,7 @@ import Testing
         try await DispatchAPI.run { api in
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.alan)
             try await expectEqual(api.alerts(of: api.mia), ["dispatch-associate-left"])
-            try await expectEqual(api.texts("associate-removed", of: api.alan), [])
+            try await expectEqual(api.notifications("associate-removed", of: api.alan), [])
         }
     }
 
@@ -221,14 +221,14 @@ import Testing
 
             if isFinalized { api.server.backend.level = .newest }
             for kind in ["associate-engaged", "order-offer"] {
-                try await expectEqual(api.texts(kind, of: max).count, 1)
+                try await expectEqual(api.notifications(kind, of: max).count, 1)
             }
             try await api.pass(seconds: 601)
             for kind in ["order-searching", "order-unserved"] {
-                try await expectEqual(api.texts(kind, of: api.rita).count, 1)
+                try await expectEqual(api.notifications(kind, of: api.rita).count, 1)
             }
             for manager in [api.mia, max] { try await expectEqual(api.alerts(of: manager), ["dispatch-unserved"]) }
-            try await expectEqual(api.texts("order-refunded", of: api.alan), [])
+            try await expectEqual(api.notifications("order-refunded", of: api.alan), [])
         }
     }
 
@@ -242,19 +242,26 @@ import Testing
     }
 }
 
+private struct ShownNotification: Equatable {
+    let title: String
+    let text: String
+}
+
 extension DispatchAPI {
-    /// Runs the jobs, and returns the title and text of a user's notifications of one kind, newest first.
-    fileprivate func texts(_ kind: String, of user: TestUser) async throws -> [String] {
+    /// Runs the jobs, and returns a user's notifications of one kind, newest first.
+    fileprivate func notifications(_ kind: String, of user: TestUser) async throws -> [ShownNotification] {
         try await pass()
         let items = try require(try await get("/v1/notifications", as: user).json["items"].array)
         return items.filter { $0["kind"].string == kind }.map {
-            "\($0["title"].string ?? "") \($0["text"].string ?? "")"
+            ShownNotification(title: $0["title"].string ?? "", text: $0["text"].string ?? "")
         }
     }
 
     fileprivate func expectLatest(_ kind: String, of user: TestUser, has parts: String...) async throws {
-        let text = try await texts(kind, of: user).first ?? "no \(kind)"
-        for part in parts { expectContains(text, part) }
+        let latest = try require(try await notifications(kind, of: user).first, "no \(kind)")
+        for part in parts {
+            expect(latest.title.contains(part) || latest.text.contains(part), "\(latest) lacks \(part)")
+        }
     }
 
     fileprivate func secondManager() async throws -> TestUser {

@@ -11,6 +11,12 @@ import Testing
 final class GRPCTestClient {
     struct Ended: Error {}
 
+    struct Response: Equatable {
+        /// Nil if no headers have arrived.
+        let status: Int?
+        let body: String
+    }
+
     private let channel: any Channel
     private var frames: NIOAsyncChannelInboundStream<HTTP2Frame>.AsyncIterator
     private var nextID = 1
@@ -74,11 +80,13 @@ final class GRPCTestClient {
         return id
     }
 
-    /// Returns the status and the body of a response that is not gRPC, once it is complete or contains `text`.
-    func response(on id: HTTP2StreamID, upTo text: String? = nil) async throws -> String {
+    /// Returns a response that is not gRPC, once it is complete or contains `text`.
+    func response(on id: HTTP2StreamID, upTo text: String? = nil) async throws -> Response {
         while true {
             let body = received[id].map { String(buffer: $0) } ?? ""
-            if trailers[id] != nil || text.map({ body.contains($0) }) == true { return "\(statuses[id] ?? "") \(body)" }
+            if trailers[id] != nil || text.map({ body.contains($0) }) == true {
+                return Response(status: statuses[id].flatMap { Int($0) }, body: body)
+            }
             try await read()
         }
     }

@@ -11,36 +11,39 @@ import Testing
     }
 
     @Test(arguments: [
-        ("2027-01-31", "FREQ=MONTHLY;COUNT=3", "2027-03-31 2027-05-31", "Every month on day 31, 3 times"),
-        ("2027-01-31", "FREQ=MONTHLY;BYMONTHDAY=-1", "2027-02-28 2027-03-31 2027-04-30", "Every month on the last day"),
-        ("2027-01-29", "FREQ=MONTHLY;BYDAY=5FR;COUNT=2", "2027-04-30", "Every month on the fifth Friday, 2 times"),
-        ("2096-02-29", "FREQ=YEARLY;COUNT=2", "2104-02-29", "Every year on 29 February, 2 times"),
+        ("2027-01-31", "FREQ=MONTHLY;COUNT=3", ["2027-03-31", "2027-05-31"], "Every month on day 31, 3 times"),
         (
-            "2027-01-08", "FREQ=WEEKLY;INTERVAL=2;BYDAY=MO,FR;COUNT=3", "2027-01-18 2027-01-22",
+            "2027-01-31", "FREQ=MONTHLY;BYMONTHDAY=-1", ["2027-02-28", "2027-03-31", "2027-04-30"],
+            "Every month on the last day"
+        ),
+        ("2027-01-29", "FREQ=MONTHLY;BYDAY=5FR;COUNT=2", ["2027-04-30"], "Every month on the fifth Friday, 2 times"),
+        ("2096-02-29", "FREQ=YEARLY;COUNT=2", ["2104-02-29"], "Every year on 29 February, 2 times"),
+        (
+            "2027-01-08", "FREQ=WEEKLY;INTERVAL=2;BYDAY=MO,FR;COUNT=3", ["2027-01-18", "2027-01-22"],
             "Every 2 weeks on Monday and Friday, 3 times"
         ),
-        ("2027-01-01", "FREQ=DAILY;UNTIL=20270102T090000Z", "2027-01-02", "Every day, until 2 January 2027"),
+        ("2027-01-01", "FREQ=DAILY;UNTIL=20270102T090000Z", ["2027-01-02"], "Every day, until 2 January 2027"),
         (
-            "2027-01-05", "FREQ=MONTHLY;BYDAY=1TU,3TU", "2027-01-19 2027-02-02 2027-02-16",
+            "2027-01-05", "FREQ=MONTHLY;BYDAY=1TU,3TU", ["2027-01-19", "2027-02-02", "2027-02-16"],
             "Every month on the first Tuesday and the third Tuesday"
         ),
         (
-            "2027-05-11", "FREQ=YEARLY;BYMONTH=5;BYDAY=2TU", "2028-05-09 2029-05-08 2030-05-14",
+            "2027-05-11", "FREQ=YEARLY;BYMONTH=5;BYDAY=2TU", ["2028-05-09", "2029-05-08", "2030-05-14"],
             "Every year on the second Tuesday in May"
         ),
         (
-            "2027-01-31", "FREQ=MONTHLY;BYDAY=SA,SU;BYSETPOS=-1", "2027-02-28 2027-03-28 2027-04-25",
+            "2027-01-31", "FREQ=MONTHLY;BYDAY=SA,SU;BYSETPOS=-1", ["2027-02-28", "2027-03-28", "2027-04-25"],
             "Every month on the last Saturday or Sunday"
         ),
         (
-            "1997-08-05", "FREQ=WEEKLY;INTERVAL=2;BYDAY=TU,SU;WKST=SU", "1997-08-17 1997-08-19 1997-08-31",
+            "1997-08-05", "FREQ=WEEKLY;INTERVAL=2;BYDAY=TU,SU;WKST=SU", ["1997-08-17", "1997-08-19", "1997-08-31"],
             "Every 2 weeks on Tuesday and Sunday"
         ),
     ])
-    func aRuleGivesItsDays(start: String, rule: String, following: String, words: String) throws {
+    func aRuleGivesItsDays(start: String, rule: String, following: [String], words: String) throws {
         let series = try Self.series(start + "T10:00", rule)
         let days = series.occurrences().prefix(4).map { $0.local.date.description }
-        expectEqual(days.joined(separator: " "), start + " " + following)
+        expectEqual(days, [start] + following)
         expectEqual(series.summary, words)
         expectEqual(series.rule?.description, rule)
     }

@@ -33,7 +33,7 @@ import Testing
             try await world.give([(world.event(name), 100)])
         }
         try await expectEqual(
-            world.lines("select event from gifts order by event"),
+            world.column("select event from gifts order by event"),
             ["de Vries", "Émile", "Eva", "Zoe"]
         )
         expectEqual(QueryCursor(at: 6).encoded, QueryCursor().encoded)
@@ -70,8 +70,11 @@ import Testing
             expectEqual(rows, (try await world.batches(text, in: before).flatMap(\.rows)), "\(text)")
             expect(!rows.joined().contains { $0 == .text("Secret") || $0 == .text(other.description) }, "\(text)")
         }
-        try await expectEqual(world.lines("select amount, returned from gifts where amount = 40"), ["0.40|0.05"])
-        try await expectEqual(world.lines("select amount from refunds where amount != 33 and event = 'Well'"), ["0.05"])
+        try await expectEqual(world.cells("select amount, returned from gifts where amount = 40"), [["0.40", "0.05"]])
+        try await expectEqual(
+            world.column("select amount from refunds where amount != 33 and event = 'Well'"),
+            ["0.05"]
+        )
         await expectThrows(DomainError.forbidden) {
             try await world.queries.run("select id from gifts", world.scope, by: world.stranger)
         }
@@ -182,7 +185,7 @@ import Testing
         await expectThrows(TransactionError.overloaded) { try await world.rows("select id from gifts") }
         try world.queries.admission.enter(world.stranger)
         world.queries.admission.leave(world.owner)
-        for _ in 0..<2 { try await expectEqual(world.lines("select count(*) from gifts"), ["0"]) }
+        for _ in 0..<2 { try await expectEqual(world.column("select count(*) from gifts"), ["0"]) }
     }
 
     @Test func aSumBeyond64BitsFails() throws {

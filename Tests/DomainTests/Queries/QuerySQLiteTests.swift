@@ -20,7 +20,7 @@ import Testing
     @Test func randomQueriesOverAYearEqualSQLite() async throws {
         let world = try await QueryWorld()
         try await Self.fillAYear(of: world)
-        try await expectEqual(world.lines("select count(distinct month(at)) from gifts"), ["14"])
+        try await expectEqual(world.column("select count(distinct month(at)) from gifts"), ["14"])
         var withRows: [String] = []
         for zone in ["Europe/Berlin", "Pacific/Honolulu", "Australia/Lord_Howe"] {
             let scope = QueryScope(organization: .personal(world.owner), timeZone: zone)

@@ -13,25 +13,33 @@ import Testing
         let query =
             "select minutes, event, source, invoice, amount, returned, earnings from orders where minutes in (3, 7, 8)"
         try await expectEqual(
-            world.lines(query),
+            world.cells(query),
             [
-                "3|Gala|cash|2027-000003|12.65|3.00|9.78", "7||waived||||", "8||||15.40|0.00|11.90",
+                ["3", "Gala", "cash", "2027-000003", "12.65", "3.00", "9.78"],
+                ["7", "", "waived", "", "", "", ""],
+                ["8", "", "", "", "15.40", "0.00", "11.90"],
             ]
         )
-        try await expectEqual(world.lines("select sum(minutes), avg(minutes), count(*) from orders"), ["36|4|8"])
+        try await expectEqual(
+            world.cells("select sum(minutes), avg(minutes), count(*) from orders"),
+            [["36", "4", "8"]]
+        )
     }
 
     @Test func theNetColumnsOfOrdersSumToTheLedger() async throws {
         let world = try await QueryWorld()
         try await world.hire(for: world.event("Gala"))
         let query = "select minutes, settlement, net from orders where minutes in (1, 3, 7, 8)"
-        try await expectEqual(world.lines(query), ["1|paid|11.55", "3|partly-refunded|9.65", "7||", "8||"])
+        try await expectEqual(
+            world.cells(query),
+            [["1", "paid", "11.55"], ["3", "partly-refunded", "9.65"], ["7", "", ""], ["8", "", ""]]
+        )
         let balances = try await LedgerBooks(world.node.registry.services).balances().balances
         let booked = [LedgerAccount.Platform.tax, .commission].map { account in
             "\(balances.first { $0.account == account }?.money.amount ?? 0)"
         }
-        let sums = try await world.lines("select sum(netTax), sum(netCommission) from orders where currency = 'USD'")
-        expectEqual(sums.map { $0.replacing(".", with: "") }, [booked.joined(separator: "|")])
+        let sums = try await world.cells("select sum(netTax), sum(netCommission) from orders where currency = 'USD'")
+        expectEqual(sums.map { row in row.map { $0.replacing(".", with: "") } }, [booked])
     }
 
     /// Compares the default reports with each event's balances and totals.
@@ -99,15 +107,15 @@ import Testing
         try await world.refund(late, [(well, 30)])
         try await world.give([(well, 11)], by: 2, card: .late)
         try await world.payOut(45, of: well, isPaid: false)
-        try await expectEqual(world.lines("select amount from refunds where status = 'processing'"), ["0.30"])
+        try await expectEqual(world.column("select amount from refunds where status = 'processing'"), ["0.30"])
         for _ in 0..<3 {
             try await expectTiesToLedger(world, events, cachedRefunds: cachedRefunds)
             try await world.callBack()
         }
-        let kinds = try await world.lines("select kind from movements group by kind order by kind")
+        let kinds = try await world.column("select kind from movements group by kind order by kind")
         expectEqual(kinds, ["dispute", "dispute-won", "donation", "payout", "refund", "ticket-sale"])
-        let disputed = try await world.lines("select amount, returned from gifts where amount in (67, 33, 90)")
-        expectEqual(disputed, ["0.67|0.67", "0.90|0.00", "0.33|0.33"])
+        let disputed = try await world.cells("select amount, returned from gifts where amount in (67, 33, 90)")
+        expectEqual(disputed, [["0.67", "0.67"], ["0.90", "0.00"], ["0.33", "0.33"]])
     }
 
     @Test func giftsComeEventByEventAndOldestFirst() async throws {
@@ -119,17 +127,21 @@ import Testing
         world.model.advance(by: .seconds(13 * 3_600))
         try await world.give([(well, 70)], by: 3, card: .ok)
         try await expectEqual(
-            world.lines("select at, event, currency, amount, donor, message, source from gifts"),
+            world.cells("select at, event, currency, amount, donor, message, source from gifts"),
             [
-                "2027-03-27 13:00:00|Well|USD|12.50|Jörg Groß|Für die Straße|wallet",
-                "2027-03-28 03:00:00|Well|USD|0.70|Zoë||card", "2027-03-27 13:00:00|東京|JPY|500|=Ada||wallet",
+                ["2027-03-27 13:00:00", "Well", "USD", "12.50", "Jörg Groß", "Für die Straße", "wallet"],
+                ["2027-03-28 03:00:00", "Well", "USD", "0.70", "Zoë", "", "card"],
+                ["2027-03-27 13:00:00", "東京", "JPY", "500", "=Ada", "", "wallet"],
             ]
         )
         let periods = "select day(at), week(at), month(at), year(at) from gifts where at >= '2027-03-28'"
-        try await expectEqual(world.lines(periods), ["2027-03-28|2027-03-22|2027-03|2027"])
-        try await expectEqual(world.lines("select donor from gifts where message contains 'STRASSE'"), ["Jörg Groß"])
-        try await expectEqual(world.lines("select donor from gifts where donor = 'Zoe\u{308}' or donor = 'zoë'"), [])
-        try await expectEqual(world.lines("select count(*), sum(amount) from gifts where currency = 'EUR'"), ["0|"])
+        try await expectEqual(world.cells(periods), [["2027-03-28", "2027-03-22", "2027-03", "2027"]])
+        try await expectEqual(world.column("select donor from gifts where message contains 'STRASSE'"), ["Jörg Groß"])
+        try await expectEqual(world.column("select donor from gifts where donor = 'Zoe\u{308}' or donor = 'zoë'"), [])
+        try await expectEqual(
+            world.cells("select count(*), sum(amount) from gifts where currency = 'EUR'"),
+            [["0", ""]]
+        )
 
         guard case .time(let last) = try await world.rows("select max(at) from all_gifts")[0][0] else { return }
         for (from, to, count) in [(last, nil, 1), (nil, last, 2)] as [(Instant?, Instant?, Int)] {
@@ -152,16 +164,25 @@ import Testing
         _ = try await world.node.registry[PersonalData.self].beginErasure(of: world.donors[2], by: world.donors[2])
 
         try await expectEqual(
-            world.lines("select amount, donor from gifts order by donor"),
+            world.cells("select amount, donor from gifts order by donor"),
             [
-                "0.64|Zoë", "0.61|", "0.62|", "0.63|",
+                ["0.64", "Zoë"],
+                ["0.61", ""],
+                ["0.62", ""],
+                ["0.63", ""],
             ]
         )
-        try await expectEqual(world.lines("select amount from gifts where donor contains '' or donor != 'x'"), ["0.64"])
-        try await expectEqual(world.lines("select donor, count(*) from gifts group by donor"), ["|3", "Zoë|1"])
+        try await expectEqual(
+            world.column("select amount from gifts where donor contains '' or donor != 'x'"),
+            ["0.64"]
+        )
+        try await expectEqual(
+            world.cells("select donor, count(*) from gifts group by donor"),
+            [["", "3"], ["Zoë", "1"]]
+        )
         // The id of a donation or a payment would reveal the donor's home.
         for table in ["gifts", "refunds", "movements"] {
-            for id in try await world.lines("select id from \(table)") {
+            for id in try await world.column("select id from \(table)") {
                 expectEqual(TransferID(id).map { Home(namedBy: $0) }, Home(of: event))
             }
         }
@@ -179,22 +200,20 @@ import Testing
         let code = try require(child.tickets?.first?.code)
         _ = try await world.node.tickets.doors.scan(Scan(code: code, gate: "North", nonce: "n"), by: world.owner)
         try await expectEqual(
-            world.lines("select type, amount, returned, status, holder, gate from tickets"),
+            world.cells("select type, amount, returned, status, holder, gate from tickets"),
             [
-                "Seat|1.00|1.00|refunded|Jörg Groß|", "Seat|1.00|0.30|valid|Jörg Groß|",
-                "Seat|1.00|0.00|valid|Jörg Groß|", "Child|0.00|0.00|used|Zoë|North",
+                ["Seat", "1.00", "1.00", "refunded", "Jörg Groß", ""],
+                ["Seat", "1.00", "0.30", "valid", "Jörg Groß", ""],
+                ["Seat", "1.00", "0.00", "valid", "Jörg Groß", ""],
+                ["Child", "0.00", "0.00", "used", "Zoë", "North"],
             ]
         )
         try await expectEqual(
             world.rows("select at from tickets limit 1"),
             world.rows("select at from movements limit 1")
         )
-        try await expectEqual(
-            world.lines(DefaultReport.attendance.query).map { $0.hasSuffix("|Gala|Child|Zoë|North") },
-            [
-                true
-            ]
-        )
+        let attendance = try await world.cells(DefaultReport.attendance.query)
+        expectEqual(attendance.map { Array($0.suffix(4)) }, [["Gala", "Child", "Zoë", "North"]])
     }
 
     @Test func usersWhoWereOnlyNamedHaveNoName() async throws {
@@ -209,9 +228,9 @@ import Testing
             }
         }
         try await world.meet("Board", at: nil, [.accepted, .rejected])
-        try await expectEqual(world.lines("select holder from tickets"), ["Jörg Groß", ""])
-        try await expectEqual(world.lines("select id from tickets where holder like 'Z%'"), [])
-        try await expectEqual(world.lines("select attendee from answers order by 1"), ["Jörg Groß", "", "", ""])
+        try await expectEqual(world.column("select holder from tickets"), ["Jörg Groß", ""])
+        try await expectEqual(world.column("select id from tickets where holder like 'Z%'"), [])
+        try await expectEqual(world.column("select attendee from answers order by 1"), ["Jörg Groß", "", "", ""])
     }
 
     @Test func answersListTheCurrentAttendees() async throws {
@@ -219,7 +238,7 @@ import Testing
         let event = try await world.event("Gala")
         let board = try await world.meet("Board", at: nil, [.accepted, .maybe, .rejected, .accepted])
         try await world.meet("Rehearsal", at: event, [.accepted])
-        let removed = try await world.lines("select id from answers where answer = 'rejected'")[0]
+        let removed = try await world.column("select id from answers where answer = 'rejected'")[0]
         try await world.node.registry[Meetings.self].remove(
             try require(AttendeeID(removed)),
             from: board,
@@ -227,9 +246,12 @@ import Testing
         )
         let query = "select event, meeting, answer, count(*) from answers group by event, meeting, answer"
         try await expectEqual(
-            world.lines(query),
+            world.cells(query),
             [
-                "Gala|Rehearsal|accepted|1", "Gala|Rehearsal|invited|3", "|Board|accepted|2", "|Board|maybe|1",
+                ["Gala", "Rehearsal", "accepted", "1"],
+                ["Gala", "Rehearsal", "invited", "3"],
+                ["", "Board", "accepted", "2"],
+                ["", "Board", "maybe", "1"],
             ]
         )
     }

@@ -55,11 +55,14 @@ struct QueryWorld: Sendable {
 
     func rows(_ query: String) async throws -> [[QueryValue]] { try await queries.run(query, scope, by: owner).rows }
 
-    /// Returns each row as its values, formatted and separated by `|`.
-    func lines(_ query: String) async throws -> [String] {
+    /// Returns the formatted values of each row, in the order of the query's columns. A null is empty.
+    func cells(_ query: String) async throws -> [[String]] {
         let result = try await queries.run(query, scope, by: owner)
-        return result.rows.map { $0.map(result.formatter.text).joined(separator: "|") }
+        return result.rows.map { $0.map(result.formatter.text) }
     }
+
+    /// Returns the formatted values of a query that selects one column.
+    func column(_ query: String) async throws -> [String] { try await cells(query).flatMap { $0 } }
 
     func batches(
         _ query: String,

@@ -267,10 +267,10 @@ import Testing
         let type = try await platform.type(of: event, price: 100)
         let bought = try await platform.reserve([(type, 2)], at: event, key: "r")
         let paid = try await platform.pay(bought, from: card, key: "p")
-        try await expectEqual(platform.scan(paid.codes[0], nonce: "a").brief, "valid")
+        try await expectEqual(platform.scan(paid.codes[0], nonce: "a").verdict, .valid)
         try await platform.pass(seconds: 3)
         try await expectEqual(shown(bought).tickets?.map(\.ticket.status), [.suspended, .suspended])
-        try await expectEqual(platform.scan(paid.codes[1], nonce: "b").brief, "cancelled: disputed")
+        try await expectEqual(platform.scan(paid.codes[1], nonce: "b").verdict, .cancelled(.disputed))
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.sold, 2)
         let key = TestPlatform.key("back", TicketPlatform.organizer)
         let id = ReservationID(bought.ids[0])
@@ -285,7 +285,7 @@ import Testing
             shown(bought).tickets?.map(\.ticket.status),
             isWon ? [.used, .valid] : [.cancelled, .cancelled]
         )
-        try await expectEqual(platform.scan(paid.codes[1], nonce: "c").brief, isWon ? "valid" : "cancelled: disputed")
+        try await expectEqual(platform.scan(paid.codes[1], nonce: "c").verdict, isWon ? .valid : .cancelled(.disputed))
         // The place of a guest who has checked in is not released.
         let places = try await platform.tickets.types.availability(of: event).capacity
         expectEqual(places.sold, isWon ? 2 : 1)

@@ -47,7 +47,7 @@ import Testing
         expectEqual(places.available, 2)
         expectEqual(places.held, 0)
         try await expectEqual(give([(type, 3)], at: event, key: "b").refusal, "sold-out")
-        try await expectEqual(platform.scan(given.codes[0], nonce: "a").brief, "valid")
+        try await expectEqual(platform.scan(given.codes[0], nonce: "a").verdict, .valid)
         try await expectEqual(platform.breaches(), [])
     }
 

@@ -21,16 +21,16 @@ import Testing
 
     @Test func oneConcurrentScanAdmitsTheHolder() async throws {
         let code = try await code().code
-        let results = try await withThrowingTaskGroup(of: String.self) { group in
+        let results = try await withThrowingTaskGroup(of: ScanVerdict.self) { group in
             for gate in 0..<20 {
-                group.addTask { try await platform.scan(code, gate: "Gate \(gate)", nonce: "\(gate)").brief }
+                group.addTask { try await platform.scan(code, gate: "Gate \(gate)", nonce: "\(gate)").verdict }
             }
-            return try await group.reduce(into: [String]()) { $0.append($1) }
+            return try await group.reduce(into: [ScanVerdict]()) { $0.append($1) }
         }
-        expectEqual(results.filter { $0 == "valid" }.count, 1)
-        let others = Set(results.filter { $0 != "valid" })
+        expectEqual(results.filter { $0 == .valid }.count, 1)
+        let others = Set(results.filter { $0 != .valid })
         expectEqual(others.count, 1)
-        expectEqual(others.first?.hasPrefix("already-redeemed at Gate"), true)
+        expect(others.isSubset(of: (0..<20).map { ScanVerdict.alreadyRedeemed(gate: "Gate \($0)") }), "\(others)")
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -40,10 +40,10 @@ import Testing
             for _ in 0..<20 { group.addTask { try await platform.scan(code, nonce: "a") } }
             return try await group.reduce(into: Set<ScanResult>()) { $0.insert($1) }
         }
-        expectEqual(results.map(\.brief), ["valid"])
-        try await expectEqual(platform.scan(code, nonce: "b").brief, "already-redeemed at North")
-        try await expectEqual(platform.scan(code, nonce: "a").brief, "valid")
-        try await expectEqual(platform.scan(" \(code)\n", nonce: "a").brief, "valid")
+        expectEqual(results.map(\.verdict), [.valid])
+        try await expectEqual(platform.scan(code, nonce: "b").verdict, .alreadyRedeemed(gate: "North"))
+        try await expectEqual(platform.scan(code, nonce: "a").verdict, .valid)
+        try await expectEqual(platform.scan(" \(code)\n", nonce: "a").verdict, .valid)
     }
 
     @Test func forgedCodesAndTicketsOfOtherEventsAreRejected() async throws {
@@ -52,11 +52,11 @@ import Testing
         var forged = Array(code.utf8)
         forged[70] = forged[70] == UInt8(ascii: "A") ? UInt8(ascii: "B") : UInt8(ascii: "A")
         for text in ["", "x", String(code.dropLast()), String(decoding: forged, as: UTF8.self)] {
-            try await expectEqual(platform.scan(text, nonce: "a").brief, "unknown", "\(text)")
+            try await expectEqual(platform.scan(text, nonce: "a").verdict, .unknown, "\(text)")
         }
-        try await expectEqual(platform.scan(code, nonce: "a") { $0.event = other }.brief, "wrong-event")
-        try await expectEqual(platform.scan(code, nonce: "a", by: buyer).brief, "wrong-event")
-        try await expectEqual(platform.scan(code, nonce: "a") { $0.event = event }.brief, "valid")
+        try await expectEqual(platform.scan(code, nonce: "a") { $0.event = other }.verdict, .wrongEvent)
+        try await expectEqual(platform.scan(code, nonce: "a", by: buyer).verdict, .wrongEvent)
+        try await expectEqual(platform.scan(code, nonce: "a") { $0.event = event }.verdict, .valid)
     }
 
     /// Members of any role may scan tickets.
@@ -75,9 +75,9 @@ import Testing
         }
         let organization = OrganizationID(try require(made.ids.first))
         let (event, code) = try await code(organization)
-        try await expectEqual(platform.scan(code, nonce: "a", by: helper).brief, "wrong-event")
+        try await expectEqual(platform.scan(code, nonce: "a", by: helper).verdict, .wrongEvent)
         _ = try await organizations.setRole(.member, of: helper, in: organization, organizer)
-        try await expectEqual(platform.scan(code, nonce: "a", by: helper).brief, "valid")
+        try await expectEqual(platform.scan(code, nonce: "a", by: helper).verdict, .valid)
         try await expectEqual(platform.tickets.doors.list(of: event, for: helper, PageRequest()).tickets.items.count, 1)
     }
 
@@ -99,8 +99,8 @@ import Testing
         }
         expect(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.isEmpty)
         let new = try require(try await platform.tickets.holders.ticket(ticket, for: grace).code)
-        try await expectEqual(platform.scan(code, nonce: "a").brief, "cancelled: transferred")
-        try await expectEqual(platform.scan(new, nonce: "b").brief, "valid")
+        try await expectEqual(platform.scan(code, nonce: "a").verdict, .cancelled(.transferred))
+        try await expectEqual(platform.scan(new, nonce: "b").verdict, .valid)
         try await platform.workers.drain()
         let notices = try await platform.notifications.inbox.list(of: grace, PageRequest()).items
         expectEqual(notices.first?.kind, "ticket-transferred")
@@ -127,9 +127,9 @@ import Testing
     @Test func duplicateAdmissionsAreFlaggedOnUpload() async throws {
         let (event, code) = try await code()
         let earlier = Instant(milliseconds: 1_000)
-        try await expectEqual(platform.scan(code, gate: "North", nonce: "n") { $0.scannedAt = earlier }.brief, "valid")
+        try await expectEqual(platform.scan(code, gate: "North", nonce: "n") { $0.scannedAt = earlier }.verdict, .valid)
         let second = try await platform.scan(code, gate: "South", nonce: "s") { $0.scannedAt = earlier }
-        expectEqual(second.brief, "already-redeemed at North")
+        expectEqual(second.verdict, .alreadyRedeemed(gate: "North"))
         // An online scan is rejected immediately, so it is not flagged.
         _ = try await platform.scan(code, gate: "West", nonce: "w")
         let staff = TicketPlatform.organizer
@@ -146,7 +146,7 @@ import Testing
     @Test func ticketsOfACancelledEventAreNotAdmitted() async throws {
         let (event, code) = try await code()
         try await platform.bring(event, to: .cancelled)
-        try await expectEqual(platform.scan(code, nonce: "a").brief, "cancelled: event-cancelled")
+        try await expectEqual(platform.scan(code, nonce: "a").verdict, .cancelled(.eventCancelled))
         let own = try await platform.tickets.holders.list(of: buyer, PageRequest()).items
         expectEqual(own.map(\.ticket.status), [.cancelled])
     }

@@ -95,9 +95,9 @@ import Testing
     @Test func ticketsEndWhenTheDashboardHasRefundedAllOfThem() async throws {
         let sale = try await sale()
         try await platform.hear(platform.refundInDashboard(50))
-        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").brief, "valid")
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").verdict, .valid)
         try await platform.hear(platform.refundInDashboard())
-        try await expectEqual(platform.scan(sale.bought.codes[1], nonce: "b").brief, "cancelled: refunded")
+        try await expectEqual(platform.scan(sale.bought.codes[1], nonce: "b").verdict, .cancelled(.refunded))
         try await expectEqual(platform.funds(of: sale.event), 0)
         try await expectEqual(platform.breaches(), [])
     }
@@ -105,10 +105,10 @@ import Testing
     @Test func aPartialReturnRestoresTheTickets() async throws {
         let sale = try await sale()
         let dispute = try await platform.chargeBack()
-        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").brief, "cancelled: disputed")
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").verdict, .cancelled(.disputed))
         platform.world.lose(dispute: dispute, returning: 30)
         try await platform.hear(dispute)
-        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "b").brief, "valid")
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "b").verdict, .valid)
         try await expectEqual(platform.funds(of: sale.event), 30)
         try await expectEqual(platform.breaches(), [])
     }
@@ -128,16 +128,16 @@ import Testing
     }
 
     /// A node of the last release resumes a cancellation after a loss only if it finds suspended tickets.
-    @Test(arguments: [(7, "cancelled: disputed"), (8, "valid")] as [(FeatureLevel, String)])
-    func aPartialDisputeSuspendsTheTicketsBelowLevel8(levelOfLoss: FeatureLevel, verdict: String) async throws {
+    @Test(arguments: [(7, .cancelled(.disputed)), (8, .valid)] as [(FeatureLevel, ScanVerdict)])
+    func aPartialDisputeSuspendsTheTicketsBelowLevel8(levelOfLoss: FeatureLevel, verdict: ScanVerdict) async throws {
         platform.model.level = 7
         let sale = try await sale()
         let dispute = try await platform.chargeBack(50)
-        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").brief, "cancelled: disputed")
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").verdict, .cancelled(.disputed))
         platform.model.level = levelOfLoss
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)
-        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "b").brief, verdict)
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "b").verdict, verdict)
         try await expectEqual(platform.status(of: sale.bought), levelOfLoss == 7 ? .refunded : .paid)
         try await expectEqual(platform.breaches(), [])
     }

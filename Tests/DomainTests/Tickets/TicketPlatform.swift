@@ -281,16 +281,25 @@ extension IdempotentResult {
     }
 }
 
+/// The result of a scan, without its ids and times.
+enum ScanVerdict: Hashable {
+    case unknown
+    case wrongEvent
+    case valid
+    case alreadyRedeemed(gate: String)
+    case cancelled(CheckIn.Reason)
+}
+
 extension ScanResult {
-    var brief: String {
+    var verdict: ScanVerdict {
         switch self {
-        case .unknown: "unknown"
-        case .wrongEvent: "wrong-event"
+        case .unknown: .unknown
+        case .wrongEvent: .wrongEvent
         case .known(let checkIn):
             switch checkIn.result {
-            case .valid: "valid"
-            case .alreadyRedeemed(let use): "already-redeemed at \(use.gate)"
-            case .cancelled(let reason): "cancelled: \(reason.name)"
+            case .valid: .valid
+            case .alreadyRedeemed(let use): .alreadyRedeemed(gate: use.gate)
+            case .cancelled(let reason): .cancelled(reason)
             }
         }
     }

@@ -46,8 +46,8 @@ import Testing
         expect(try await refund(bought, one, by: buyer, key: "a").isReplay)
         try await expectEqual(refund(bought, one, by: buyer, key: "b").refusal, "not-refundable")
         try await expectEqual(platform.available(), 800)
-        try await expectEqual(platform.scan(bought.codes[0], nonce: "a").brief, "cancelled: refunded")
-        try await expectEqual(platform.scan(bought.codes[1], nonce: "b").brief, "valid")
+        try await expectEqual(platform.scan(bought.codes[0], nonce: "a").verdict, .cancelled(.refunded))
+        try await expectEqual(platform.scan(bought.codes[1], nonce: "b").verdict, .valid)
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.available, 3)
         try await expectEqual(platform.breaches(), [])
         // Only the organizer can refund a used ticket, and its place is not released.
@@ -78,7 +78,7 @@ import Testing
         for (number, code) in bought.codes.enumerated() {
             let draft = RefundDraft(tickets: [tickets[number]])
             async let refunded = refund(bought, draft, by: buyer, key: "\(number)").refusal == nil
-            async let scanned = platform.scan(code, nonce: "a").brief == "valid"
+            async let scanned = platform.scan(code, nonce: "a").verdict == .valid
             let isRefunded = try await refunded
             let isIn = try await scanned
             expectComparison(isRefunded, !=, isIn)
@@ -97,7 +97,7 @@ import Testing
             try await refund(bought, RefundDraft(amount: 1), by: buyer, key: "c")
         }
         await expectThrows(DomainError.notFound) { try await refund(bought, by: UserID(8), key: "d") }
-        try await expectEqual(platform.scan(bought.codes[0], nonce: "a").brief, "valid")
+        try await expectEqual(platform.scan(bought.codes[0], nonce: "a").verdict, .valid)
         try await expectEqual(refund(bought, by: organizer, key: "e").ids, [250, 3])
         try await expectEqual(platform.available(), 1_000)
         try await expectEqual(platform.breaches(), [])

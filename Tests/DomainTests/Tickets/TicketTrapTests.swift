@@ -117,7 +117,7 @@ import Testing
         try await platform.pass(seconds: 8)
         try await expectEqual(platform.status(of: first), .expired)
         try await expectEqual(platform.status(of: second), .paid)
-        try await expectEqual(platform.scan(paid.codes[0], nonce: "a").brief, "valid")
+        try await expectEqual(platform.scan(paid.codes[0], nonce: "a").verdict, .valid)
         expectEqual(platform.charged(), 98)
         try await expectEqual(platform.breaches(), [])
     }

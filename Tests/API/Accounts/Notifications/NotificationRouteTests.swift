@@ -78,13 +78,12 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             _ = try await client.user("amelie")
-            var answers: Set<String> = []
             for name in ["amelie", "AMELIE", "nobody", "no such name, ever"] {
                 let body = #"{"username": "\#(name)"}"#
                 let answer = try await client.send(.post, "/v1/password-resets", [.authorization: ""], body: body)
-                answers.insert("\(answer.status) \(answer.text)")
+                expectEqual(answer.status, 202, "\(name)")
+                expectEqual(answer.text, "{}", "\(name)")
             }
-            expectEqual(answers, ["202 {}"])
             let token = String(repeating: "A", count: 43)
             let body = #"{"token": "\#(token)", "password": "a new password"}"#
             let over = try await client.send(.post, "/v1/password-resets/complete", [.authorization: ""], body: body)

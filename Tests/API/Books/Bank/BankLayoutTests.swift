@@ -20,7 +20,7 @@ import Testing
             // Each upload rewrites the text of the open lines, and must add none.
             for spelling in try [file] + BankSample.respellings(of: file) {
                 try await table.upload(spelling, to: scene.event, layout: sample.answers)
-                expectEqual(table.rows.map(BankSample.summary), sample.rows)
+                expectEqual(table.rows.map(BankSample.row), sample.rows)
             }
             let uploads = try await scene.items("/imports")
             expectEqual(uploads.map { $0["rows"].int }, Array(repeating: sample.rows.count, count: 3))

@@ -3,26 +3,49 @@ import Testing
 
 /// A statement in `Donors/Exports`, and what the page Bank shows for it.
 struct BankSample: CustomTestStringConvertible {
+    struct Row: Equatable {
+        let day: String
+        /// In minor units, and negative if the money went out.
+        let amount: Int
+        let text: String
+        let proposal: Proposal
+    }
+
+    /// What the page proposes for a row.
+    enum Proposal: Equatable {
+        /// The recorded transfer is preselected.
+        case matched
+        /// Nothing is preselected, and these donors are filled in or offered for a new gift.
+        case donors([String])
+        /// Money went out, and is preselected as left out.
+        case leftOut
+        case undecided
+        case other(decision: String)
+    }
+
     let name: String
     let currency: String
     /// A transfer that is in the books before the upload. Ben Birch is a known donor too.
     let recorded: (amount: Int, donor: String, day: String)
     /// Nil if the page must not ask how to read the file.
     var answers: [String: String]?
-    /// See ``summary(of:)``.
-    let rows: [String]
+    let rows: [Row]
 
     var testDescription: String { name }
 
-    /// Returns the day, the amount and the text, and then `matched`, or the donor that is offered or filled in for a gift.
-    /// Money that went out must be preselected as left out, unless the summary ends with `undecided`.
-    static func summary(of row: BankTable.Row) -> String {
+    static func row(_ shown: BankTable.Row) -> Row {
+        Row(day: shown.day, amount: shown.amount, text: shown.text, proposal: proposal(for: shown))
+    }
+
+    private static func proposal(for row: BankTable.Row) -> Proposal {
+        if row.amount < 0 { return row.decision == "ignored" ? .leftOut : .undecided }
+        if row.decisionText.hasPrefix("Recorded") { return .matched }
+        guard row.decision.isEmpty else { return .other(decision: row.decision) }
         let offered = row.options.compactMap {
             $0.text.wholeMatch(of: #/A new gift from (.*) \(.*/#).map { String($0.1) }
         }
-        var proposal = row.decisionText.hasPrefix("Recorded") ? ["matched"] : [row.decision, row.donor] + offered
-        if row.amount < 0 { proposal = row.decision == "ignored" ? [] : ["undecided"] }
-        return ([row.day, "\(row.amount)", row.text] + proposal).filter { !$0.isEmpty }.joined(separator: " | ")
+        let donors = ([row.donor] + offered).filter { !$0.isEmpty }
+        return donors.isEmpty ? .undecided : .donors(donors)
     }
 
     /// Returns a file in UTF-16 with tabs, and with named months in UTF-8 or Latin-1, whichever it does not use.
@@ -57,10 +80,25 @@ struct BankSample: CustomTestStringConvertible {
             currency: "USD",
             recorded: (5_000, "Ada Alder", "2026-12-13"),
             rows: [
-                "14 December 2026 | 5000 | Zelle payment from ADA ALDER Conf# a1b2c3 | matched",
-                "15 December 2026 | 2000 | Zelle payment from BEN BIRCH Conf# d4e5f6 | Ben Birch",
-                "16 December 2026 | 9700 | STRIPE DES:TRANSFER ID:ST-A1B2 INDN:OTTER TRUST",
-                "17 December 2026 | -3000 | CITY POWER",
+                Row(
+                    day: "14 December 2026",
+                    amount: 5_000,
+                    text: "Zelle payment from ADA ALDER Conf# a1b2c3",
+                    proposal: .matched
+                ),
+                Row(
+                    day: "15 December 2026",
+                    amount: 2_000,
+                    text: "Zelle payment from BEN BIRCH Conf# d4e5f6",
+                    proposal: .donors(["Ben Birch"])
+                ),
+                Row(
+                    day: "16 December 2026",
+                    amount: 9_700,
+                    text: "STRIPE DES:TRANSFER ID:ST-A1B2 INDN:OTTER TRUST",
+                    proposal: .undecided
+                ),
+                Row(day: "17 December 2026", amount: -3_000, text: "CITY POWER", proposal: .leftOut),
             ]
         ),
         BankSample(
@@ -68,12 +106,30 @@ struct BankSample: CustomTestStringConvertible {
             currency: "USD",
             recorded: (5_000, "Ada Alder", "2026-12-13"),
             rows: [
-                "14 December 2026 | 5000 | ZELLE INSTANT PMT FROM ADA ALDER 20261214A1"
-                    + " · Download from usbank.com. | matched",
-                "15 December 2026 | 2000 | ZELLE INSTANT PMT FROM BEN BIRCH 20261215B2"
-                    + " · Download from usbank.com. | Ben Birch",
-                "16 December 2026 | 9700 | ELECTRONIC DEPOSIT STRIPE · Download from usbank.com.",
-                "17 December 2026 | -3000 | ELECTRONIC WITHDRAWAL CITY POWER · Download from usbank.com.",
+                Row(
+                    day: "14 December 2026",
+                    amount: 5_000,
+                    text: "ZELLE INSTANT PMT FROM ADA ALDER 20261214A1 · Download from usbank.com.",
+                    proposal: .matched
+                ),
+                Row(
+                    day: "15 December 2026",
+                    amount: 2_000,
+                    text: "ZELLE INSTANT PMT FROM BEN BIRCH 20261215B2 · Download from usbank.com.",
+                    proposal: .donors(["Ben Birch"])
+                ),
+                Row(
+                    day: "16 December 2026",
+                    amount: 9_700,
+                    text: "ELECTRONIC DEPOSIT STRIPE · Download from usbank.com.",
+                    proposal: .undecided
+                ),
+                Row(
+                    day: "17 December 2026",
+                    amount: -3_000,
+                    text: "ELECTRONIC WITHDRAWAL CITY POWER · Download from usbank.com.",
+                    proposal: .leftOut
+                ),
             ]
         ),
         BankSample(
@@ -81,10 +137,10 @@ struct BankSample: CustomTestStringConvertible {
             currency: "GBP",
             recorded: (5_000, "Ada Alder", "2026-12-13"),
             rows: [
-                "14 December 2026 | 5000 | ALDER A GIFT CR | matched",
-                "15 December 2026 | 2000 | BIRCH B GIFT CR | Ben Birch",
-                "16 December 2026 | 9700 | Stripe Payments UK STRIPE CR",
-                "17 December 2026 | -3000 | BRITISH GAS DD",
+                Row(day: "14 December 2026", amount: 5_000, text: "ALDER A GIFT CR", proposal: .matched),
+                Row(day: "15 December 2026", amount: 2_000, text: "BIRCH B GIFT CR", proposal: .donors(["Ben Birch"])),
+                Row(day: "16 December 2026", amount: 9_700, text: "Stripe Payments UK STRIPE CR", proposal: .undecided),
+                Row(day: "17 December 2026", amount: -3_000, text: "BRITISH GAS DD", proposal: .leftOut),
             ]
         ),
         BankSample(
@@ -92,10 +148,30 @@ struct BankSample: CustomTestStringConvertible {
             currency: "EUR",
             recorded: (5_000, "Ada Alder", "2026-12-13"),
             rows: [
-                "14 December 2026 | 5000 | Ada Alder Spende End-to-End-Ref.: NOTPROVIDED | matched",
-                "15 December 2026 | 2000 | Ben Birch Spende End-to-End-Ref.: NOTPROVIDED | Ben Birch",
-                "16 December 2026 | 9700 | Stripe Technology Europe Ltd STRIPE A1B2 End-to-End-Ref.: NOTPROVIDED",
-                "17 December 2026 | -3000 | Stadtwerke Strom End-to-End-Ref.: NOTPROVIDED · Lastschrift",
+                Row(
+                    day: "14 December 2026",
+                    amount: 5_000,
+                    text: "Ada Alder Spende End-to-End-Ref.: NOTPROVIDED",
+                    proposal: .matched
+                ),
+                Row(
+                    day: "15 December 2026",
+                    amount: 2_000,
+                    text: "Ben Birch Spende End-to-End-Ref.: NOTPROVIDED",
+                    proposal: .donors(["Ben Birch"])
+                ),
+                Row(
+                    day: "16 December 2026",
+                    amount: 9_700,
+                    text: "Stripe Technology Europe Ltd STRIPE A1B2 End-to-End-Ref.: NOTPROVIDED",
+                    proposal: .undecided
+                ),
+                Row(
+                    day: "17 December 2026",
+                    amount: -3_000,
+                    text: "Stadtwerke Strom End-to-End-Ref.: NOTPROVIDED · Lastschrift",
+                    proposal: .leftOut
+                ),
             ]
         ),
         BankSample(
@@ -103,10 +179,25 @@ struct BankSample: CustomTestStringConvertible {
             currency: "EUR",
             recorded: (5_000, "Ada Alder", "2026-12-13"),
             rows: [
-                "14 December 2026 | 5000 | Ada Alder · Spende | matched",
-                "15 December 2026 | 2000 | Ben Birch · Spende | Ben Birch",
-                "16 December 2026 | 9700 | Stripe Technology Europe Ltd · STRIPE A1B2 | Stripe Technology Europe Ltd",
-                "17 December 2026 | -3000 | Stadtwerke · Strom · Basislastschrift",
+                Row(day: "14 December 2026", amount: 5_000, text: "Ada Alder · Spende", proposal: .matched),
+                Row(
+                    day: "15 December 2026",
+                    amount: 2_000,
+                    text: "Ben Birch · Spende",
+                    proposal: .donors(["Ben Birch"])
+                ),
+                Row(
+                    day: "16 December 2026",
+                    amount: 9_700,
+                    text: "Stripe Technology Europe Ltd · STRIPE A1B2",
+                    proposal: .donors(["Stripe Technology Europe Ltd"])
+                ),
+                Row(
+                    day: "17 December 2026",
+                    amount: -3_000,
+                    text: "Stadtwerke · Strom · Basislastschrift",
+                    proposal: .leftOut
+                ),
             ]
         ),
         BankSample(
@@ -116,13 +207,43 @@ struct BankSample: CustomTestStringConvertible {
             // `21.11.25` could begin with the year.
             answers: ["dateOrder": "day-month-year"],
             rows: [
-                "13 November 2025 | 5000 | Ada Erle · Spende | Ada Erle",
-                "14 November 2025 | 125000 | Jürgen Birke · Für den Brunnen | matched",
-                "15 November 2025 | 20000 | Cora Zeder · Spende | Cora Zeder",
-                "17 November 2025 | 15000 | Chor Musterstadt · Rechnung 44 Saal | Chor Musterstadt",
-                "18 November 2025 | -20000 | Cora Zeder · Spende doppelt erhalten | undecided",
-                "19 November 2025 | -8990 | Stadtwerke · Abschlag Strom · FOLGELASTSCHRIFT",
-                "20 November 2025 | 41280 | Stripe Payments Europe Ltd · STRIPE X7K2 | Stripe Payments Europe Ltd",
+                Row(day: "13 November 2025", amount: 5_000, text: "Ada Erle · Spende", proposal: .donors(["Ada Erle"])),
+                Row(
+                    day: "14 November 2025",
+                    amount: 125_000,
+                    text: "Jürgen Birke · Für den Brunnen",
+                    proposal: .matched
+                ),
+                Row(
+                    day: "15 November 2025",
+                    amount: 20_000,
+                    text: "Cora Zeder · Spende",
+                    proposal: .donors(["Cora Zeder"])
+                ),
+                Row(
+                    day: "17 November 2025",
+                    amount: 15_000,
+                    text: "Chor Musterstadt · Rechnung 44 Saal",
+                    proposal: .donors(["Chor Musterstadt"])
+                ),
+                Row(
+                    day: "18 November 2025",
+                    amount: -20_000,
+                    text: "Cora Zeder · Spende doppelt erhalten",
+                    proposal: .undecided
+                ),
+                Row(
+                    day: "19 November 2025",
+                    amount: -8_990,
+                    text: "Stadtwerke · Abschlag Strom · FOLGELASTSCHRIFT",
+                    proposal: .leftOut
+                ),
+                Row(
+                    day: "20 November 2025",
+                    amount: 41_280,
+                    text: "Stripe Payments Europe Ltd · STRIPE X7K2",
+                    proposal: .donors(["Stripe Payments Europe Ltd"])
+                ),
             ]
         ),
         BankSample(
@@ -130,11 +251,26 @@ struct BankSample: CustomTestStringConvertible {
             currency: "EUR",
             recorded: (5_000, "Ada Els", "2025-11-12"),
             rows: [
-                "13 November 2025 | 5000 | A. Els · Donatie | matched",
-                "14 November 2025 | 2500 | B. Berk · Voor de put | B. Berk",
-                "15 November 2025 | -90000 | Verhuur BV · Huur november",
-                "16 November 2025 | -1200 | Kosten betalingsverkeer · Oktober",
-                "17 November 2025 | 50000 | Oranje Spaarrekening · Van spaarrekening | Oranje Spaarrekening",
+                Row(day: "13 November 2025", amount: 5_000, text: "A. Els · Donatie", proposal: .matched),
+                Row(
+                    day: "14 November 2025",
+                    amount: 2_500,
+                    text: "B. Berk · Voor de put",
+                    proposal: .donors(["B. Berk"])
+                ),
+                Row(day: "15 November 2025", amount: -90_000, text: "Verhuur BV · Huur november", proposal: .leftOut),
+                Row(
+                    day: "16 November 2025",
+                    amount: -1_200,
+                    text: "Kosten betalingsverkeer · Oktober",
+                    proposal: .leftOut
+                ),
+                Row(
+                    day: "17 November 2025",
+                    amount: 50_000,
+                    text: "Oranje Spaarrekening · Van spaarrekening",
+                    proposal: .donors(["Oranje Spaarrekening"])
+                ),
             ]
         ),
         BankSample(
@@ -142,11 +278,16 @@ struct BankSample: CustomTestStringConvertible {
             currency: "EUR",
             recorded: (5_000, "Ada Alder", "2025-11-12"),
             rows: [
-                "13 November 2025 | 5000 | Payment from Ada Alder | matched",
-                "14 November 2025 | 2500 | From Ben Birch | Ben Birch",
-                "15 November 2025 | -4000 | Sample Print Shop · CARD_PAYMENT",
-                "16 November 2025 | 1500 | Sample Print Shop",
-                "18 November 2025 | 9000 | Exchanged to EUR",
+                Row(day: "13 November 2025", amount: 5_000, text: "Payment from Ada Alder", proposal: .matched),
+                Row(day: "14 November 2025", amount: 2_500, text: "From Ben Birch", proposal: .donors(["Ben Birch"])),
+                Row(
+                    day: "15 November 2025",
+                    amount: -4_000,
+                    text: "Sample Print Shop · CARD_PAYMENT",
+                    proposal: .leftOut
+                ),
+                Row(day: "16 November 2025", amount: 1_500, text: "Sample Print Shop", proposal: .undecided),
+                Row(day: "18 November 2025", amount: 9_000, text: "Exchanged to EUR", proposal: .undecided),
             ]
         ),
         BankSample(
@@ -154,9 +295,9 @@ struct BankSample: CustomTestStringConvertible {
             currency: "USD",
             recorded: (5_000, "Ada Alder", "2025-11-12"),
             rows: [
-                "13 November 2025 | 5000 | ADA ALDER GIFT | matched",
-                "14 November 2025 | -90000 | OFFICE RENT",
-                "15 November 2025 | -1200 | SERVICE CHARGE",
+                Row(day: "13 November 2025", amount: 5_000, text: "ADA ALDER GIFT", proposal: .matched),
+                Row(day: "14 November 2025", amount: -90_000, text: "OFFICE RENT", proposal: .leftOut),
+                Row(day: "15 November 2025", amount: -1_200, text: "SERVICE CHARGE", proposal: .leftOut),
             ]
         ),
         BankSample(
@@ -164,14 +305,14 @@ struct BankSample: CustomTestStringConvertible {
             currency: "EUR",
             recorded: (1_000, "Ada Alder", "2026-11-12"),
             rows: [
-                "13 November 2026 | 1000 | Ada Alder | matched",
-                "14 November 2026 | 2000 | Ben Birch | Ben Birch",
-                "15 November 2026 | 3000 | Cora Cedar | Cora Cedar",
-                "16 November 2026 | 4000 | Dan Dogwood | Dan Dogwood",
-                "17 November 2026 | 5000 | Eva Elm | Eva Elm",
-                "18 November 2026 | 6000 | Finn Fir | Finn Fir",
-                "19 November 2026 | 7000 | Gia Gorse | Gia Gorse",
-                "20 November 2026 | 8000 | Hal Hazel | Hal Hazel",
+                Row(day: "13 November 2026", amount: 1_000, text: "Ada Alder", proposal: .matched),
+                Row(day: "14 November 2026", amount: 2_000, text: "Ben Birch", proposal: .donors(["Ben Birch"])),
+                Row(day: "15 November 2026", amount: 3_000, text: "Cora Cedar", proposal: .donors(["Cora Cedar"])),
+                Row(day: "16 November 2026", amount: 4_000, text: "Dan Dogwood", proposal: .donors(["Dan Dogwood"])),
+                Row(day: "17 November 2026", amount: 5_000, text: "Eva Elm", proposal: .donors(["Eva Elm"])),
+                Row(day: "18 November 2026", amount: 6_000, text: "Finn Fir", proposal: .donors(["Finn Fir"])),
+                Row(day: "19 November 2026", amount: 7_000, text: "Gia Gorse", proposal: .donors(["Gia Gorse"])),
+                Row(day: "20 November 2026", amount: 8_000, text: "Hal Hazel", proposal: .donors(["Hal Hazel"])),
             ]
         ),
         BankSample(
@@ -179,9 +320,24 @@ struct BankSample: CustomTestStringConvertible {
             currency: "GBP",
             recorded: (5_000, "Ada Alder", "2026-10-13"),
             rows: [
-                "14 October 2026 | 5000 | ALDER A GIFT 100000000000000010 000000 10 14OCT26 09:00 | matched",
-                "14 November 2026 | 5000 | ALDER A GIFT 100000000000000011 000000 10 14NOV26 09:00 | Ada Alder",
-                "14 December 2026 | 5000 | ALDER A GIFT 100000000000000012 000000 10 14DEC26 09:00 | Ada Alder",
+                Row(
+                    day: "14 October 2026",
+                    amount: 5_000,
+                    text: "ALDER A GIFT 100000000000000010 000000 10 14OCT26 09:00",
+                    proposal: .matched
+                ),
+                Row(
+                    day: "14 November 2026",
+                    amount: 5_000,
+                    text: "ALDER A GIFT 100000000000000011 000000 10 14NOV26 09:00",
+                    proposal: .donors(["Ada Alder"])
+                ),
+                Row(
+                    day: "14 December 2026",
+                    amount: 5_000,
+                    text: "ALDER A GIFT 100000000000000012 000000 10 14DEC26 09:00",
+                    proposal: .donors(["Ada Alder"])
+                ),
             ]
         ),
         BankSample(
@@ -189,7 +345,7 @@ struct BankSample: CustomTestStringConvertible {
             currency: "GBP",
             recorded: (5_000, "Ada Alder", "2026-12-13"),
             rows: [
-                "14 December 2026 | 5000 | Ada Alder | matched"
+                Row(day: "14 December 2026", amount: 5_000, text: "Ada Alder", proposal: .matched)
             ]
         ),
         BankSample(
@@ -197,9 +353,19 @@ struct BankSample: CustomTestStringConvertible {
             currency: "GBP",
             recorded: (400_000, "Priya Nair", "2027-01-01"),
             rows: [
-                "1 January 2027 | 100000 | Acme Ltd · INV-000001 | Acme Ltd",
-                "1 January 2027 | 150000 | Acme Ltd · INV-000001 | Acme Ltd",
-                "1 January 2027 | 400000 | Priya Nair · Paddle 113 | matched",
+                Row(
+                    day: "1 January 2027",
+                    amount: 100_000,
+                    text: "Acme Ltd · INV-000001",
+                    proposal: .donors(["Acme Ltd"])
+                ),
+                Row(
+                    day: "1 January 2027",
+                    amount: 150_000,
+                    text: "Acme Ltd · INV-000001",
+                    proposal: .donors(["Acme Ltd"])
+                ),
+                Row(day: "1 January 2027", amount: 400_000, text: "Priya Nair · Paddle 113", proposal: .matched),
             ]
         ),
     ]

@@ -21,6 +21,13 @@ struct BankTable {
         var decisionText: String { options.first { $0.value == decision }?.text ?? "" }
     }
 
+    /// An item of one of the lists below the table, as the page prints it.
+    struct Remainder {
+        let title: String
+        let day: String
+        let amount: String
+    }
+
     let browser: Browser
     let path: String
     private(set) var page: Browser.Window
@@ -36,9 +43,8 @@ struct BankTable {
 
     var proposals: [RowProposal] { rows.map { RowProposal(decision: $0.decision, donor: $0.donor) } }
 
-    /// The remainders, each as its title, day and amount.
-    var unexplained: [String] { remainders("unexplained") }
-    var outdated: [String] { remainders("outdated") }
+    var unexplained: [Remainder] { remainders("unexplained") }
+    var outdated: [Remainder] { remainders("outdated") }
 
     mutating func reload() async throws { show(try await browser.open(path)) }
 
@@ -137,10 +143,10 @@ struct BankTable {
             .map { Browser.WebForm(head: String($0.prefix { $0 != ">" }), body: $0, on: page.address) }
     }
 
-    private func remainders(_ id: String) -> [String] {
+    private func remainders(_ id: String) -> [Remainder] {
         page.html.piece(from: "<h2 id=\"\(id)\"", to: "</ul>").pieces(from: "<li>", to: "</li>").map { item in
-            ["<bdi>", "<small>", "\"num\">"].map { Browser.unescaped(item.piece(from: $0, to: "<")) }
-                .joined(separator: " · ")
+            func text(after mark: String) -> String { Browser.unescaped(item.piece(from: mark, to: "<")) }
+            return Remainder(title: text(after: "<bdi>"), day: text(after: "<small>"), amount: text(after: "\"num\">"))
         }
     }
 }

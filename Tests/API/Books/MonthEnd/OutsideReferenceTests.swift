@@ -9,6 +9,11 @@ import Testing
 
 /// The numbers of the gateway and of the bank.
 @Suite struct OutsideReferenceTests {
+    private struct Movement: Equatable {
+        let kind: String
+        var reference: String?
+    }
+
     @Test(arguments: [false, true], [false, true])
     func everyGatewayIDFindsAGiftThatIsNotAnonymous(isAnonymous: Bool, isBackfilled: Bool) async throws {
         try await TreasurerScene.run(isBackfilled: isBackfilled) { scene in
@@ -35,8 +40,15 @@ import Testing
             let body = #"{"query": "\#(query)", "organizationId": "\#(scene.organization)"}"#
             let result = try await scene.client.send(.post, "/v1/queries", as: scene.tess, body: body)
             let rows = result.json["rows"].array?.compactMap(\.array) ?? []
-            let ends = rows.map { $0.suffix(2).compactMap(\.string).joined(separator: " ") }
-            expectEqual(ends.sorted(), ["donation", "gateway-fee", "payout TR-1"])
+            // The kind and the reference are the statement's last two columns.
+            let movements = rows.map { Movement(kind: $0[$0.count - 2].string ?? "", reference: $0.last?.string) }
+            expectEqual(
+                movements.sorted { $0.kind < $1.kind },
+                [
+                    Movement(kind: "donation"), Movement(kind: "gateway-fee"),
+                    Movement(kind: "payout", reference: "TR-1"),
+                ]
+            )
         }
     }
 }

@@ -44,9 +44,8 @@ extension Clerk {
         let undecided = table.rows.filter { row in lines[row.id].map { charity.statement[$0].subject } != .other }.map(
             \.amount
         )
-        let unexplained = table.unexplained.map { text in
-            let amount = text.split(separator: "·").last ?? ""
-            return (Int(amount.filter(\.isNumber)) ?? 0) * (amount.contains { "-−".contains($0) } ? -1 : 1)
+        let unexplained = table.unexplained.map(\.amount).map { (amount: String) -> Int in
+            (Int(amount.filter(\.isNumber)) ?? 0) * (amount.contains { "-−".contains($0) } ? -1 : 1)
         }
         let accounts = try await get("/books?from=\(firstDay)&to=\(today)").json["accounts"].elements
         let booked = accounts.first { $0["account"].string == "bank" }?["closing"].int ?? 0

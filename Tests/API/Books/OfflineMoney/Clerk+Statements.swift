@@ -34,7 +34,8 @@ extension Clerk {
         var table = try await openTable()
         try await decideRows(of: &table, postponing: false)
         let left = table.rows.map { "\($0.day) \($0.text) \($0.amount) \($0.options.map(\.text))" }
-        compare("remainders", (left + table.unexplained + table.outdated).map { [$0] }, [])
+        let listed = (table.unexplained + table.outdated).map { "\($0)" }
+        compare("remainders", (left + listed).map { [$0] }, [])
     }
 
     /// - Parameter other: Replaces the bank's usual layout.

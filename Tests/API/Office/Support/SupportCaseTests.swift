@@ -48,8 +48,11 @@ import Testing
             try await scene.pass(hours: 30 * 24 + 1)
             try await expectEqual(scene.say("Late", in: path, as: jo).code, "illegal-transition")
             try await expectEqual(scene.post(path + "/reopen", as: jo).code, "illegal-transition")
-            let events = "created answered waiting replied closed rated reopened waiting expired archived"
-            try await expectEqual(scene.list("event", path + "/history", as: gil).joined(separator: " "), events)
+            let events = [
+                "created", "answered", "waiting", "replied", "closed", "rated", "reopened", "waiting", "expired",
+                "archived",
+            ]
+            try await expectEqual(scene.list("event", path + "/history", as: gil), events)
         }
     }
 
