@@ -40,8 +40,8 @@ package struct ConsentRoutes: PlatformRouteGroup {
                 .post("/v1/users/me/invitations/decline"),
                 "Declines an invitation, if it is still open.",
                 details: """
-                    A membership, an engagement or a complimentary ticket ends. A ticket that was passed on returns \
-                    to its buyer.
+                    A membership, an engagement or a complimentary ticket ends. A ticket that was passed on returns to \
+                    its buyer, or to the organization if the buyer has no address.
                     """,
                 for: .users,
                 body: Self.choice,

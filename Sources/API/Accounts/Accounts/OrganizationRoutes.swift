@@ -28,7 +28,7 @@ package struct OrganizationRoutes: RouteGroup {
         [
             Route(
                 .get("/v1/organizations"),
-                "Lists the organizations that the caller is a member of.",
+                "Lists the organizations that the caller is a member of, without their personal one.",
                 for: .users,
                 reply: .page(OrganizationSchemas.membership.stored, .unspecified)
             ) { call in
@@ -51,7 +51,7 @@ package struct OrganizationRoutes: RouteGroup {
             },
             Route(
                 .get("/v1/organizations/{id}"),
-                "Returns an organization. For any authenticated user.",
+                "Returns an organization. For any authenticated user, but a personal one only for its user.",
                 for: .users(foreign: 200),
                 reply: .stored(OrganizationSchemas.organization.stored)
             ) { call in

@@ -6,10 +6,11 @@ struct SecurityLogRoutes: RouteGroup {
     static let title = "Security log"
     static let about = """
         Sensitive actions are logged in the commit that makes them: \
-        \(SensitiveAction.all.map { "`\($0.activity.name)`" }.joined(separator: ", ")). With \
-        `security.staffLogins: strict`, they need a login within the last 15 minutes. So do `query-run`, \
-        `namespace-exported`, `ledger-exported` and `invitations-read`, whose repetitions a node logs at most once an \
-        hour, and `admin-write`, which is any other write that needs the admin role.
+        \(SensitiveAction.all.map { "`\($0.activity.name)`" }.joined(separator: ", ")). Some are logged only with \
+        `security.staffLogins: strict`. With that setting, most need a login within the last 15 minutes, unless an \
+        API key makes them. So do `query-run`, `namespace-exported`, `ledger-exported` and `invitations-read`, whose \
+        repetitions a node logs at most once an hour, and `admin-write`, which covers most other writes that need the \
+        admin role.
         """
     static let problems: [ProblemKind] = []
 

@@ -7,8 +7,9 @@ import HTTPTypes
 struct SessionRoutes: RouteGroup {
     static let title = "Sessions"
     static let about = """
-        A session starts with a login. It ends with a logout, or when its refresh token expires unused. Operator \
-        accounts are defined in a file on each node and get no refresh token.
+        A session starts with a login. It ends with a logout or a revocation, or after 30 days without use. With \
+        `security.staffLogins: strict`, a session of staff ends after a day. Operator accounts are defined in a file \
+        on each node and get no refresh token.
         """
     static let problems: [ProblemKind] = []
 
@@ -38,8 +39,10 @@ struct SessionRoutes: RouteGroup {
             Route(
                 .post("/v1/sessions/refresh"),
                 "Exchanges a refresh token for new tokens.",
-                details:
-                    "A refresh token is single-use. Reusing it ends the session, because it may have been stolen.",
+                details: """
+                    A refresh token is single-use. A retry within 10 seconds returns the same new one, unless that \
+                    was used. Any other reuse ends the session, because the token may have been stolen.
+                    """,
                 for: .nobody,
                 body: Self.refreshToken,
                 reply: .value(Self.session, status: .created),

@@ -11,7 +11,7 @@ extension UserRoutes {
         [
             Route(
                 .get("/v1/users"),
-                "Lists all users, newest first.",
+                "Lists all accounts, newest first. Guests are not listed.",
                 for: .admins,
                 query: [Self.username],
                 reply: .page(UserSchemas.user.stored, .unspecified)

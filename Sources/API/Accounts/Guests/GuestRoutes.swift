@@ -9,11 +9,11 @@ import Hummingbird
 package struct GuestRoutes: PlatformRouteGroup {
     package static let title = "Guests"
     package static let about = """
-        A guest gives and buys with a name and a mail address. Their token lasts a day. It can donate (also recurring), \
-        reserve, pay by card, and read what it has created. Each mail to a guest has a link that opens its one gift or \
-        reservation, and a sign-in link opens everything of the address. On all other routes a guest's token gets 403. \
-        Free places stay `held` until they are paid, without a source, with the token of the link that is mailed for \
-        them.
+        A guest gives and buys with a name and a mail address. Their token lasts a day. It can donate (also \
+        recurring), reserve, pay by card, and read what it has created. A mail about a gift, a reservation or a ticket \
+        has a link that opens it, and a sign-in link opens everything of the address. A route that needs a caller and \
+        is not open to guests answers their token with 403. Free places stay `held` until they are paid, without a \
+        source, with the token of the link that is mailed for them.
         """
     package static let problems = [ProblemKind.addressNotConfirmed]
 
@@ -146,8 +146,11 @@ package struct GuestRoutes: PlatformRouteGroup {
         "GuestSession",
         [
             .text("accessToken") { $0.token },
-            .text("type", .orAbsent, "`donation`, `recurring-gift`, `reservation` or `ticket`. Absent after a sign-in.")
-            {
+            .text(
+                "type",
+                .orAbsent,
+                "`donation`, `recurring-gift`, `reservation`, `ticket` or `promiser`. Absent after a sign-in."
+            ) {
                 $0.object?.kind.name
             },
             .id("id", .orAbsent, "The object that the link opens.") { $0.object.map { UserID($0.id) } },

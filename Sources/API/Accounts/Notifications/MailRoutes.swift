@@ -6,8 +6,9 @@ import HTTPTypes
 struct MailRoutes: PlatformRouteGroup {
     static let title = "Mail"
     static let about = """
-        An address is marked as bounced if the mail server names its mailbox as unknown. Any other refusal is the \
-        operator's to repair, and the mail waits.
+        An address is marked as bounced if the mail server names its mailbox as unknown. A mail fails without a mark \
+        if it is too large or cannot be delivered, for example to a full mailbox. After any other refusal, the mail \
+        waits for the operator's repair.
         """
     static let problems = [ProblemKind.noMailServer]
 

@@ -56,7 +56,7 @@ package enum NotificationSchemas {
                 Delivery.Status.allCases.map(\.name),
                 "`delivered` means that the next server has accepted it. A carrier can still block a text message."
             ) { $0.status.name },
-            .flag("repeat", "Whether an earlier, unacknowledged attempt may have arrived.") { $0.isRepeat },
+            .flag("repeat", "Whether it was redelivered, or an unanswered attempt may have arrived.") { $0.isRepeat },
             .member("tries", .list(of: attempt), "The latest attempts, oldest first.") { $0.redactedTries },
             .time("nextTryAt", .orAbsent) { $0.nextTry },
             .time("createdAt") { $0.createdAt },
@@ -86,7 +86,7 @@ package enum NotificationSchemas {
                     $0.eventTypes?.map(\.name)
                 },
                 .choice("status", Webhook.Status.allCases.map(\.name)) { $0.status.name },
-                .time("pausedAt", .orAbsent, "Present if it was disabled because its manager was removed.") {
+                .time("pausedAt", .orAbsent, "Present if it was disabled because its author stopped being a manager.") {
                     $0.pausedAt
                 },
                 .time("createdAt") { $0.createdAt },
@@ -137,7 +137,7 @@ package enum NotificationSchemas {
             .choice("emailStatus", ["active", "bounced"], "`bounced`: the mailbox is unknown; only resets are sent.") {
                 $0.isBounced ? "bounced" : "active"
             },
-            .member("topics", topics, "The channels of each topic. Mail about account and receipts is always sent.") {
+            .member("topics", topics, "The channels of each topic. `account` and `receipts` always have `email`.") {
                 $0.chosen
             },
         ]

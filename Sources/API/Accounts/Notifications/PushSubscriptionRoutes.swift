@@ -46,8 +46,8 @@ package struct PushSubscriptionRoutes: PlatformRouteGroup {
                 .post(Self.path),
                 "Registers a browser, and sends it a first message. The body is `PushSubscription.toJSON()`.",
                 details: """
-                    A known endpoint keeps its id. The 11th subscription replaces the oldest. If no topic has the \
-                    channel `push`, a new subscription adds it to all.
+                    A known endpoint keeps its id, and gets no first message. The 11th subscription replaces the \
+                    oldest. If no topic has the channel `push`, a new subscription adds it to all.
                     """,
                 for: .sessions,
                 key: .optional,

@@ -7,7 +7,7 @@ struct QuotaRoutes: PlatformRouteGroup {
     static let title = "Quotas"
     static let about = """
         An account has one daily quota of mail to others and one quota of stored files, across all its organizations. \
-        Mail beyond the quota is delayed, and a file beyond it is refused.
+        Most mail beyond the quota is delayed, for up to a week. A file beyond it is refused.
         """
     static let problems: [ProblemKind] = []
 

@@ -57,7 +57,7 @@ struct PersonalDataRoutes: RouteGroup {
             },
             Route(
                 .get("/v1/users/{id}/export"),
-                "Returns all data about a user, except their anonymous donations.",
+                "Returns all data about a user, except their anonymous donations and what they did as a guest.",
                 for: .admins,
                 reply: Self.download(requests)
             ) { call in
@@ -113,7 +113,7 @@ struct PersonalDataRoutes: RouteGroup {
             .choice(
                 "status",
                 ["running", "erased", "finished"],
-                "Ten minutes after `erased`, a last pass removes what concurrent requests wrote. Then it is `finished`."
+                "`finished` follows a last pass for concurrent writes, at least ten minutes after the request."
             ) { $0.passStartedAt != nil ? "running" : $0.finishedAt == nil ? "erased" : "finished" },
             .id("requestedBy") { $0.requestedBy },
             .time("requestedAt") { $0.requestedAt },
