@@ -4,7 +4,7 @@ public import DomainCore
 public struct Actor: Hashable, Sendable {
     public let user: UserID
     public let roles: Roles
-    /// The caller's session, or nil for an operator account.
+    /// The caller's session, or nil for an operator account, an API key and a guest user.
     public let session: SessionID?
 
     public init(user: UserID, roles: Roles, session: SessionID? = nil) {
@@ -13,7 +13,8 @@ public struct Actor: Hashable, Sendable {
         self.session = session
     }
 
-    /// Whether the caller has the admin role, which permits everything.
+    /// Whether the caller has the admin role. It gives no role in an organization, so each service decides whether
+    /// admins may act for one.
     ///
     /// On a strict site, a request that has got `true` needs a recent login to write, and is logged. Test the caller's
     /// other rights first, and read ``roles`` if the result grants nothing.

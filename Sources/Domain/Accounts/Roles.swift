@@ -1,20 +1,21 @@
 /// A user's platform-wide roles. For roles within an organization, see ``OrganizationRole``.
 ///
-/// Stored as a bit set, so that an older version preserves roles added by a newer one.
+/// Only ``agent`` and ``admin`` give access; no permission check reads the others. The roles are stored as a bit set,
+/// so that an older version preserves roles added by a newer one.
 public struct Roles: OptionSet, Hashable, Sendable {
     public let rawValue: UInt64
 
     public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-    /// Can donate. Every user gets this role on sign-up.
+    /// Every user gets this role on sign-up.
     public static let donor = Roles(rawValue: 1 << 0)
-    /// Runs events and meetings.
+    /// A label. The right to run events and meetings comes from an ``OrganizationRole``.
     public static let organizer = Roles(rawValue: 1 << 1)
-    /// Responds in person to requests for help.
+    /// A label. The right to work as a helper comes from an organization's engagement.
     public static let associate = Roles(rawValue: 1 << 2)
     /// Handles support cases.
     public static let agent = Roles(rawValue: 1 << 3)
-    /// Can do everything, including assigning roles.
+    /// Runs the site, and assigns these roles.
     public static let admin = Roles(rawValue: 1 << 4)
 
     /// All roles with their API names.

@@ -9,9 +9,10 @@ package struct AttachmentID: Identifier {
 /// The description of a file. Its content is stored separately, in ``AttachmentPart``s.
 ///
 ///     staged ──▶ unbound ──▶ bound ──▶ removed
-///        └─────────────────────▲            files of inbound email have no uploader, and are never unbound
+///        └─────────────────────▲            an inbound email's file, if its sender has no account
 ///
-/// In every state but `bound`, an ``AttachmentExpiry`` job deletes the file at ``expiresAt``.
+/// An upload that fits into one commit starts as `unbound`. In every state but `bound`, an ``AttachmentExpiry`` job
+/// deletes the file at ``expiresAt``.
 package struct AttachedFile: Record, Hashable {
     enum State: UInt64 {
         /// Parts may be missing. Nobody can see the file.
@@ -30,7 +31,8 @@ package struct AttachedFile: Record, Hashable {
     package let mediaType: String
     package let bytes: Int
     package let createdAt: Instant
-    /// Nil for a file of inbound email, and after the uploader's erasure.
+    /// Nil for an inbound email's file unless it was assigned to the sender's account, and after the uploader's
+    /// erasure.
     package internal(set) var uploader: UserID?
     package internal(set) var owner: AttachmentOwner?
     var state = State.staged

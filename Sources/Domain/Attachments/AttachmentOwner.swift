@@ -2,7 +2,8 @@ package import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// The entity that a file is bound to. Whoever may read the owner may read the file.
+/// The entity that a file is bound to. Its ``AttachmentOwnerProvider`` decides who may read the file, and may refuse
+/// some readers of the entity.
 package struct AttachmentOwner: Record, Hashable {
     /// A stored number, which is never reused.
     package struct Kind: Hashable, Sendable {

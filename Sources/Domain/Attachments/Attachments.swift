@@ -5,9 +5,10 @@ import KVStore
 
 /// Stores and reads files.
 ///
-/// A file can be larger than a transaction, so an upload has several commits. The first stores the description as
-/// `staged`, with a timer that deletes it. Each further commit requires that it is still staged, and only the last makes
-/// it visible. An upload that stops at any point therefore leaves nothing behind, and a visible file is complete.
+/// A file can be larger than a transaction, so an upload of more than ``AttachmentLimits/partsPerCommit`` parts has
+/// several commits. The first stores the description as `staged`, with a timer that deletes it. Each further commit
+/// requires that it is still staged, and only the last makes it visible. An upload that stops at any point therefore
+/// leaves nothing behind, and a visible file is complete.
 package struct Attachments: Sendable {
     private let services: Services
     private let settings: ClusterSettings
@@ -142,7 +143,8 @@ package struct Attachments: Sendable {
         return files.compactMap(\.self).filter(\.isVisible)
     }
 
-    /// Opens a file for a reader of its owner or, while it is unbound, for its uploader.
+    /// Opens a bound file for those whom its ``AttachmentOwnerProvider`` admits, and an unbound one for its uploader.
+    /// Anybody else gets `not-found`.
     package func open(_ id: AttachmentID, for actor: Actor, _ registry: ServiceRegistry) async throws -> FileDownload {
         let snapshot = try await services.database.snapshot()
         guard let file = try await snapshot.attachment(id), file.isVisible else { throw DomainError.notFound }

@@ -6,7 +6,7 @@ import KVStore
 /// Files that belong to meetings and support messages.
 ///
 /// An ``AttachedFile`` describes a file, and shows its states. The content is stored in ``AttachmentPart`` records.
-/// ``Attachments`` uploads a file in several commits, and only the last makes it visible, so a visible file is
+/// ``Attachments`` uploads a large file in several commits, and only the last makes it visible, so a visible file is
 /// complete. The first commit charges the whole file to the uploader's storage quota.
 ///
 /// The transaction that stores a file's id in a meeting or message also *binds* the file to that ``AttachmentOwner``.

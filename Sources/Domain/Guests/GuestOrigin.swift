@@ -29,7 +29,8 @@ extension GuestObject {
 ///     payment, refund, ticket ──────▶ reservation
 ///     promiser ─────────────────────▶ ticket, while they hold it
 package struct GuestOrigin: Sendable {
-    /// What a link opens: a recurring gift, a single donation, a reservation, or a ticket that somebody else bought.
+    /// What a link opens: a recurring gift, a single donation, a reservation, a ticket that somebody else bought, or
+    /// the promises of a guest who holds no ticket for them.
     package let root: GuestObject
     /// The nearest record that has a page.
     package let shown: GuestObject

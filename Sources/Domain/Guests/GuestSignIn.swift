@@ -3,7 +3,7 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// The sign-in links of one guest user that have not expired.
+/// The sign-in links of one guest user. Expired ones stay until the next link is issued.
 ///
 /// A new link does not invalidate older ones, and only unused links count against the limit. If a stranger's requests
 /// reach the limit, the owner therefore has that many working links in their mailbox.
@@ -71,7 +71,8 @@ struct GuestSignIns: Record {
 extension GuestVisits {
     static let signInPurpose = "guest-sign-in"
 
-    /// Emails a sign-in link if the address has a guest user. The cost and the result are the same if it has none.
+    /// Emails a sign-in link if the address has a guest user with fewer than ``GuestSignIns/unusedLimit`` unused links.
+    /// The cost and the result are the same if it has none.
     ///
     /// - Throws: `upgrade-not-finished`, or a store error.
     package func requestSignIn(for address: String, in language: String? = nil) async throws {

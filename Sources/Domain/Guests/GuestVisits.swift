@@ -5,8 +5,8 @@ import KVStore
 
 /// Issues the passes of people without an account: for a typed address, and for the links that emails carry.
 ///
-/// Typing an address proves nothing. Such a pass therefore opens only what it creates, and neither its issuance nor
-/// any limit depends on what else the address has done.
+/// Typing an address proves nothing. Such a pass therefore opens only what it creates, and neither its issuance nor any
+/// limit depends on what else the address has done, unless an admin has blocked its guest user.
 package struct GuestVisits: Sendable {
     package let services: Services
     @Boxed var settings: NotificationSettings
@@ -65,7 +65,8 @@ package struct GuestVisits: Sendable {
                     let (user, isNew) = try await txn.guestUser(for: details.email, secrets)
                     txn.expect([DomainKey.user(user), NotificationKeys.preferences(of: user)])
                     try await txn.requireNotBlocked(user)
-                    // The request reads the user next. A known address must not take a round trip longer than a new one.
+                    // The request reads the user next. A known address must not take a round trip longer than a new
+                    // one.
                     _ = try await txn.userExists(user)
                     let now = try await txn.now()
                     // Always overwritten: a document in an earlier visitor's language would reveal that visitor.
@@ -104,7 +105,8 @@ package struct GuestVisits: Sendable {
 }
 
 extension MailContext {
-    /// The URL that opens the email's subject, or nil unless the recipient is a guest user and the subject is theirs.
+    /// The URL that opens the email's subject, or nil unless the recipient is a guest user and the subject is a kind of
+    /// `GuestObject`. Whether the object is theirs is checked when the link is opened.
     var guestLink: String? {
         guard let user, user.isGuest, let object = GuestObject(subject) else { return nil }
         // An email can lead to a page below its subject's.

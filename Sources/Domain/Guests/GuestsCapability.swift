@@ -13,7 +13,7 @@ package import KVStore
 ///
 ///     the holder has               the pass opens
 ///     typed the address            only what this visit creates
-///     opened a link in an email    one gift or reservation, and the records that belong to it (GuestOrigin)
+///     opened a link in an email    one gift, reservation or ticket, and what belongs to it (GuestOrigin)
 ///     used a sign-in link          all records of the address
 ///
 /// Typing an address proves nothing, so a visit must not reveal whether the address has been used before. An account

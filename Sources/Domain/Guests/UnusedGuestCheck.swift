@@ -6,7 +6,7 @@ import DomainTickets
 import KVStore
 
 /// Deletes a guest user who has given, reserved, waited for and received nothing, so that a typed address is not kept
-/// for ever.
+/// for ever. Only a visit that creates the guest user schedules it, and it ends once it finds a record.
 struct UnusedGuestCheck: Job {
     static let kind = JobKind(98, "unused-guest")
     /// Longer than a pass lasts, so no request can still be acting for the user.

@@ -8,7 +8,8 @@ struct SecurityView: Sendable {
         let isConfirmed: Bool
     }
 
-    /// Nil if this site cannot confirm email addresses. The same holds for ``phone`` and phone numbers.
+    /// Nil if this site cannot confirm email addresses. ``phone`` is nil if it cannot confirm phone numbers, or the
+    /// user has none.
     let email: Address?
     let phone: Address?
     /// Whether the phone number has replied STOP to a text message.

@@ -21,7 +21,7 @@ struct WebhookPages: SimplePageGroup {
         let url: String
         let added: String
         let isActive: Bool
-        /// Whether the webhook was disabled because its manager was removed.
+        /// Whether the webhook was disabled because the user who set it up is no longer a manager or an owner.
         let isPaused: Bool
 
         init(_ webhook: Webhook) {

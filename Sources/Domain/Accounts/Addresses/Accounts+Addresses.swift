@@ -18,7 +18,8 @@ extension Accounts {
         return try await Self.candidate(holder.record.user, snapshot)
     }
 
-    /// Requests reset links for the accounts with an address. The cost and the result are the same if there is none.
+    /// Requests reset links for the accounts whose resets go to an address, and for the account named `username`. The
+    /// cost and the result are the same if there is none.
     package func askForReset(byAddress address: FoldedAddress, or username: Username? = nil) async throws {
         try requireRealMoney()
         let job = ResetByAddressRequested(address, or: username, id: try await services.ids.mint(1)[0])
@@ -88,7 +89,8 @@ extension Accounts {
         let guarded = before.resetEntry(at: start.instant)
         if let guarded, wasVerified || FoldedAddress(guarded.address) == user.address {
             // The owner replaces an address that a mere token has set. An undo link would outlast the owner's own, and
-            // let an intruder take the account back.
+            // let an intruder take the account back. A return to the address that gets the resets needs no undo link
+            // either.
             if wasVerified { former.keep(through: guarded.id) }
         } else {
             var entry = FormerAddresses.Entry(
@@ -114,7 +116,8 @@ extension Accounts {
         }
     }
 
-    /// Restores the address that a change replaced, and ends the user's sessions and reset links.
+    /// Restores the address that a change replaced, and ends the user's sessions and reset links. Under strict staff
+    /// logins, it also ends the organizations' API keys that the user has created. The password stays.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: ``linkExpired``, or a store error.

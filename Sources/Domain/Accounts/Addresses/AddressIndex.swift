@@ -34,7 +34,8 @@ package enum AddressIndex {
         listings(of: address).appending(user)
     }
 
-    /// Returns the holder of an address and the oldest accounts that name it. Any user can add newer ones.
+    /// Returns the holder of an address and the oldest accounts that have it as their current or a former address. The
+    /// oldest are chosen because anybody can add newer ones.
     ///
     /// Anybody can cause a lookup, so during the backfill it reads at most one page of all users. If there are more, it
     /// returns nil, and the caller has to wait.

@@ -30,7 +30,7 @@ package struct NamedUser: Hashable, Sendable {
 
     /// Reads something personal about the user for the organization. Returns nil, without reading, if they are invited.
     ///
-    /// Every name, address and position that an organization learns passes through this function.
+    /// Code that shows a named user's name, address or position to an organization must read it through this function.
     package func disclose<Value>(_ read: (UserID) -> Value?) -> Value? { consent == .accepted ? read(id) : nil }
 
     /// English text in place of a name that is undisclosed or erased.

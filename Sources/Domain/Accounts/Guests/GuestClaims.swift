@@ -16,7 +16,8 @@ extension RecordView {
 
     /// Returns the addresses whose data a user may export and erase.
     ///
-    /// A replaced address counts while its change can be undone, unless another account has confirmed it since.
+    /// A confirmed address that was replaced counts while its change can be undone, unless another account has
+    /// confirmed it since.
     package func confirmedAddresses(of id: UserID) async throws -> [FoldedAddress] {
         guard let user = try await user(id) else { return [] }
         if id.isGuest { return user.claimedBy == nil ? [user.address] : [] }

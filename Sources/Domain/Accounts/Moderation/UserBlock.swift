@@ -1,7 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// An admin's decision that a user may not sign in.
+/// An admin's decision that a user may not sign in. While it lasts, the user has no effective role, and a blocked guest
+/// user's passes are invalid.
 ///
 /// It is stored twice: with the user's credentials, where a login reads it, and in the admins' list.
 package struct UserBlock: Record, Hashable {

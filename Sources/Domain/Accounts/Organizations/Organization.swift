@@ -56,8 +56,9 @@ public struct Membership: Record, Hashable {
     public internal(set) var role: OrganizationRole
     /// The time at which the user joined.
     public let since: Instant
-    /// The user who added this member, until the member first acts for the organization. Anybody can be added without
-    /// being asked, so such a member has not consented yet. Nil in memberships of earlier releases.
+    /// The user who added this member, until the member accepts or first acts for the organization. Anybody can be
+    /// added without being asked, so such a member has not consented yet. Nil means accepted, which includes the
+    /// founder and memberships from before feature level 3.
     package internal(set) var addedBy: UserID?
     /// When the member was last made an owner. Nil for the founder, and below ``FeatureLevel/staffLogins``.
     var promotedAt: Instant?

@@ -1,6 +1,6 @@
 /// A member's role in an organization.
 public enum OrganizationRole: UInt64, Hashable, Comparable, Sendable, CaseIterable {
-    /// Can view data that is restricted to members. Pages call this role "door staff".
+    /// Can check tickets at the door, and view data that is restricted to members. Pages call this role "door staff".
     case member = 1
     /// Can manage the organization's events, meetings and reports.
     case manager = 2

@@ -101,7 +101,8 @@ public struct Organizations: Sendable {
         return Stored(committed.value, version: committed.timestamp)
     }
 
-    /// Sets whether owners and managers need a second factor. Requires an owner or an admin, who must have one.
+    /// Sets whether owners and managers need a second factor. Requires an owner or an admin. A caller with a session
+    /// must have a second factor, also to waive the rule.
     ///
     /// - Throws: `forbidden`, `not-found`, `second-factor-needed`, `upgrade-not-finished`, or a store error.
     package func setSecondFactor(isRequired: Bool, of id: OrganizationID, _ actor: Actor) async throws {
@@ -121,7 +122,7 @@ public struct Organizations: Sendable {
         }
     }
 
-    /// Lists a user's memberships.
+    /// Lists a user's memberships, including those not yet accepted. Their personal organization is not among them.
     public func memberships(of user: UserID, _ page: PageRequest) async throws -> Page<Stored<Membership>> {
         try await services.database.snapshot().records(under: .memberships(user), page)
     }
@@ -151,7 +152,8 @@ public struct Organizations: Sendable {
         return try await snapshot.records(under: .members(id), page)
     }
 
-    /// Adds a member or changes a member's role. Requires an owner or an admin.
+    /// Adds a member or changes a member's role. Requires an owner or an admin. A new member has the role at once,
+    /// before they have accepted it.
     ///
     /// - Throws: `not-found`, `forbidden`, `unknown-user`, `last-owner`, `too-many-members`, or a store error.
     public func setRole(

@@ -28,7 +28,8 @@ extension Organizers {
         try await mayOrganize(user, for: organization, in: view)
     }
 
-    /// Returns whether the things that a user has set up as an organizer may keep running. See ``RoleUse/standingGrant``.
+    /// Returns whether the things that a user has set up as an organizer may keep running. See
+    /// ``RoleUse/standingGrant``.
     package func upholdsGrants(
         of user: UserID,
         for organization: OrganizationID,
@@ -41,7 +42,8 @@ extension Organizers {
 }
 
 extension Organizations: Organizers {
-    /// Returns true for managers and owners, and for a user's own personal organization.
+    /// Returns true for managers and owners, and for a user's own personal organization. It reads the
+    /// ``EffectiveRole``, and the site's admin role does not count.
     ///
     /// If `view` is a transaction, its commit counts as an action of the user: see ``Membership/addedBy``.
     public func mayOrganize(

@@ -1,6 +1,9 @@
 package import DomainCore
 
 /// Follows up on a member who gained or lost the right to act for an organization.
+///
+/// It also runs when any member is removed, and when ownership is given or taken away. It sends the notifications and,
+/// after a dismissal, pauses the member's webhooks and hands over their work.
 package struct RoleChanged: Job {
     package static let kind = JobKind(105, "role-changed")
     package let organization: OrganizationID
@@ -21,7 +24,7 @@ package struct RoleChanged: Job {
 
     /// Whether the user became a manager or an owner.
     package var isPromotion: Bool { (newRole ?? .member) > (oldRole ?? .member) }
-    /// Whether the user can no longer act for the organization.
+    /// Whether the user was a manager or an owner, and is now neither.
     package var isDismissal: Bool { (oldRole ?? .member) >= .manager && (newRole ?? .member) < .manager }
     package var endsOwnership: Bool { oldRole == .owner && newRole != .owner }
 

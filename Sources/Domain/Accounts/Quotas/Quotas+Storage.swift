@@ -1,7 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// Each stored file has a ``StorageCharge``, which is written and deleted in the same commit as the file's record.
+/// A file that counts against a user's quota has a ``StorageCharge``, which changes in the same commit as the file's
+/// record. Files from inbound email and from before ``FeatureLevel/quotas`` have none.
 extension Quotas {
     /// Sets the size of a file, and makes a user its payer. A refusal writes nothing.
     ///

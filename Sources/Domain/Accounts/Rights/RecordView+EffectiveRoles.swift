@@ -27,7 +27,8 @@ package struct EffectiveRole: Hashable, Sendable {
 }
 
 /// The only readers of memberships that may decide access. They return the same in a request, a feed, a job and an
-/// email. In a transaction, a concurrent change of the role conflicts.
+/// email, except that a request with an organization's API key needs no second factor there. In a transaction, a
+/// concurrent change of the role conflicts.
 extension RecordView {
     /// Returns a user's role in one organization, which may be their personal one.
     package func effectiveRole(

@@ -4,7 +4,8 @@ import Synchronization  // impure: the tasks of one request share its findings
 
 /// How the caller of the current request has authenticated, and what the request has to report to the log.
 package final class ActingLogin: Sendable {
-    /// Bound for every authenticated request. It is nil in jobs, which act on a right that was checked earlier.
+    /// Bound for every authenticated request that does not run as a guest user. It is nil in jobs, which act on a right
+    /// that was checked earlier.
     @TaskLocal package static var current: ActingLogin?
 
     package enum Credential: Sendable {
@@ -61,7 +62,8 @@ package final class ActingLogin: Sendable {
         return true
     }
 
-    /// Checks that the caller's login provides the proof that a sensitive action needs.
+    /// Checks that the caller's login provides the proof that a sensitive action needs. On a site that is not strict,
+    /// it checks only the second factor that the organization requires.
     ///
     /// - Throws: `recent-login-needed`, `second-factor-needed`, `waiting-period`, or a store error.
     func require(_ proof: SensitiveAction.Proof, for organization: OrganizationID?, _ txn: Transaction) async throws {

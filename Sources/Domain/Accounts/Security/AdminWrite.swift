@@ -7,9 +7,11 @@ import Synchronization  // impure: the tasks of one request share its state
 ///     a check of the admin role ──▶ the next writing transaction: check the login, add the entry ──▶ commit
 ///
 /// It is a commit hook that services do not call, so a new service cannot omit it. A request gets one entry in the
-/// security log, in its first commit, unless that commit has the entry of a ``SensitiveAction``.
+/// security log, usually in its first commit, unless that commit has the entry of a ``SensitiveAction``. The API's
+/// `AdminWriteException` lists the routes that are exempt or have another ``Mode``.
 package final class AdminWrite: CommitHook {
-    /// Nil unless an admin's request that may write is running.
+    /// Nil unless a strict site is running a request that may write, from an admin or from an API key of the cluster or
+    /// a namespace.
     package static var current: AdminWrite? {
         Database.commitHook as? AdminWrite ?? (Database.commitHook as? CommitPrecondition)?.adminWrite
     }

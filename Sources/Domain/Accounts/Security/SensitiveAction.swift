@@ -1,7 +1,8 @@
 /// An action that grants rights, moves money, or copies or erases much personal data.
 ///
 /// A service passes it to `Services.recordSensitive`, which checks the caller's login and writes the logs. Pages and
-/// routes call the same service, so neither can omit that. ``AdminWrite`` covers all other writes of admins.
+/// routes call the same service, so neither can omit that. On a strict site, ``AdminWrite`` covers the other writes of
+/// admins.
 package struct SensitiveAction: Sendable {
     /// What the caller must have proved, under `security.staffLogins: strict`.
     enum Proof: Sendable {
@@ -14,7 +15,8 @@ package struct SensitiveAction: Sendable {
         case establishedFactor
     }
 
-    /// A change that is mailed to the organization's owners or, if there is none, to the admins. The values are stored.
+    /// A change that is mailed to the organization's owners or, if it concerns no organization, to the admins. The
+    /// values are stored.
     package enum Announcement: String, Sendable, CaseIterable {
         case adminAppointed = "admin-appointed"
         case adminRemoved = "admin-removed"

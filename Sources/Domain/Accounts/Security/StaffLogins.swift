@@ -31,7 +31,8 @@ extension Accounts {
     /// Below their feature level, the strict rules lack the stored times that they depend on.
     package var hasStrictStaffLogins: Bool { policy.hasStrictStaffLogins && services.database.level >= .staffLogins }
 
-    /// Returns whether a session has reached its absolute end. Only those of admins, agents, owners and managers have one.
+    /// Returns whether a session has reached its absolute end. Only those of admins, agents, owners and managers have
+    /// one.
     func hasOutlived(_ family: SessionFamily, at now: Instant, _ view: some RecordView) async throws -> Bool {
         guard hasStrictStaffLogins, !family.hasLoggedIn(within: StaffLogins.sessionLifetime, of: now) else {
             return false
@@ -49,7 +50,7 @@ extension Accounts {
 
 extension Transaction {
     /// Refuses an approval by a newly promoted admin, or by the admin who has just promoted the requester. Either pair
-    /// of accounts may be one person.
+    /// of accounts may be one person. Payouts call it only under strict staff logins.
     package func requireIndependent(approver: UserID, of requester: UserID) async throws {
         let now = try await now()
         let own = try await credentials(of: approver)

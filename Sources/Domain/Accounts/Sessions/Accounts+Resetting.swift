@@ -3,7 +3,7 @@ import KVStore
 
 /// Password reset through a link sent by email.
 extension Accounts {
-    /// The reset link has expired, was used, or was superseded by a newer link or a password change.
+    /// The reset link has expired, was used, or was superseded by a newer link or a change of password or address.
     public static let resetExpired = DomainError(
         .gone,
         "reset-expired",
@@ -26,7 +26,8 @@ extension Accounts {
         _ = try await currentReset(token, services.database.snapshot())
     }
 
-    /// Sets a new password for the token's user and ends all their sessions.
+    /// Sets a new password for the token's user and ends all their sessions. Under strict staff logins, it also ends
+    /// the organizations' API keys that they have created. A second factor stays.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: ``resetExpired``, or a store error.

@@ -58,7 +58,7 @@ extension Accounts {
     /// Opens a session for a user whose password has been verified.
     ///
     /// - Throws: `unauthenticated` if the password has changed since, `code-required` if the user has a second factor,
-    ///   or a store error.
+    ///   `user-blocked`, or a store error.
     public func openSession(_ candidate: LoginCandidate) async throws -> SessionGrant {
         try await openSession(candidate, code: nil)
     }
@@ -140,7 +140,8 @@ extension Accounts {
         return revocation
     }
 
-    /// Ends all sessions of a user and revokes their access tokens. Requires an admin. Safe to repeat.
+    /// Ends all sessions of a user and revokes their access tokens. Under strict staff logins, it also ends the
+    /// organizations' API keys that they have created. Requires an admin. Safe to repeat.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: `forbidden`, `not-found` if there is no such user, or a store error.

@@ -35,7 +35,7 @@ public struct Accounts: Sendable {
         public let profile: Profile
         public let roles: Roles
 
-        /// Creates a sign-up. Only an admin may grant roles other than ``Roles/donor``.
+        /// Creates a sign-up. Nothing here checks who grants `roles`, so they must not come from a visitor.
         public init(username: Username, passwordHash: String, profile: Profile, roles: Roles = .donor) {
             self.username = username
             self.passwordHash = passwordHash
@@ -159,7 +159,7 @@ public struct Accounts: Sendable {
         return try await snapshot.record(User.self, at: .user(entry.record.user))
     }
 
-    /// Lists all users, newest first. Requires an admin.
+    /// Lists all accounts, newest first, without guest users. Requires an admin.
     public func users(_ page: PageRequest, _ actor: Actor) async throws -> Page<Stored<User>> {
         try actor.require(.admin)
         return try await UserList.page(page, services.database.snapshot())

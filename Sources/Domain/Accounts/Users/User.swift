@@ -1,6 +1,6 @@
 public import DomainCore
 
-/// A user account. Its secrets are stored separately, in ``Credentials``.
+/// An account or, if `id.isGuest`, a guest user. Its secrets are stored separately, in ``Credentials``.
 public struct User: Record, Hashable {
     public let id: UserID
     /// The login name.
@@ -68,7 +68,7 @@ public struct Profile: Hashable, Sendable {
     /// The display name.
     public var name: String
     public var email: String
-    /// Private. Reports only use it in aggregate.
+    /// Shown only to the user and to admins. Reports use it in aggregate.
     public var dateOfBirth: CalendarDate?
     /// The place of residence, as free text.
     public var location: String?

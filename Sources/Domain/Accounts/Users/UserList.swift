@@ -1,7 +1,8 @@
 import DomainCore
 import KVStore
 
-/// The list of all users, newest first. It is sharded over a few buckets so that sign-ups do not create a hot spot.
+/// The list of all accounts, newest first, without guest users. It is sharded over a few buckets so that sign-ups do
+/// not create a hot spot.
 enum UserList {
     private static let shards: UInt16 = 8
 
