@@ -69,6 +69,7 @@ package struct Meeting: Record, Hashable {
     /// The written record of the meeting, not a duration.
     package var minutes: String?
     package var attachments: [AttachmentID] = []
+    /// The most attendees who can accept, or nil for no limit. A series has none.
     package var capacity: Int?
     /// How long before each start the reminder is sent, or nil for no reminder.
     package var reminderMinutes: Int? = 1_440
@@ -96,11 +97,13 @@ package struct Meeting: Record, Hashable {
     /// When an edit last moved the start into the past. It replaces ``createdAt`` as the time at which the start was
     /// entered, so that a mistyped start can be corrected again.
     var backdatedAt: Instant?
-    /// Set by an admin. Attendees can then neither read the meeting nor get emails about it.
+    /// Set by an admin. Only the organization's members can then read the meeting, and attendees get no emails about it
+    /// but a cancellation.
     package var isHidden = false
     /// The earlier details of the series, which still apply to occurrences that had ended by each edit. Oldest first.
     var heldDetails: [SeriesDetails] = []
-    /// The organizers who took the meeting over from its creator, the latest last.
+    /// The organizers who took the meeting over from its creator, the latest last. An organizer who was notified of an
+    /// answer in the host's stead is listed too, followed by the host again.
     var successors: [UserID] = []
     package var unknownFields = UnknownFields()
 
@@ -108,7 +111,7 @@ package struct Meeting: Record, Hashable {
 
     /// The organizer who is notified of answers and messages.
     package var host: UserID { successors.last ?? creator }
-    /// Everybody who is or was the ``host``.
+    /// Everybody who is or was the ``host``, or stood in for them. Erasure searches their inboxes for attendees' names.
     var hosts: [UserID] { [creator] + successors }
 
     package init(

@@ -2,7 +2,8 @@ import DomainAccounts
 import DomainCalendar
 package import DomainCore
 
-/// The key layout of meetings. Everything about one meeting is in its bucket, so an answer commits in one partition.
+/// The key layout of meetings. A meeting's records are in its bucket, so an answer usually commits in one partition.
+/// The lists of meetings are in the buckets of their organizations, users and addresses.
 package enum MeetingKeys {
     static func meeting(_ id: MeetingID) -> DomainKey { rows(.meetings, of: id) }
 

@@ -15,6 +15,7 @@ package enum MeetingCaller: Hashable, Sendable {
 /// A meeting as one of its readers sees it.
 package struct MeetingView: Sendable {
     package enum Role: Hashable, Sendable {
+        /// A manager or an owner of the meeting's organization. Having created the meeting gives no rights.
         case organizer
         /// A member of the organization who may only read, and needs an invitation for the minutes and files.
         case staff
@@ -126,6 +127,8 @@ extension RecordView {
         return found
     }
 
+    /// Returns an attendee, or the record into which theirs was merged.
+    ///
     /// - Throws: `not-found`, also for an attendee who was removed or erased.
     func attendee(_ attendee: AttendeeID, of id: MeetingID) async throws -> MeetingAttendee {
         var found: MeetingAttendee? = try await record(at: MeetingKeys.attendee(attendee, of: id))?.record

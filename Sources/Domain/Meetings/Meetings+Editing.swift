@@ -7,7 +7,8 @@ extension Meetings {
     /// A move by at least this many days corrects a mistyped year.
     private static let yearCorrectionDays = 300
 
-    /// Gives a meeting new details, and returns the change to announce to its attendees, if any.
+    /// Gives a meeting new details, and returns the change to announce to its attendees, if any. Once the meeting has
+    /// begun, its start, time zone and rhythm are fixed, unless the edit corrects a mistyped start.
     func apply(
         _ details: MeetingDetails,
         to meeting: inout Meeting,

@@ -7,7 +7,8 @@ package struct MeetingFilter: Hashable, Sendable {
     package var organization: OrganizationID?
     package var event: EventID?
     package var statuses: Set<Meeting.Status>?
-    /// Matches a meeting with an occurrence that ends after this time and starts before ``to``.
+    /// Matches a meeting with an occurrence that ends after this time and starts before ``to``. An occurrence that was
+    /// cancelled individually does not count.
     package var from: Instant?
     package var to: Instant?
     /// Search terms that must all occur in the name, agenda or minutes, ignoring case and accents.

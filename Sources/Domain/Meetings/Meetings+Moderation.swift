@@ -42,8 +42,8 @@ extension Meetings {
 }
 
 extension RecordView {
-    /// Returns whether a meeting is hidden or its organization is suspended. Attendees can then neither read the
-    /// meeting nor get emails about it, apart from its cancellation.
+    /// Returns whether a meeting is hidden or its organization is suspended. Only the organization's members can then
+    /// read the meeting, and attendees get no emails about it but a cancellation.
     func isWithheld(_ meeting: Meeting) async throws(TransactionError) -> Bool {
         if meeting.isHidden { return true }
         return try await isSuspended(meeting.organization)

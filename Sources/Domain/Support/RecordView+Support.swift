@@ -34,14 +34,16 @@ extension RecordView {
     }
 
     /// Returns whether a user may act as a case's requester. An organization's case belongs to its current managers and
-    /// owners, whoever raised it.
+    /// owners, whoever raised it. The case of an address belongs to the user who has confirmed that address, unless
+    /// they are an agent.
     func isRequester(_ user: UserID, of found: SupportCase) async throws -> Bool {
         if let organization = found.organization { return try await organizes(user, organization) }
         guard let address = found.requester.mailAddress else { return found.requester == .user(user) }
         return try await self.user(user)?.requesterAddress == address
     }
 
-    /// Returns whether a case is a user's own, even if they lack the second factor to read it. They are never its agent.
+    /// Returns whether a case is a user's own, even if they lack the second factor to read it. They are never its
+    /// agent.
     func isParty(_ user: UserID, to found: SupportCase) async throws -> Bool {
         guard let organization = found.organization else { return try await isRequester(user, of: found) }
         return try await effectiveRole(of: user, in: organization, for: .standingGrant) ?? .member >= .manager

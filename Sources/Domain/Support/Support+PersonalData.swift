@@ -3,8 +3,9 @@ import DomainAttachments
 package import DomainCore
 import KVStore
 
-/// A user's data are the cases of their account and of their confirmed address, with all messages in them, and what they
-/// wrote as a requester or correspondent of other cases. What an agent writes in others' cases belongs to those cases.
+/// A user's data are the cases of their account and of their confirmed address, with all messages in them, and what
+/// they wrote as a requester or correspondent of other cases. What an agent writes in others' cases belongs to those
+/// cases. Internal messages are erased with a case, but never exported.
 extension SupportCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("supportCases", exportCases),

@@ -8,15 +8,15 @@ package import KVStore
 /// Support cases and the teams that handle them.
 ///
 /// - A ``SupportCase`` is a request for help. Its *requester* is a ``SupportParty``: a user, an email address or a chat
-///   handle. An *agent* is a user with the site role of that name, and a ``SupportTeam`` is a group of agents.
+///   handle. An *agent* is a user with the site role `agent` or `admin`, and a ``SupportTeam`` is a group of agents.
 /// - A ``SupportMessage`` is from a requester, from an agent to the requester, or *internal*, for agents only.
 /// - ``SupportCases`` has the operations of users. ``SupportInbound`` adds emails and chat messages from outside.
 /// - A ``HeldMail`` is an email that Gala cannot apply without a guess. An agent releases or discards it.
 /// - ``SupportTargets`` are the times within which a case should be answered and closed. They count ``SupportHours``.
 ///
-/// Every change of a case goes through ``SupportCaseEditor``, which writes the case, its message and its history in one
-/// transaction. The same commit schedules a ``SupportFact``, whose job notifies the requesters or the agents. The
-/// ``SupportTimer`` records missed targets, and closes and archives cases.
+/// Each step of a case goes through ``SupportCaseEditor``, which writes the case, its message and its history in one
+/// transaction. If somebody must learn of the step, the same commit schedules a ``SupportFact``, whose job notifies the
+/// requesters or the agents. The ``SupportTimer`` records missed targets, and closes and archives cases.
 ///
 /// An inbound message is added exactly once, because it is committed with its ``InboundReceipt``. Anybody can forge a
 /// sender, so an email is added in an account's name only if it has a token from an earlier email about the case: see

@@ -12,7 +12,7 @@ enum SupportKeys {
     static let numberCounter = DomainKey(.supportNumberCounter, in: shared)
     static let heldMails = DomainKey(.heldMails, in: shared)
     static let words = DomainKey(.supportWords, in: shared)
-    /// All active cases, most urgent first.
+    /// All active cases, the earliest deadline first.
     static let deadlines = DomainKey(.supportDeadlines, in: shared).appending(UInt64.max)
 
     static func deadlines(assignedTo assignee: UserID?) -> DomainKey {

@@ -33,8 +33,8 @@ extension RecordView {
 }
 
 extension Transaction {
-    /// Removes the same person's second record. If that record had accepted, `old` takes its place. Returns the record
-    /// that remains.
+    /// Removes the same person's second record. If that record had accepted, `old` becomes accepted and takes over the
+    /// place in the meeting's capacity. Returns the record that remains.
     func mergeTwin(into old: MeetingAttendee) async throws -> MeetingAttendee {
         guard level >= .meetingRevisions, let twin = try await twin(user: old.user, email: old.email, in: old.meeting)
         else { return old }

@@ -7,6 +7,7 @@ extension FeatureLevel {
 }
 
 /// Erases a guest without an account whom no organizer can see: the guest was removed, or the organizer was erased.
+/// An erased organizer counts only in a personal meeting, which has no other.
 struct GuestErasure: Job {
     static let kind = JobKind(141, "meeting-guest-erasure")
     /// The guest's cancellation needs their address, and an email quota can delay it by a week.

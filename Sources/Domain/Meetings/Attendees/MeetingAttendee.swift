@@ -29,16 +29,17 @@ package enum MeetingAnswer: UInt64, Hashable, Sendable, CaseIterable {
 package struct MeetingAttendee: Record, Hashable {
     package let id: AttendeeID
     package internal(set) var meeting: MeetingID
-    /// Nil for a guest.
+    /// Nil for a guest, until a signed-in user with the guest's confirmed address answers "accepted" or "maybe".
     package internal(set) var user: UserID?
-    /// The address that the organizer typed. Emails to a user go to the address in their profile.
+    /// The address that the organizer typed, or nil if they typed a username. Emails to a user go to the address in
+    /// their profile.
     package var email: String?
     /// The name at the time of the invitation. Empty after the user was erased. Organizers see it only
     /// through `Snapshot.disclosed(_:)`.
     package var name: String
     /// The answer for the whole meeting.
     package var answer = MeetingAnswer.invited
-    /// The meeting's sequence when ``answer`` was given.
+    /// The meeting's sequence that the attendee saw when they gave ``answer``.
     package var answeredSequence: UInt64 = 0
     package var answeredAt: Instant?
     /// Answers for single occurrences, which override ``answer``. In the rule's order.
@@ -81,7 +82,8 @@ package struct MeetingAttendee: Record, Hashable {
         exception(for: occurrence)?.isEntered ?? isEntered
     }
 
-    /// Whether the attendee has answered "accepted" or "maybe" themselves. That confirms a guest's address.
+    /// Whether one of the present answers is "accepted" or "maybe", and was not entered by an organizer. That confirms
+    /// a guest's address.
     var isConfirmed: Bool {
         let own = (isEntered ? [] : [answer]) + occurrenceAnswers.filter { !$0.isEntered }.map(\.answer)
         return own.contains { $0 == .accepted || $0 == .maybe }

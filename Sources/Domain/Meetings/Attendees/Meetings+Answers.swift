@@ -7,7 +7,7 @@ package struct MeetingReply: Hashable, Sendable {
     package let answer: MeetingAnswer
     /// Nil for the whole meeting.
     package let occurrence: LocalDateTime?
-    /// The sequence of the meeting that the attendee saw, if it is known.
+    /// The sequence of the meeting that the attendee saw. Nil counts as the current one.
     package let sequence: UInt64?
     /// A message to the organizers.
     package var note: String?

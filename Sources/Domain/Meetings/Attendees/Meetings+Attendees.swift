@@ -22,7 +22,8 @@ package struct MeetingTally: Hashable, Sendable {
 }
 
 extension Meetings {
-    /// An invitation takes up to nine operations, so a request is committed in parts of this size.
+    /// An invitation takes up to nine operations, so a request is committed in parts of this size. These are unrelated
+    /// to the parts of a split series.
     private static let inviteesPerCommit = 100
 
     /// An invitee whose name was resolved.
@@ -175,7 +176,8 @@ extension Meetings {
         return candidates.filter { seen.insert($0.indexKey).inserted }
     }
 
-    /// Returns the number of guests who were never invited, after checking that the meeting has room for everybody.
+    /// Returns the number of guests who were never invited, after checking that the meeting stays within
+    /// ``MeetingLimits/attendees``. The capacity limits only acceptances, not invitations.
     private func countNewGuests(
         among candidates: [Candidate],
         of id: MeetingID,
@@ -256,7 +258,7 @@ extension Meetings {
 
     /// Removes an attendee and frees their place. Idempotent.
     ///
-    /// A guest without an account is then erased, so they can also be removed from an archived meeting.
+    /// A guest without an account is erased eight days later, so they can also be removed from an archived meeting.
     ///
     /// - Throws: `not-found`, `forbidden`, `archived`.
     package func remove(

@@ -11,7 +11,7 @@ extension MeetingAttendee {
 
 extension Snapshot {
     /// Returns attendees as their organizers may see them. A user who was invited by username appears under that
-    /// username until they answer "accepted" or "maybe".
+    /// username unless they invited themselves, or one of their own present answers is "accepted" or "maybe".
     package func disclosed(_ attendees: [MeetingAttendee]) async throws(TransactionError) -> [MeetingAttendee] {
         let invited = attendees.enumerated().compactMap { index, attendee -> (index: Int, user: UserID)? in
             guard let named = attendee.namedUser, attendee.email == nil, !attendee.isErased else { return nil }

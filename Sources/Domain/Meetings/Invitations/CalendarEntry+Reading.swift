@@ -12,7 +12,7 @@ extension CalendarEntry {
 
     /// Reads what the entry of a meeting needs.
     ///
-    /// - Parameter sender: The organizer's address for readers who cannot reply.
+    /// - Parameter sender: The site's sender address. It is the `ORGANIZER` unless the entry becomes an invitation.
     init(_ meeting: Meeting, sender: String, in snapshot: Snapshot) async throws {
         let name = try await snapshot.name(of: meeting.organization)
         self.init(meeting: meeting, organizer: Party(name: name, address: sender), stamp: meeting.updatedAt)

@@ -59,8 +59,8 @@ extension MeetingFact {
     }
 
     /// Notifies the meeting's host of an answer or a message. A host who is no longer an organizer must not learn who
-    /// attends, so an owner or a manager is notified instead. That happens if the meeting was not handed over, because
-    /// the host is only blocked, or left before feature level 7.
+    /// attends, so an owner or a manager is notified instead. That happens while the meeting has not been handed over,
+    /// as when the host is blocked, lacks a required second factor, or left before feature level 7.
     private func notifyOrganizer(
         of meeting: Meeting,
         _ message: MeetingMessage,

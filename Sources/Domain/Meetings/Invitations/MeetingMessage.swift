@@ -126,7 +126,7 @@ struct MeetingMessage: Record, Hashable {
 
     /// Returns the template arguments.
     ///
-    /// - Parameter attendee: The recipient, or in ``Kind/answered`` the attendee who answered.
+    /// - Parameter attendee: The recipient, or in a notice to an organizer the attendee who answered or wrote.
     func facts(attendee: AttendeeID) -> [NoticeArgument] {
         let scope = kind == .removed ? "attendee" : occurrence == nil ? "meeting" : "occurrence"
         var texts = [

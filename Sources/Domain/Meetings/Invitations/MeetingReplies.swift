@@ -8,7 +8,9 @@ import KVStore
 /// That address is signed and names the attendee, so it is their credential, like the link in their invitation. The
 /// sender does not matter: it is easy to forge, and often an alias of the invited address.
 ///
-/// Whatever cannot be recorded as that attendee's answer becomes a message to the organizers.
+/// A calendar's answer counts only if its `ATTENDEE` is the invited person. What cannot be recorded becomes a message
+/// to the organizers, with two exceptions: an answer that a later one has superseded is dropped, and an acceptance of a
+/// full meeting is reported to the attendee.
 package struct MeetingReplies: Sendable {
     /// The parts of a received email that ``MeetingReplies`` reads.
     package struct Mail: Sendable {

@@ -6,7 +6,8 @@ import KVStore
 package enum MeetingScope: String, Hashable, Sendable, CaseIterable {
     /// Only the meeting that the request names.
     case part
-    /// Invitations and edits also apply to later parts. Answers, removals and life-cycle steps apply to all parts.
+    /// Invitations and edits also apply to the later parts that are still to come. Answers for the whole meeting and
+    /// cancellations apply to all parts that are still to come. Removals and archiving apply to past parts too.
     case series
 
     package var name: String { rawValue }

@@ -44,7 +44,8 @@ package struct MeetingTimetable: Sendable {
         changed = meeting.changes.map { resolve($0) }.sorted()
     }
 
-    /// Returns the occurrence that the rule puts at a local time, or nil if it puts none there.
+    /// Returns the occurrence that the rule puts at a local time, or nil if it puts none there. An occurrence that a
+    /// new rule has dropped, and that was kept for its notes, is returned as a cancelled one.
     package func occurrence(at local: LocalDateTime) -> MeetingOccurrence? {
         if changedTimes.contains(local) { return changed.first { $0.occurrence == local } }
         return series.contains(local) ? resolve(OccurrenceChange(local)) : nil

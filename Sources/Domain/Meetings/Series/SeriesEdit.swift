@@ -2,7 +2,8 @@ import DomainCalendar
 import DomainCore
 import KVStore
 
-/// An edit of one part of a split series, as it applies to the later parts. They take only the members that changed.
+/// An edit of one part of a split series, as it applies to the later parts that are still to come. They take only the
+/// members that changed, and never the minutes, files or capacity.
 struct SeriesEdit {
     let old: MeetingDetails
     let new: MeetingDetails

@@ -1,6 +1,7 @@
 package import DomainCore
 
-/// Why an agent's answer must not go to the requester. The case's page then returns it, and an email becomes a note.
+/// Why an agent's answer must not go to the requester. The case's page then refuses the answer, and an emailed one
+/// becomes a note.
 ///
 /// The names are stored in notifications.
 package enum SupportAnswerObjection: String, Error {
@@ -8,7 +9,7 @@ package enum SupportAnswerObjection: String, Error {
     case otherRequester
     /// The case is assigned to a colleague of whom the agent did not know.
     case otherAgent
-    /// An email is not addressed to the requester alone.
+    /// An email does not have the case's reply address in `To`, or has somebody else in `To` or `Cc`.
     case otherAddressees
     /// An email has more text or files than the page accepts.
     case tooLarge

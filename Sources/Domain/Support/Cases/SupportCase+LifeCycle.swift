@@ -20,11 +20,11 @@ extension SupportCase {
     package enum Event: UInt64, Hashable, Sendable, CaseIterable {
         case created = 1
         case claimed = 2
-        /// An agent changed the category, priority, team, assignee or requester.
+        /// An agent changed the category, priority, team, assignee or requester, or a former agent was unassigned.
         case edited = 3
         /// An agent wrote a visible message.
         case answered = 4
-        /// A requester wrote a message.
+        /// A requester or a correspondent wrote a message.
         case replied = 5
         /// An agent wrote an internal message.
         case noted = 6
@@ -49,7 +49,8 @@ extension SupportCase {
         package var name: String { "\(self)" }
     }
 
-    /// The events that change the status. An event without a transition leaves the status as it is.
+    /// The events that change the status. An event without a transition leaves the status as it is. So do an edit that
+    /// assigns nobody, an automatic reply, and an answer that was not sent to a user's blocked address.
     static let lifeCycle = LifeCycle<Status, Event>([
         .init(.new, .claimed, .open), .init(.new, .edited, .open), .init(.new, .answered, .open),
         .init(.open, .waiting, .pending),

@@ -32,7 +32,8 @@ package struct SupportCase: Record, Hashable {
     package internal(set) var requester: SupportParty
     /// The name that a requester without an account gave. It is not verified.
     package internal(set) var requesterName: String?
-    /// The organization whose organizers are requesters too.
+    /// If set, the organization's current managers and owners are the requesters. The user in ``requester`` loses
+    /// access when they lose that role.
     package internal(set) var organization: OrganizationID?
     package internal(set) var status = Status.new
     package internal(set) var category: String?
@@ -41,8 +42,9 @@ package struct SupportCase: Record, Hashable {
     package internal(set) var assignee: UserID?
     package let createdAt: Instant
     package internal(set) var updatedAt: Instant
-    /// Runs until the first visible answer.
+    /// Runs while the case is active and has no visible answer.
     package internal(set) var answerClock = SupportClock()
+    /// Runs while the case is `new` or `open`, so the time spent waiting for the requester does not count.
     package internal(set) var closeClock = SupportClock()
     package internal(set) var answeredAt: Instant?
     /// When a pending case closes, or a closed one is archived.
@@ -86,7 +88,8 @@ package struct SupportCase: Record, Hashable {
         updatedAt = now
     }
 
-    /// A case that a user raised keeps that requester, so that erasing the user finds the case.
+    /// A case that a user raised keeps that requester, so that erasing the user finds the case. An organization's case
+    /// never changes its requester.
     package var canChangeRequester: Bool { organization == nil && (requester.user == nil || requesterRevision > 0) }
 
     mutating func addCorrespondents(_ addresses: [String]) {

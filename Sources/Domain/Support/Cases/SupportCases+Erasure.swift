@@ -6,7 +6,7 @@ import KVStore
 /// Erases cases and their messages. Each method takes commits of its own, because deleting files and indexed words
 /// takes many operations.
 extension SupportCases {
-    /// Erases a case with all that are merged with it. A job erases the messages. Idempotent.
+    /// Erases a case with all that are merged with it. A job erases the messages. Requires an agent. Idempotent.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `upgrade-not-finished`), or a store error.
     package func erase(_ id: SupportCaseID, by actor: Actor) async throws {

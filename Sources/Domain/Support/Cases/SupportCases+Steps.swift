@@ -23,7 +23,7 @@ extension SupportCases {
         }
     }
 
-    /// Takes a step. Repeating one changes nothing.
+    /// Takes a step. A requester may only close and reopen. Repeating one changes nothing.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `illegal-transition`, `already-claimed`), or a store error.
     package func take(
@@ -128,7 +128,7 @@ extension SupportCases {
 
     // MARK: Merging
 
-    /// Closes a case and continues it in another, which returns to the queue if it had left it.
+    /// Closes a case and continues it in another, which is reopened if it is closed, or if only it is pending.
     ///
     /// - Parameter changesRequester: Whether the case may pass to the other's requester. The case of an address passes
     ///   to the user who has confirmed it even without this.
@@ -190,7 +190,10 @@ extension SupportCases {
 
     // MARK: Rating
 
-    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `already-rated`, `not-closed`), or a store error.
+    /// Records a requester's rating of a closed or archived case. A case is rated once.
+    ///
+    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `already-rated`, `not-closed`), or a store
+    ///   error.
     package func rate(
         _ id: SupportCaseID,
         _ rating: SupportRating,

@@ -7,7 +7,8 @@ extension FeatureLevel {
     static let supportMail: FeatureLevel = 4
 }
 
-/// How a message arrived, unless a signed-in user wrote it on the site. Requesters see only the channel.
+/// How a message arrived. A chat message has no envelope, nor has one that a signed-in user wrote on the site.
+/// Requesters see only the channel.
 package struct SupportEnvelope: Record, Hashable {
     package enum Channel: UInt64, Hashable, Sendable, CaseIterable {
         case mail = 1

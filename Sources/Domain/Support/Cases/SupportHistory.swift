@@ -70,14 +70,15 @@ package struct SupportHistoryEntry: Record, Hashable {
     }
 }
 
-/// The part of a case's state that requesters must not see. Every change reads and writes it, which serializes them.
+/// The part of a case's state that requesters must not see. Every change that adds to the history reads and writes it,
+/// which serializes those changes.
 struct SupportThread: Record, Hashable {
     var historyCount: UInt64 = 0
     var visibleCount: UInt64 = 0
     var internalCount: UInt64 = 0
     /// Organizers who wrote in the case without having raised it.
     var subscribers: [UserID] = []
-    /// The `Message-ID` of the requester's latest email.
+    /// The `Message-ID` of the latest email from a requester or a correspondent, unless that email was automatic.
     var mailID: String?
     /// The position of the latest visible message.
     var visiblePosition: UInt64 = 0

@@ -63,7 +63,7 @@ package struct SupportMessage: Record, Hashable {
     package var unknownFields = UnknownFields()
 
     package enum Kind: UInt64, Hashable, Sendable {
-        /// From a requester.
+        /// From a requester or a correspondent.
         case request = 1
         /// From an agent, visible to requesters.
         case answer = 2

@@ -10,6 +10,7 @@ package struct SupportClock: Record, Hashable {
     private var runningSince: Instant?
     /// Nil while the clock is stopped.
     package private(set) var due: Instant?
+    /// Stays true, even if a lower priority later moves the due time into the future.
     package private(set) var isMissed = false
     package var unknownFields = UnknownFields()
 

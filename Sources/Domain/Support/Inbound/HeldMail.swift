@@ -11,10 +11,11 @@ extension FeatureLevel {
 package struct HeldMail: Record, Hashable {
     package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
         case noSender = 1
-        /// The sender or the reply address is Gala's own mailbox.
+        /// The sender is Gala's own mailbox, and `Reply-To` names no other address.
         case ownAddress = 2
         /// The sender's automatic emails have opened too many cases today.
         case automaticLimit = 3
+        /// A program, such as an out-of-office responder, answered an email, and the reply could not join a case.
         case automaticReply = 4
         /// The email looks like an agent's reply, but Gala could not verify it or add it to its case.
         case unverifiedAgent = 5

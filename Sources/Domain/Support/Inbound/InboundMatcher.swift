@@ -7,7 +7,8 @@ import KVStore
 ///
 /// Anybody can forge a sender. A message joins the case of an account, in that account's name, only with a token that
 /// shows that it answers an email about the case. The case of an address can also be named by an earlier message's id
-/// or by its number, because a forger gains nothing over opening a case in that name.
+/// or by its number, because a forger gains nothing over opening a case in that name. A reply from one of a case's
+/// ``SupportCase/correspondents`` joins it in the sender's own name.
 ///
 /// An agent's reply needs the token that only their own notification had, and must also come from their address.
 struct InboundMatcher: Sendable {

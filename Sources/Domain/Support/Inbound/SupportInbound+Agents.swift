@@ -17,7 +17,8 @@ extension FeatureLevel {
 ///     it has a ``SupportAnswerObjection``    ──▶ a note in the case
 ///     its sender or its text is in doubt     ──▶ held, until an agent has reviewed it
 ///
-/// The agent is notified in both cases.
+/// The agent is notified in both cases. Notices about held replies have a daily limit, and an automatic email causes
+/// none.
 extension SupportInbound {
     /// A reply after its comparison with the case.
     struct ReviewedReply {

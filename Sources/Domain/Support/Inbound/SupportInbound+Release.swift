@@ -14,7 +14,8 @@ extension SupportInbound {
         case answer(String)
     }
 
-    /// Adds a held email to the case that it answers, or opens one without an acknowledgement. Idempotent.
+    /// Adds an agent's held reply, or an email held as spam, to the case that it answers. Any other email opens a case,
+    /// without an acknowledgement. Idempotent.
     ///
     /// An agent's reply is added in the name of the caller, who vouches for it. A release with the caller's own text
     /// fails with `not-found` if another release came first, so that the text is not lost unnoticed.

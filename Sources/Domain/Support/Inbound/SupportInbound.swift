@@ -7,8 +7,8 @@ import KVStore
 
 /// Adds emails and chat messages to support cases, each exactly once.
 ///
-/// The message and its ``InboundReceipt`` are one commit. Files are staged before it, so those of a duplicate that loses
-/// the race are deleted by their timers.
+/// The message and its ``InboundReceipt`` are one commit. Files are staged before it, so those of a duplicate that
+/// loses the race are deleted by their timers.
 package final class SupportInbound: Sendable {
     /// The result of taking a message.
     package enum Outcome: Hashable, Sendable {
@@ -105,7 +105,7 @@ package final class SupportInbound: Sendable {
         return FoldedAddress(message.requester.address ?? "").mailbox == ownMailbox ? .ownAddress : nil
     }
 
-    /// Returns nil if the case is full, or was archived a moment ago.
+    /// Returns nil if the case is full, or was archived a moment ago. A requester's message then opens a new case.
     ///
     /// - Parameter objection: Why an agent's answer is added as a note. The same commit notifies the agent.
     func add(

@@ -4,7 +4,9 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Turns a ``SupportFact`` into notifications: for the requesters, and for the assignee or else the team.
+/// Turns a ``SupportFact`` into notifications: for the requesters, and for the assignee or else the team. If the team
+/// has no member who may handle the case, all agents are notified. Of an organization's requesters, only the one who
+/// raised the case and its subscribers are notified.
 ///
 /// Roles are checked when the job runs, so a former agent or organizer gets nothing.
 struct SupportNotifier: Sendable {

@@ -4,8 +4,8 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Signed links to files that are too large for an email. A link ends when its case is erased or gets another
-/// requester.
+/// Signed links to files that are too large for an email to a requester without an account. Whoever has a link can open
+/// the file. A link ends when its case is erased or gets another requester.
 package struct SupportFileLinks: Sendable {
     private static let purpose = "case-file"
 

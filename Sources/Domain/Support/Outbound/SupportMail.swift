@@ -8,7 +8,7 @@ import KVStore
 enum SupportToken {
     /// The token names the case and, in a message id, also the email.
     static let thread = "case"
-    /// The token names the case and the agent, whose reply goes to the requester.
+    /// The token names the case and the agent, whose reply goes to the requester if it passes the guards.
     static let answer = "case-answer"
     /// Like ``answer``, in an email about an internal message or an unsent reply. A reply to it is internal too.
     static let note = "case-note"

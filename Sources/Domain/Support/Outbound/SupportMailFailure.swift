@@ -4,6 +4,7 @@ import DomainNotifications
 import KVStore
 
 /// Records that an answer did not reach the requester, reopens its case, and notifies the agents.
+/// An archived case is not reopened, nor is a user's case if the email was withheld from their blocked address.
 struct SupportMailFailure: Job {
     static let kind = JobKind(160, "support-mail-failure")
 

@@ -2,7 +2,7 @@ package import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// Agents who get the cases of some categories.
+/// Agents who are notified of the unassigned cases of some categories. A team does not limit who may handle a case.
 package struct SupportTeam: Record, Hashable {
     package let name: String
     package let members: [UserID]
@@ -99,7 +99,8 @@ package struct SupportTeams: Sendable {
         try errors.finish()
     }
 
-    /// Deletes a team. Its cases keep its name, and all agents are notified about them. Requires an admin.
+    /// Deletes a team. Its cases keep its name, and notifications that would go to the team go to all agents. Requires
+    /// an admin.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`), or a store error.
     package func delete(_ name: String, _ actor: Actor) async throws {
