@@ -6,10 +6,10 @@ import DomainTickets
 import KVStore
 
 /// Emails a promiser the link to pay, or a reminder. The job is in the event's home, and exists while an email is
-/// planned.
+/// planned. The emails stop if the event accepts no donations, its organization is suspended or the person is blocked.
 struct CommitmentMail: Job {
     static let kind = JobKind(12, "commitment-mail")
-    /// The maximum number of emails: the link and two reminders.
+    /// The maximum number of emails in one series: the link and two reminders.
     static let limit: Int64 = 3
     /// The delay after a person's last entry, in which clerks can correct it and the raise continues at lower levels.
     static let quietTime = Duration.hours(1)

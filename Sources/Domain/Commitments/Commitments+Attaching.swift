@@ -70,7 +70,8 @@ extension Commitments {
     /// Suggests gifts to attach: the event's latest gifts with the person's email address or name, and then gifts whose
     /// amount equals an amount due.
     ///
-    /// - Parameter search: Words of a donor's details. If there are any, all gifts that match them are returned instead.
+    /// - Parameter search: Words of a donor's details. If there are any, the latest gifts that match them and pay no
+    ///   promise are returned instead.
     package func likelyGifts(
         of id: PromiserID,
         at eventID: EventID,

@@ -76,7 +76,7 @@ package struct Commitments: Sendable {
         }
     }
 
-    /// Takes back an entry that was a mistake. For organizers, and for clerks while it is recent.
+    /// Takes back an entry that was a mistake. For organizers, and for clerks within a day of the entry.
     ///
     /// - Returns: The outcome. Refusals: `illegal-transition` if anything is paid or written off.
     package func undo(

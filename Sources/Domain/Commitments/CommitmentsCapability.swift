@@ -16,7 +16,8 @@ package import KVStore
 ///
 /// A promise moves no money, and is in no ledger and on no receipt. It is paid, at once or in parts, by ordinary card
 /// donations or offline gifts. The record stores only what is due, and a ``CommitmentBalance`` reads what has been paid
-/// from those gifts. A refund therefore does not make an amount due again.
+/// from those gifts. A refund therefore does not make an amount due again. Voiding an offline gift or detaching a gift
+/// does.
 ///
 /// A gift is applied to its commitments in the transaction that settles the card donation or records the offline gift.
 /// Entries, payments and reminders all write the person's one record, so they take effect one after the other. A

@@ -4,7 +4,7 @@ package import DomainTickets
 
 /// All commitments of one ``Promiser``, one for each level.
 ///
-/// Clerks, cheques, card payments and reminders all change this one record, so they take effect in some order.
+/// Clerks, cheques, card payments and reminders all change this one record, so they take effect one after the other.
 package struct PartyCommitments: Record, Hashable {
     static let levelsLimit = 50
 
@@ -50,7 +50,8 @@ package struct PartyCommitments: Record, Hashable {
     /// The user who has agreed to be named on the screen. It does not count once the person has another address.
     var namedWithConsentOf: UserID?
     var pending: PendingGift?
-    /// The number of emails sent so far: the link to pay and its reminders.
+    /// The number of emails in the current series: the link to pay and its reminders. A new series begins with a new
+    /// address, with an entry while nothing is open, and when organizers send the link for a changed balance.
     package internal(set) var mailsSent: Int64 = 0
     /// Whether the amount due has changed since the last email.
     var hasNewBalance = false

@@ -41,7 +41,7 @@ extension DonationListener {
 package struct DonationChange: Sendable {
     /// The donation as it is now, which may include later changes.
     package let donation: Donation
-    /// The time of the donation, not of this change.
+    /// The time at which the donation began, not that of its charge or of this change.
     package let givenAt: Instant
     /// Whether the donation has just been paid. Otherwise it was refunded or charged back, or a dispute was won.
     package let isSettlement: Bool

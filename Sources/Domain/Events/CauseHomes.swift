@@ -8,9 +8,9 @@ package import KVStore
 ///
 /// A donation therefore writes only to the donor's partition (see ``PartitionHomes``) and needs one log entry.
 ///
-/// **Invariant.** Funds, donation counts and open-cause markers exist only in these homes. While the event is open,
-/// each home has a marker, and the transaction that closes the event deletes them all. Homes are never removed, because
-/// the funds remain after closing.
+/// **Invariant.** Funds, donation counts and open-cause markers exist only in these homes. While the event accepts
+/// donations, each home has a marker, and the transaction that closes, cancels or hides the event deletes them all.
+/// Homes are never removed, because the funds remain after closing.
 package struct CauseHomes: Record, Hashable {
     /// Bounds the cost of totals, and keeps closing and paying out within one transaction each.
     package static let maxSlices = 64

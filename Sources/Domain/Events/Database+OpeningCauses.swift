@@ -29,7 +29,8 @@ extension Database {
         return homes
     }
 
-    /// Opens events for donations in more homes. Skips events that are not open, have the home, or have no room for it.
+    /// Opens events for donations in more homes. Skips events that accept no donations, have the home, or have no room
+    /// for it.
     ///
     /// Also returns normally if the outcome is unknown. The next attempt to donate finds out.
     package func open(_ targets: [EventHome]) async throws {
@@ -80,8 +81,8 @@ extension Database {
         if target.home.slice != nil { UsedSlices.insert(target.home, in: txn) }
     }
 
-    /// Returns the requested home plus those that gifts from other partitions will need, since more donors are likely to
-    /// follow. A slice is opened alone.
+    /// Returns the requested home plus those that gifts from other partitions will need, since more donors are likely
+    /// to follow. A slice is opened alone.
     private func homesToAdd(to homes: CauseHomes, with wanted: EventHome, _ limit: Int) -> [Home] {
         var added = [wanted.home]
         if wanted.home.slice != nil { return added }

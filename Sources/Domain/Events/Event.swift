@@ -45,11 +45,11 @@ public struct Event: Record, Hashable {
     ///     open ──▶ closed ──▶ cancelled
     ///       └──────────────────▲
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
-        /// The event accepts donations.
+        /// The event accepts donations, unless it is hidden.
         case open = 1
         /// The event accepts no more donations, and keeps those it has received.
         case closed = 2
-        /// The event will not take place.
+        /// The event will not take place. Its tickets are refunded, but it keeps its donations.
         case cancelled = 3
 
         /// The name used in the API.

@@ -13,7 +13,8 @@ package protocol EventBindingProvider: Capability {
 extension Events {
     /// Gives an event to another organization. Its id, links and ticket types stay. Repeating it changes nothing.
     ///
-    /// People pay a particular recipient, so the first payment ends this, even if it is still pending or was refunded.
+    /// People pay a particular recipient, so an event cannot be moved once it has a gift, even a pending or refunded
+    /// one. An ``EventBindingProvider`` also prevents the move, for example for ticket orders or meetings.
     ///
     /// - Parameter user: An owner of the present organization, and a manager of the new one.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `event-in-use`, `organization-hidden`,

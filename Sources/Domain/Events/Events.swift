@@ -224,7 +224,7 @@ public struct Events: Sendable {
     ///   - version: The version that the organizer last read.
     ///   - change: Returns the new details.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `precondition-failed` if the event has changed since,
-    ///   `invalid`, `capacity-below-sold`), or ``TransactionError``.
+    ///   `illegal-transition` if it is cancelled, `invalid`, `capacity-below-sold`), or ``TransactionError``.
     public func change(
         _ id: EventID,
         seen version: Timestamp,

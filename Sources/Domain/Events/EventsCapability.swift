@@ -13,8 +13,8 @@ package import KVStore
 /// - An ``OrganizerApproval`` lets an organization's events appear on the start page. See ``Listing``.
 ///
 /// A donation does not read its event. Its commit checks an *open-cause marker* instead, a key that exists in each of
-/// the event's homes while the event accepts donations. The transaction that closes the event deletes all markers, so
-/// no donation can begin afterwards.
+/// the event's homes while the event accepts donations. The transaction that closes, cancels or hides the event deletes
+/// all markers, so no donation can begin afterwards.
 ///
 /// Higher capabilities follow the changes of an event as an ``EventObserver``, in the same transaction. Work for each
 /// of many users, such as pausing their recurring gifts, follows in a ``FanOut`` job.

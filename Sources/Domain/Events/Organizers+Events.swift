@@ -3,10 +3,10 @@ package import DomainCore
 package import KVStore
 
 extension Organizers {
-    /// Returns whether a user may act for an event's organization or, for a personal event, is its owner.
+    /// Returns whether a user is a manager or an owner of an event's organization or, for a personal event, is its
+    /// owner.
     ///
-    /// All organizer permissions are decided here. They follow current membership, regardless of which user created the
-    /// event.
+    /// The result follows the user's current role, regardless of which user created the event.
     package func mayOrganize(
         _ user: UserID,
         _ event: Event,

@@ -3,7 +3,7 @@ import DomainDonations
 import DomainEvents
 import KVStore
 
-/// Pauses the recurring gifts to an event that no longer accepts donations.
+/// Pauses the recurring gifts to an event that was closed or cancelled. Hiding an event pauses none.
 typealias CauseClosed = FanOut<GiftOfClosedCause>
 
 /// Pauses one recurring gift to a closed event. The job is stored in the donor's home.
@@ -61,7 +61,7 @@ struct GiftOfClosedCause: FanOutPart {
 }
 
 extension Transaction {
-    /// Schedules pausing the recurring gifts to an event that stops accepting donations in this transaction.
+    /// Schedules pausing the recurring gifts to an event that is closed or cancelled in this transaction.
     func stopRecurringGifts(to event: EventID, at now: Instant) async throws(TransactionError) {
         let first = try await scan(RecurringGiftKeys.gifts(to: event).range, limit: 1)
         // After many recent deletions, a scan can return no entries and still have more to read.

@@ -8,7 +8,7 @@ import KVStore
 extension RecurringGift {
     /// Refines ``PauseReason/notPaid``. The raw values are persisted.
     package enum StopCause: UInt64, Hashable, Sendable {
-        /// The bank has advised against another attempt. The gift can be resumed only with a new card.
+        /// The bank has advised against another attempt. The donor must enter a card again before resuming.
         case cardUnusable = 1
         /// The card was unusable, and the donor has entered a new one.
         case cardReplaced = 2

@@ -9,8 +9,9 @@ package import DomainPayments
 ///         └── first donation declined ──▶ declined                  any status ──▶ ended
 ///
 /// A gift from a wallet begins as `active`. A failed payment leaves the gift active, and is retried up to three times
-/// before the gift is paused. The gift is also paused by its donor, when one of its events closes, or when its card
-/// must not be charged again: see ``PauseReason`` and ``StopCause``.
+/// before the gift is paused. The gift is also paused by its donor, when one of its events closes or is over, or when
+/// its card must not be charged again: see ``PauseReason`` and ``StopCause``. While one of its events is hidden or its
+/// donor is blocked, the gift stays active and its dates pass without a donation.
 ///
 /// Only an active gift has a current ``Renewal`` job, which saving the record schedules. The job carries a
 /// ``revision``. Every change of the schedule increments the revision, so a job that is already running or was retried
@@ -44,7 +45,7 @@ public struct RecurringGift: Record, Hashable {
     var failures: UInt64 = 0
     /// The donation awaiting the gateway's decision, if any.
     var undecided: Undecided?
-    /// The saved card, or nil until the first donation is paid.
+    /// The saved card. It is nil for a gift from a wallet, and until the first donation is paid.
     var card: KeptCard?
     /// The donor's latest attempt to enter a new card.
     package internal(set) var cardChange: CardChange?
@@ -99,7 +100,7 @@ public struct RecurringGift: Record, Hashable {
         case donor = 1
         /// Payment failed several times in a row, or a ``StopCause`` applies.
         case notPaid = 2
-        /// One of its events no longer accepts donations, or is over.
+        /// One of its events is closed, cancelled or over. The shares of its other events stop too.
         case eventClosed = 3
 
         /// The name used in the API.

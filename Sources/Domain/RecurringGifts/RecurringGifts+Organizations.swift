@@ -8,7 +8,7 @@ package import KVStore
 extension RecurringGifts {
     /// Ends an organization's shares of a recurring gift, and notifies the donor. Needs feature level 4.
     ///
-    /// The other shares go on, unless they are too small for a card payment.
+    /// The other shares go on, unless they are too small for a card payment. The caller checks the permission.
     ///
     /// - Returns: False if the organization had no running share.
     package func end(

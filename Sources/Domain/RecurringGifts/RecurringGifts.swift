@@ -34,7 +34,8 @@ public struct RecurringGifts: Sendable {
     /// - Parameter answer: Builds the response. The status is `processing` if the gateway has not decided on the first
     ///   donation.
     /// - Returns: The outcome. The refusals are those of a donation, and no recurring gift starts after one.
-    /// - Throws: ``DomainError`` `invalid` or `upgrade-not-finished`, or ``TransactionError``.
+    /// - Throws: ``DomainError`` `invalid`, `upgrade-not-finished`, or `event-closed` if an event is over; or
+    ///   ``TransactionError``.
     public func make(
         _ draft: RecurringGiftDraft,
         once key: RequestKey,
@@ -112,13 +113,13 @@ public struct RecurringGifts: Sendable {
         return Stored(gift, version: latest.version)
     }
 
-    /// Returns whether the user had this recurring gift and has ended it.
+    /// Returns whether this recurring gift of the user has ended, whoever ended it.
     package func hasEnded(_ id: RecurringGiftID, of user: UserID) async throws(TransactionError) -> Bool {
         let key = RecurringGiftKeys.gift(id, of: user)
         return try await services.database.snapshot().record(RecurringGift.self, at: key)?.record.status == .ended
     }
 
-    /// Returns a donor's recurring gifts, newest first, omitting declined and ended ones.
+    /// Returns the recurring gifts of a donor and their guest users, newest first, omitting declined and ended ones.
     public func list(
         of user: UserID,
         _ page: PageRequest
@@ -170,8 +171,8 @@ public struct RecurringGifts: Sendable {
     /// Pauses, resumes or reschedules a recurring gift, or changes its amounts. A payment in progress is not affected.
     ///
     /// - Parameter version: The version that the donor last read.
-    /// - Throws: ``DomainError``: `not-found`, `precondition-failed`, `invalid`, `illegal-transition`, `event-closed`;
-    ///   or ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`, `precondition-failed`, `invalid`, `illegal-transition`, `event-closed`,
+    ///   `new-card-needed`; or ``TransactionError``.
     public func change(
         _ id: RecurringGiftID,
         _ change: Change,

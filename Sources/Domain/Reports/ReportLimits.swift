@@ -18,7 +18,7 @@ package enum ReportLimits {
     package static let schedules = 50
     /// One commit notifies all recipients, and each may have a dozen deliveries.
     package static let recipients = 30
-    /// The number of slots that are caught up after an outage.
+    /// The number of latest slots that are caught up after an outage. Earlier ones get no report.
     package static let missedSlots = 31
     /// The number of consecutive failures that pause a schedule.
     package static let failures = 5

@@ -3,7 +3,8 @@ import DomainCalendar
 package import DomainCore
 import KVStore
 
-/// A user's data is that of their personal organization. Other organizations' records hold only the user's id.
+/// A user's data is that of their personal organization. Other organizations' records hold only the user's id, but
+/// their files may name the user until they expire.
 extension ReportsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = exports + erasure
 

@@ -175,7 +175,7 @@ package final class Reports: Sendable {
         )
     }
 
-    /// Returns the file of a report that is ready.
+    /// Returns the file of a report that is ready. The download is logged as sensitive, and may need a recent login.
     ///
     /// - Throws: ``DomainError`` `not-found`, `not-ready` or `expired`; or ``TransactionError``.
     package func file(of id: ReportID, for user: UserID) async throws -> ReportFile {

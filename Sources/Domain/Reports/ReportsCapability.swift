@@ -17,7 +17,8 @@ package import DomainNotifications
 /// old slice cannot write afterwards. The commit that finishes the report also writes its notifications.
 ///
 /// ``ReportSlotTimer`` queues a slot's report and advances the schedule in one commit, so a slot gets only one report.
-/// Organizers can read all reports of their organization, and other members only those that name them as recipients.
+/// Organizers (managers and owners) can read all reports of their organization, and other members only those that name
+/// them as recipients.
 package enum ReportsCapability: NotificationProvider, SettingsProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let access = ReportAccess(services: registry.services, organizers: registry[(any Organizers).self])

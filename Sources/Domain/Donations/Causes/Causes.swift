@@ -24,7 +24,7 @@ public struct Causes: Sendable {
     /// The donation totals of a cause.
     public struct Totals: Hashable, Sendable {
         public let raised: Money
-        /// The number of donations.
+        /// The number of donations, including those that were refunded.
         public let count: Int64
         /// The timestamp at which the totals were read.
         public let at: Timestamp
@@ -125,7 +125,8 @@ public struct Causes: Sendable {
     /// Returns a transfer if the user is a party to it or organizes the event that it credits.
     ///
     /// - Parameter isPrivileged: Whether the caller may see all transfers. Anonymous donors stay hidden even then.
-    /// - Returns: The transfer, and whether the caller may see the donor's identity.
+    /// - Returns: The transfer, and whether the caller gets the payer's view of it, with the donation's id. That holds
+    ///   for a party to the transfer and, unless it is anonymous, for a privileged caller.
     /// - Throws: ``DomainError`` `not-found`, also if the user may not see the transfer; or ``TransactionError``.
     public func transaction(
         _ id: TransferID,
@@ -180,7 +181,7 @@ public struct Causes: Sendable {
 public enum CauseViewer: Hashable, Sendable {
     /// A member of the public.
     case anybody
-    /// An organizer of the event.
+    /// A manager or an owner of the event's organization. An admin of the site does not count as one.
     case organizer
 }
 

@@ -1,7 +1,7 @@
 public import DomainCore
 public import KVStore
 
-/// The fast path for callers that run outside a task. Most donations complete in one commit without reads:
+/// The fast path for wallet donations, for callers that run outside a task. Most complete in one commit without reads:
 ///
 ///     begin ──▶ commit ──▶ committed: ``Begun/concluded(at:)``
 ///                   └────▶ anything else: ``conclude(_:after:)`` continues with the same donation

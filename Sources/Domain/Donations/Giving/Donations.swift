@@ -47,7 +47,8 @@ public struct Donations: Sendable {
     ///
     /// - Parameter answer: Builds the response.
     /// - Returns: The outcome. Refusals: `insufficient-funds`, `event-closed`, `balance-limit`.
-    /// - Throws: ``DomainError`` `invalid` if `gift` fails validation, or ``TransactionError``.
+    /// - Throws: ``DomainError`` `invalid` if `gift` fails validation, or if an event is unknown, hidden or in another
+    ///   currency; or ``TransactionError``. A guest has no wallet, and is refused.
     public func give(
         _ gift: Gift,
         once key: RequestKey,
@@ -190,7 +191,7 @@ public struct Donations: Sendable {
         return try await look(at: found)
     }
 
-    /// Returns a user's donations, newest first.
+    /// Returns a user's donations, including those of their guest users, newest first.
     ///
     /// - Parameter timestamp: The time to read at, or nil for now.
     public func history(

@@ -13,7 +13,7 @@ package struct GiftOptions: Record, Hashable {
     package var allowsContact = false
     /// The part of the amount that the donor added for the card fee, in minor units.
     package var coveredFee: Int64 = 0
-    /// Whether a sponsor pays a matching pledge with this gift, which is therefore not matched.
+    /// Whether the donor states that this gift pays a matching pledge. It then counts as paid and is not matched.
     package var fulfillsPledge = false
     /// The id of the promiser whose commitments the gift pays. Belongs to feature level 4.
     package var party: UInt64?

@@ -15,7 +15,8 @@ extension FeatureLevel {
 ///     donors' partition    organization's: donor record, receipt number, release of the email
 ///
 /// The email is held until the receipt has its number. An email that was sent earlier would have to number its own
-/// receipt, and would conflict with all other emails that do so.
+/// receipt, and would conflict with all other emails that do so. An anonymous donation has no `gifts-received` job, so
+/// its email is not held.
 struct DonationSettled: Job {
     static let kind = JobKind(3, "donation-settled")
     let donation: DonationID
@@ -83,7 +84,8 @@ struct DonationSettled: Job {
         .sharingCommits()
     }
 
-    /// Below ``FeatureLevel/heldReceiptMails``, the time by which the organization's job has usually numbered a receipt.
+    /// Below ``FeatureLevel/heldReceiptMails``, the time by which the organization's job has usually numbered a
+    /// receipt.
     private static let mailDelay = Duration.seconds(5)
 
     /// The details of a receiving event that the notifications need.

@@ -7,14 +7,15 @@ import KVStore
 
 /// Refunds of donations, issued by the organizers of the receiving events.
 extension Refunds {
-    /// Refunds a donation in full or in part.
+    /// Refunds a donation in full or in part. Another user's anonymous donation is `not-found` even for a privileged
+    /// caller, and is refunded by its transfer instead.
     ///
     /// - Parameters:
     ///   - parts: The amount that each event refunds, or nil for everything not yet refunded.
     ///   - isPrivileged: Whether the caller may refund on behalf of any event.
-    /// - Returns: The outcome. Refusals: `refund-too-large`, `insufficient-funds`, `not-paid`.
-    /// - Throws: ``DomainError``: `not-found`, also if the caller organizes none of the events; `forbidden` if they do
-    ///   not organize all affected events; `invalid`; or ``TransactionError``.
+    /// - Returns: The outcome. Refusals: `refund-too-large`, `insufficient-funds`, `not-paid`, `disputed`.
+    /// - Throws: ``DomainError``: `not-found`, also if the caller organizes none of the events; `forbidden` if they are
+    ///   the donor or an organizer, but do not organize all affected events; `invalid`; or ``TransactionError``.
     public func refund(
         _ id: DonationID,
         _ parts: [Gift.Allocation]?,

@@ -7,7 +7,8 @@ extension Events {
     /// The events per transaction. The number is small because each event has a marker in up to 64 homes and 64 slices.
     private static let sweepPageSize = 5
 
-    /// Hides an organization, or a user's personal one, or shows it again. Notifies its owners. Requires an admin.
+    /// Hides an organization, or a user's personal one, or shows it again. Notifies its owners. Requires an admin. Its
+    /// events follow shortly afterwards, in ``hidingSweep``, and take money until then.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or ``TransactionError``.
     package func setHidden(_ isHidden: Bool, organization id: OrganizationID, _ actor: Actor) async throws {

@@ -46,7 +46,8 @@ extension Events {
         return try await listings(of: [event], under: policy)[0]
     }
 
-    /// Hides an event or shows it again, and notifies its owners. Its status does not change.
+    /// Hides an event or shows it again. Its status does not change. The organization's owners are notified, unless the
+    /// event stays hidden with its organization.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `other-organizers`, `upgrade-not-finished`), or
     ///   ``TransactionError``.

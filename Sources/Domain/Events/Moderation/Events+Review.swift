@@ -11,7 +11,7 @@ extension Events {
         package let organizer: String?
     }
 
-    /// Lists all events, including hidden ones, newest first. Requires an admin.
+    /// Lists events, including hidden ones, newest first. Drafts are listed only on request. Requires an admin.
     ///
     /// - Parameter words: See ``Filter/words``.
     package func review(

@@ -2,8 +2,9 @@ import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// An admin's decision that an organization's events may appear on the start page. A user is approved through their
-/// personal organization.
+/// An admin's decision that an organization's events may appear on the start page, if the site lists only approved
+/// organizers. Other capabilities also require it, for example before an email to many donors. A user is approved
+/// through their personal organization.
 package struct OrganizerApproval: Record, Hashable {
     package let organization: OrganizationID
     package let admin: UserID

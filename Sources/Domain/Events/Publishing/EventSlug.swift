@@ -4,7 +4,7 @@ import KVStore
 /// The readable part of an event's short URL, such as `clean-water`.
 ///
 /// A slug is never released, because posters and QR codes outlive a change of the URL. An event's former slugs keep
-/// leading to it, until its owner is erased. A hash then keeps them taken.
+/// leading to it. If the owner of a personal event is erased, its slugs lead nowhere, and a hash keeps them taken.
 package enum EventSlug {
     package static let length = 3...60
     /// The number of slugs that one event may ever claim.

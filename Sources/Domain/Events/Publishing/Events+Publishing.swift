@@ -5,7 +5,8 @@ import KVStore
 
 /// Drafts, short URLs and pictures.
 extension Events {
-    /// Makes a draft public and opens it for donations. It gets a slug if it has none. Publishing again changes nothing.
+    /// Makes a draft public and opens it for donations, unless an admin has hidden it. It gets a slug if it has none.
+    /// Publishing again changes nothing.
     ///
     /// - Parameter answer: Builds the response to record.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `illegal-transition`), or ``TransactionError``.
@@ -39,7 +40,8 @@ extension Events {
         }
     }
 
-    /// Lists an organization's drafts, newest first, for its organizers. A page may be short and still have a next page.
+    /// Lists an organization's drafts, newest first, for its organizers. A page may be short and still have a next
+    /// page.
     package func drafts(
         of organization: OrganizationID,
         _ page: PageRequest,

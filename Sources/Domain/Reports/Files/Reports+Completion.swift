@@ -54,7 +54,7 @@ extension Reports {
         var includesCreator = report.schedule == nil || report.recipients.contains(report.creator)
         if case .failed(let failure) = outcome {
             facts.append(NoticeArgument("reason", .text(failure.rawValue)))
-            // Only the owner of a schedule may be able to repair it.
+            // The owner of a schedule learns of a failure even if they are not a recipient, so that they can repair it.
             notice = Notices.reportFailed
             includesCreator = true
         }

@@ -7,11 +7,12 @@ package struct ReportSchedule: Record, Hashable {
     /// The raw values are persisted.
     package enum PauseReason: UInt64, Hashable, Sendable, CaseIterable {
         case requested = 1
-        /// The owner is no longer an organizer.
+        /// The schedule's owner was blocked, or is no longer an organizer. See ``ScheduleHandover``.
         case ownerLeft = 2
         /// ``ReportLimits/failures`` reports in a row have failed.
         case failing = 3
-        /// An admin has hidden the organization. Belongs to feature level 4, as hiding does.
+        /// The organization was hidden when a slot was due. Showing it again does not resume the schedule. Belongs to
+        /// feature level 4, as hiding does.
         case hidden = 4
 
         package var name: String { self == .ownerLeft ? "owner-left" : "\(self)" }
@@ -19,7 +20,7 @@ package struct ReportSchedule: Record, Hashable {
 
     package let id: ReportScheduleID
     package let organization: OrganizationID
-    /// The organizer who last changed it. It runs with their rights.
+    /// The organizer who last changed it, or their successor after a ``ScheduleHandover``. It runs with their rights.
     package internal(set) var owner: UserID
     package internal(set) var source: ReportSource
     package internal(set) var format: ReportFormat

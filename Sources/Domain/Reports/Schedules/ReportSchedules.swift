@@ -57,8 +57,8 @@ package struct ReportSchedules: Sendable {
         package init() {}
     }
 
-    /// - Throws: `QueryError`; ``DomainError`` `invalid`, `unsupported-recurrence`, `forbidden`, `too-many-schedules` or
-    ///   `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: `QueryError`; ``DomainError`` `invalid`, `unsupported-recurrence`, `forbidden`, `too-many-schedules`
+    ///   or `upgrade-not-finished`; or ``TransactionError``.
     package func create(
         _ draft: Draft,
         by user: UserID,
@@ -125,7 +125,8 @@ package struct ReportSchedules: Sendable {
         try await access.managed(at: ReportKeys.schedule(id), by: user, in: view, organization: \.organization)
     }
 
-    /// Changes, pauses or resumes a schedule, and makes the user its owner. Slots that passed during a pause are skipped.
+    /// Changes, pauses or resumes a schedule, and makes the user its owner. Slots that passed during a pause are
+    /// skipped. After a ``ScheduleHandover``, a manager may resume it only if the organization has no owner.
     ///
     /// - Parameter version: The version that the user last read, or nil for any.
     /// - Throws: `QueryError`; ``DomainError`` `not-found`, `forbidden`, `precondition-failed`, `invalid` or

@@ -3,7 +3,7 @@ import DomainCalendar
 import DomainCore
 import KVStore
 
-/// Queues the report of a schedule's next slot. The same commit moves ``ReportSchedule/nextAt``, so a slot gets exactly
+/// Queues the report of a schedule's next slot. The same commit moves ``ReportSchedule/nextAt``, so a slot gets at most
 /// one report. Unlike other timers it has its own type, because it schedules itself again while the queue is full.
 struct ReportSlotTimer: Job {
     static let kind = JobKind(183, "report-slot")

@@ -3,7 +3,8 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Passes a former organizer's schedules to an owner, and pauses them until their recipients are confirmed.
+/// Passes a former or blocked organizer's schedules to an owner of the organization, or else to a manager, and pauses
+/// them. Resuming a schedule confirms its recipients.
 struct ScheduleHandover: Sendable {
     static let subjectType = "report-schedules"
 
