@@ -11,8 +11,8 @@ package import PDF
 package struct PDFRoutes: PlatformRouteGroup {
     package static let title = "Papers"
     package static let about = """
-        Receipts and tickets as PDF files, in the user's notification language. A user who can read a record can \
-        download its document.
+        Receipts and tickets as PDF files, in the donor's or holder's notification language unless a tax form requires \
+        another.
         """
     package static let problems = [noFonts, tooManyGifts]
 
@@ -40,8 +40,8 @@ package struct PDFRoutes: PlatformRouteGroup {
                 "Returns the receipt for a settled donation. For its donor.",
                 details: """
                     It has a page for each organization. After a refund or a correction, it is the latest \
-                    replacement. Once the donor is erased, admins and \
-                    the events' organizers may read it, unless it is anonymous.
+                    replacement. Unless it is anonymous, admins may read it too, and so may the events' organizers \
+                    once the donor is erased.
                     """,
                 for: .users(foreign: 404),
                 guests: .object(.donation),
@@ -75,8 +75,8 @@ package struct PDFRoutes: PlatformRouteGroup {
                 "Returns a statement of the caller's settled donations in a year.",
                 details: """
                     Years are in the time zone of the site's owner, or else in UTC. \
-                    Later refunds are subtracted. `GET /v1/users/me/statements` lists statements \
-                    that follow each organization's time zone and tax year.
+                    Later refunds and chargebacks are subtracted. `GET /v1/users/me/statements` lists statements that \
+                    follow each organization's time zone and tax year.
                     """,
                 for: .users,
                 guests: .address,
@@ -111,6 +111,7 @@ package struct PDFRoutes: PlatformRouteGroup {
         ]
     }
 
+    /// Prints a donation's receipts. An organizer gets only those of the organizations that they manage.
     private func print(_ facts: DocumentContents.Receipt, _ call: Call<Void>) async throws -> PDFFile {
         var found = try await platform.receipts.receipts(ofDonation: facts.donation.id, by: facts.donation.donor)
         if try call.user() != facts.donation.donor, !call.context.isAdmin {

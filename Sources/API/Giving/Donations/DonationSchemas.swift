@@ -14,7 +14,7 @@ package enum DonationSchemas {
             .currency("currency") { $0.record.currency },
             .flag("anonymous") { $0.record.isAnonymous },
             .text("message", .orAbsent) { $0.record.message },
-            .time("createdAt", .orAbsent, "Absent in the response to the creating request.") {
+            .time("createdAt", .orAbsent, "May be absent in the response to the creating request.") {
                 $0.record.made ?? $0.version?.instant
             },
             .member("transactions", .list(of: leg), "One for each event.") { response in
@@ -92,7 +92,8 @@ package enum DonationSchemas {
         ]
     )
 
-    /// A transfer, and whether the viewer is the payer and may therefore see the payer's identity.
+    /// A transfer, as one viewer sees it. `isGiver` is true for the payer, and for an admin unless the transfer is
+    /// anonymous.
     package struct Seen: Sendable {
         package let transfer: Transfer
         package let at: Timestamp
@@ -126,7 +127,7 @@ package enum DonationSchemas {
             .id("topUpId", .orAbsent) { $0.transfer.kind == .topUp ? TransferID($0.transfer.reference) : nil },
             .id("eventId", .orAbsent) { $0.event },
             .member("anonymous", .flag, .orAbsent) { $0.transfer.kind == .donation ? $0.transfer.isAnonymous : nil },
-            .id("donationId", .orAbsent, "Visible to the donor only.") {
+            .id("donationId", .orAbsent, "Visible to the donor and, unless it is anonymous, to admins.") {
                 $0.transfer.kind == .donation && $0.isGiver ? DonationID($0.transfer.reference) : nil
             },
             .id("reservationId", .orAbsent) { $0.reservation },
@@ -173,7 +174,7 @@ package enum DonationSchemas {
         "Totals",
         [
             .member("raised", .money) { $0.raised },
-            .integer("count", "The number of donations.") { $0.count },
+            .integer("count", "The number of online donations, including refunded ones.") { $0.count },
             .member("matched", .money, .orAbsent, "What sponsors add. Absent if the event has never had a pledge.") {
                 $0.pledges.isEmpty ? nil : Money($0.matched, $0.raised.currency)
             },

@@ -30,7 +30,8 @@ struct GiftPages: OrganizerPageGroup {
         let message: String?
         /// The donor's options.
         let notes: [String]
-        /// Whether the row links to the receipt. Organizers may read a receipt only after its donor was erased.
+        /// Whether the row links to the receipt. Organizers may read a receipt only after its donor was erased, and
+        /// never that of an anonymous gift.
         let hasReceipt: Bool
     }
 

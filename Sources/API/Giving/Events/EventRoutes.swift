@@ -9,7 +9,8 @@ struct EventRoutes: SimpleRouteGroup {
     static let title = "Events"
     static let about = """
         An event accepts donations in one currency until it is closed or cancelled. Events are public unless they \
-        are drafts or an admin hides them. The creator and the managers of the event's organization can update it.
+        are drafts or an admin hides them. An event's organizers can update it: the managers and owners of its \
+        organization, or the creator of a personal event.
         """
     static let problems: [ProblemKind] = []
 
@@ -99,8 +100,8 @@ struct EventRoutes: SimpleRouteGroup {
                     return input.details
                 }
             },
-            ending(.closeEvent, "Closes an event to new donations. Existing donations are kept.", as: .closed),
-            ending(.cancelEvent, "Cancels an event. It accepts no more donations.", as: .cancelled),
+            ending(.closeEvent, "Closes an event to new donations and ticket sales. It refunds nothing.", as: .closed),
+            ending(.cancelEvent, "Cancels an event, and refunds its tickets but not its donations.", as: .cancelled),
         ]
     }
 

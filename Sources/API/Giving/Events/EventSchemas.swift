@@ -22,7 +22,7 @@ package enum EventSchemas {
             .text("timeZone", .orAbsent) { $0.record.details.timeZone },
             .text("location", .orAbsent) { $0.record.details.location },
             .integer("capacity", .orAbsent) { $0.record.details.capacity },
-            .member("hidden", .flag, .orAbsent, "True if an admin has hidden the event.") {
+            .member("hidden", .flag, .orAbsent, "True if an admin has hidden the event or its organization.") {
                 $0.record.isHiddenByAdmin ? true : nil
             },
             .member("draft", .flag, .orAbsent, "True until the event is published.") { $0.record.isDraft ? true : nil },
@@ -66,7 +66,7 @@ package enum EventSchemas {
             let organization = body.optional(
                 "organizationId",
                 .id(OrganizationID.self),
-                "Absent for the caller's own events."
+                "Defaults to the site's charity, or else to a personal event."
             )
             let input = EventInput.fields.read(&body).applied(to: EventInput(details: EventDetails(name: "")))
             body.check(

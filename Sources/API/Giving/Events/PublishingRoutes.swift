@@ -66,7 +66,7 @@ struct PublishingRoutes: SimpleRouteGroup {
             "Moves an event to another organization.",
             details: """
                 The caller must own its present organization and manage the new one. The event must have no gifts, \
-                ticket orders, imports or meetings.
+                recurring gifts, ticket orders, waitlist, imports, meetings or messages that are being sent.
                 """,
             for: .users(foreign: 403),
             body: Self.organization,

@@ -17,6 +17,7 @@ struct CheckoutPages: SimplePageGroup {
 
     var routes: [PageRoute] { [PageRoute(sendingTo: "/payments/{payment}/cancel", guests: .object(.payment), cancel)] }
 
+    /// Gives up the payment and leads to its status page, which shows whether the card had already been charged.
     @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {
         let payment = try await RetryPolicy().run { try await payments.cancel(call.id("payment"), by: call.user()) }
         let id = payment.purpose.id

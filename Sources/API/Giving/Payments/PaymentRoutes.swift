@@ -80,8 +80,8 @@ struct PaymentRoutes: SimpleRouteGroup {
             .post("/v1/gateway/callbacks"),
             "Accepts a payment gateway callback in Stripe's event format.",
             details: """
-                The event only triggers a lookup of the payment or refund at the gateway, so events may be duplicated \
-                or reordered. Other events are ignored.
+                An event triggers a lookup at the gateway, or counts a declined card, so events may be duplicated or \
+                reordered. Events of other types are ignored.
                 """,
             for: .nobody,
             headers: [Self.signature],

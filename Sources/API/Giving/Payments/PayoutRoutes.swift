@@ -7,8 +7,8 @@ package struct PayoutRoutes: PlatformRouteGroup {
     package static let title = "Payouts"
     package static let about = """
         Organizers request a payout from their event's funds, which places a hold on the amount. An administrator \
-        other than the requester approves or rejects it, and records whether the bank transfer succeeded. Repeating a \
-        step returns the same response and has no effect.
+        other than the requester approves or rejects it. Any administrator then records whether the bank transfer \
+        succeeded. Repeating the last step has no effect.
         """
     package static let problems = [notOver, cancelled, uncovered, overrideNeeded]
 
@@ -138,7 +138,7 @@ package struct PayoutRoutes: PlatformRouteGroup {
     }
 
     private var fail: Route {
-        step(.fail, "Records that the bank transfer failed, and returns the money to the event.") { body in
+        step(.fail, "Records that the bank transfer failed, and releases the hold.") { body in
             StepBody(reason: body.required("reason", .text(1...500, lines: true)))
         }
     }
@@ -146,7 +146,8 @@ package struct PayoutRoutes: PlatformRouteGroup {
     private struct StepBody: Sendable {
         var reason: String?
         var bankReference: String?
-        /// Whether the administrator goes ahead despite a warning about the payout. This requires a second factor.
+        /// Whether the administrator goes ahead despite the payout's risks. Like an approval, this needs a second
+        /// factor if the site requires one of admins.
         var overrides = false
     }
 

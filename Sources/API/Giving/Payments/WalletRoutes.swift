@@ -6,7 +6,8 @@ import HTTPTypes
 struct WalletRoutes: SimpleRouteGroup {
     static let title = "Wallets"
     static let about = """
-        Each user has a wallet with a balance for each currency. Money comes in by top-ups, and goes out as donations.
+        Each user has a wallet with a balance for each currency. Money comes in by top-ups and refunds, and pays for \
+        donations, tickets and helpers.
         """
     static let problems: [ProblemKind] = []
 

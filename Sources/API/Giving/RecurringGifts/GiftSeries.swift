@@ -11,7 +11,7 @@ struct GiftSeries: Sendable {
 
     /// Returns nil if the donation is not part of a recurring gift, or if that has been ended.
     ///
-    /// - Parameter gift: Nil while the donation is processing, or if the donor has ended the recurring gift.
+    /// - Parameter gift: Nil while the donation is processing, or if the recurring gift has ended.
     init?(_ donation: Donation, _ gift: RecurringGift?, now: Instant) {
         guard let id = donation.recurringGift else { return nil }
         address = RecurringPages.address(of: id, for: donation.donor)

@@ -7,8 +7,9 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
     static let title = "Recurring gifts"
     static let about = """
         A recurring gift donates from the donor's wallet or card immediately, and then every week, month or year. A \
-        failed payment is retried after 1, 3 and 7 days, after which the recurring gift is paused. Each installment \
-        is a donation with a `recurringGiftId`. Dates are in UTC.
+        failed payment is retried after 1, 3 and 7 days, unless the next one is due by then. Four failures in a row \
+        pause the recurring gift, and so does a card that must not be charged again. Each installment is a donation \
+        with a `recurringGiftId`. Dates are in UTC.
         """
     static let problems = [newCardNeeded]
 
@@ -27,8 +28,8 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 .post(Self.path),
                 "Creates a recurring gift and makes the first donation.",
                 details: """
-                    If the first donation is declined, nothing is created. Returns 202 while the payment is pending; \
-                    poll Location for the outcome. The gateway stores the card until the gift is ended.
+                    If the first donation is declined, the recurring gift never starts. Returns 202 while the payment \
+                    is pending; poll Location for the outcome. The gateway stores the card until the gift is ended.
                     """,
                 for: .users,
                 guests: .creating,

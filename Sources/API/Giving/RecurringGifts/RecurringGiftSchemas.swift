@@ -89,7 +89,7 @@ package enum RecurringGiftSchemas {
             next: body.change(
                 "nextAt",
                 .time,
-                "The next donation's time, up to a year ahead. Later ones use the same day of the month, or the last."
+                "The next donation's time, up to a year ahead. Later ones follow from it at the gift's interval."
             )
         )
         change.amount = body.change("amount", .amount, "The amount of later donations, if there is one event.")

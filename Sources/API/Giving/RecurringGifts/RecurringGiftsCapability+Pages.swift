@@ -39,8 +39,8 @@ extension RecurringGiftsCapability: GiftRepetitionProvider {
         return RecordedResponse(status: response.status, content: response.content, location: location)
     }
 
-    /// Returns the recurring gift of a donation. Nil if there is none, the donation is still processing, or the donor
-    /// has ended the recurring gift.
+    /// Returns the recurring gift of a donation. Nil if there is none, the donation is still processing, or the
+    /// recurring gift has ended.
     private static func recurringGift(of donation: Donation, _ platform: Platform) async throws -> RecurringGift? {
         guard let id = donation.recurringGift, donation.status != .processing else { return nil }
         do {

@@ -33,7 +33,8 @@ struct RecurringPages: SimplePageGroup {
         ]
     }
 
-    /// Returns the page on which a donor manages a recurring gift. A guest may open only that gift, and no list.
+    /// Returns the page on which a donor manages a recurring gift. It is the list for an account, and the gift's own
+    /// page for a guest.
     static func address(of id: RecurringGiftID, for donor: UserID) -> String { donor.isGuest ? "\(path)/\(id)" : path }
 
     // MARK: List
@@ -88,7 +89,8 @@ struct RecurringPages: SimplePageGroup {
     /// Pauses or resumes a recurring gift. The form carries the version that the donor saw, so a late submission cannot
     /// undo a newer change.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        // A guest is admitted for the gift in the path, so the form cannot name another one.
+        // The gift in the path takes precedence. Only the list's form names a gift, and `donor(of:)` checks a guest's
+        // pass for it.
         let named = call.part("gift").isEmpty ? call.form.text("gift") : call.part("gift")
         guard let id = named.flatMap({ RecurringGiftID($0) }),
             let version = call.form.text("version").flatMap({ UInt64($0) }),

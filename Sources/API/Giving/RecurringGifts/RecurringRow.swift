@@ -118,7 +118,7 @@ extension RecurringGift {
         }
     }
 
-    /// The available action. A gift paused by a closed cause cannot be resumed, because causes never reopen.
+    /// The available action. There is none if a cause has closed or is over, or if the card must be changed first.
     fileprivate var button: RecurringRow.Button? {
         switch status {
         case .active: RecurringRow.Button(step: RecurringPages.Step.pause.rawValue, text: tr("Pause"))

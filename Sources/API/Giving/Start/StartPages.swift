@@ -27,7 +27,7 @@ struct StartPages: PlatformPageGroup {
 
     init(_ services: PageServices, _ platform: Platform) {
         self.platform = platform
-        // This is the busiest page, so it is read at most once a second regardless of traffic.
+        // This is the busiest page, so it is read at most once a second for each language, regardless of traffic.
         front = FallbackCache(platform.services, freshFor: .seconds(1)) { _ in
             let filter = Events.Filter.listed(under: platform.policy)
             let causes = try await platform.events.openCauses(limit: Self.causesShown + 1, filter)

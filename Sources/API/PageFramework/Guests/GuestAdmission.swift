@@ -23,7 +23,8 @@ package struct GuestAdmission: Sendable {
 
     // MARK: Pages of existing objects
 
-    /// Returns the caller as whom a page runs, if that is a guest user.
+    /// Returns the caller as whom a page runs, if that is a guest user. On the page of one object, a signed-in visitor
+    /// can act as a guest user too: with a pass in the browser, or with one of their account.
     func caller(
         for route: PageRoute,
         _ request: Request,

@@ -33,7 +33,7 @@ extension PageSessions {
         return (path == "/me" || path.hasPrefix("/me/")) && request.cookie(named: guestCookieName) != nil
     }
 
-    /// Returns a reply that also gives the browser a pass. It replaces the address's pass with the same scope.
+    /// Returns a reply that also gives the browser a pass. It replaces the same guest user's pass with that scope.
     package func adding(_ pass: GuestPass, to reply: PageReply, _ request: Request) -> PageReply {
         let others = guestPasses(in: request).filter { $0.user != pass.user || $0.scope != pass.scope }
         var tokens = ([pass] + others).prefix(Self.maxGuestTokens).map(sessions.tokens.guests.token(for:))

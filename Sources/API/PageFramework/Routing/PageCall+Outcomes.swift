@@ -87,7 +87,7 @@ extension PageCall {
         )
     }
 
-    /// Runs a change, and offers to send the form again while its outcome is unknown.
+    /// Runs a change, and offers to send the form again if its outcome is unknown or the store has no leader.
     package func confirming(_ headline: String, _ change: () async throws -> PageReply) async throws -> PageReply {
         do {
             return try await change()

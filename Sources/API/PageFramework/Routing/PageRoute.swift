@@ -35,8 +35,9 @@ import Synchronization
 ///
 /// - **Forms** are written `<form method="post">{{>secrets}}…`. They need no script and post to their page's URL. Reply
 ///   with `.redirect` after a change, so that a reload does not repeat it.
-/// - **Idempotency.** Every request that moves money or stock must use ``PageCall/key(for:_:)``, which is derived from
-///   the form's attempt id. A double click, a reload and the back button all resend the same id.
+/// - **Idempotency.** Every request that moves money or stock must use ``PageCall/key(for:_:)`` or
+///   ``PageCall/key(for:choosing:)``, which derive a key from the form's attempt id. A double click, a reload and the
+///   back button all resend the same id.
 /// - **Validation errors** appear next to their fields, and the input is preserved. `call.read` throws if a field
 ///   breaks its rule; a service's rejection appears above the fields. `show` then runs again, with ``PageCall/form`` as
 ///   submitted.
@@ -54,7 +55,7 @@ package struct PageRoute: Sendable {
     /// The access level of a page.
     package enum Access: Sendable {
         case everybody
-        /// Signed-in visitors.
+        /// Signed-in visitors, and guests with the pass that ``PageRoute/guestAccess`` names.
         case users
         case admins
     }

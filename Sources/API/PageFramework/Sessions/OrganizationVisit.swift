@@ -1,7 +1,7 @@
 package import APISiteServices
 import KVStore
 
-/// A member's visit to the pages of the organization in the path.
+/// A visit to the pages of the organization in the path, by a member or by an admin, who counts as an owner.
 package struct OrganizationVisit: Sendable {
     package let id: OrganizationID
     package let actor: Actor
@@ -9,7 +9,7 @@ package struct OrganizationVisit: Sendable {
     /// Nil for the caller's personal organization.
     package let identity: OrganizationIdentity?
 
-    /// - Throws: 404 if the organization does not exist, 403 if the caller's role is lower than `least`.
+    /// - Throws: 404 if the organization does not exist, 403 if the caller has no role or a lower one than `least`.
     package init(_ call: PageCall, as least: OrganizationRole, _ platform: Platform) async throws {
         id = try call.id("organization")
         actor = try call.actor()

@@ -31,7 +31,8 @@ package struct OrganizerLookup: Sendable {
 
     /// Returns the event in the path.
     ///
-    /// - Throws: 404 if the event does not exist, 403 if the caller is not one of its organizers.
+    /// - Throws: 404 if the event does not exist, 403 if the caller is not one of its organizers: a manager or owner of
+    ///   its organization, or the creator of a personal event. The admin role does not count.
     package func event(_ call: PageCall) async throws -> Stored<Event> {
         let stored = try await platform.events.event(call.id("event"))
         guard try await platform.causes.viewer(of: stored.record.id, call.user()) == .organizer else {

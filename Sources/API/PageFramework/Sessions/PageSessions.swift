@@ -39,7 +39,8 @@ package struct Visitor: Sendable {
 /// it expires a few minutes after the last request. The token carries the time of their login, which limits the
 /// renewals if staff logins are strict.
 ///
-/// The cookie is `HttpOnly` and `SameSite=Lax`, and a form is accepted only with a CSRF token derived from the key.
+/// The cookie is `HttpOnly` and `SameSite=Lax`, and a signed-in visitor's form is accepted only with a CSRF token
+/// derived from the key. Other visitors' forms have no token: only ``isCrossSite(_:)`` protects them.
 package struct PageSessions: Sendable {
     package let sessions: Sessions
     /// Whether browsers connect over TLS, to this node or to a proxy in front of it.

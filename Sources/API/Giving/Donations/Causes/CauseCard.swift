@@ -4,7 +4,8 @@ package import APISiteServices
 
 /// A cause's progress towards its goal, drawn as a cord of twenty lamps.
 package struct CauseProgress: Sendable {
-    /// The lit percentage of the cord, rounded down to whole lamps. The first gift lights one.
+    /// The lit percentage of the cord, rounded down to whole lamps. The first gift lights one, or all of them if the
+    /// cause has no goal.
     let lit: Int
     /// For example `$12,480`.
     let raised: String

@@ -10,7 +10,8 @@ struct CausePages: PlatformPageGroup {
     private let platform: Platform
     private let sessions: PageSessions
     private let states: CauseStates
-    /// Caches events for the gift form's total, which the browser requests as the donor types.
+    /// Reads events for the gift form's total, which the browser requests as the donor types. Concurrent requests share
+    /// a read, and a cached event is used only during an outage.
     private let events: FallbackCache<EventID, Event>
     private let feed: CauseFeed
     private var giving: GiftSubmission { GiftSubmission(platform: platform) }
