@@ -82,7 +82,7 @@ extension Platform {
         mailPrinters.attach(to: self)
     }
 
-    /// Adds the ledger verification route, which is for operators.
+    /// Adds the ledger verification route, which is for admins, including operator accounts.
     func add(operators: RouteScope) {
         let timestamps = TimestampResolver(database: services.database)
         VerificationRoutes(verification: Verification(services.database), timestamps: timestamps, result: verified)

@@ -6,7 +6,8 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// An event's activity by day, and the age groups of its donors and ticket holders.
+/// An event's activity by day, and the age groups of its donors and ticket holders. `lookup.event` refuses anybody but
+/// the event's organizers.
 struct EventAnalyticsPages: OrganizerPageGroup {
     /// The numbers of days that the charts can show. The first is the default.
     private static let lengths = [30, 90, 365]

@@ -7,8 +7,9 @@ import Hummingbird
 import KVStore
 
 /// An organization's overview: pending tasks, this year's income by month, and the live figures of all its events.
+/// `Analytics.dashboard` refuses anybody but its managers and owners.
 struct OrganizationDashboardPages: SimplePageGroup {
-    /// Bounds the reads for the number of regular donors.
+    /// Bounds the reads for the number of regular donors: those with an active recurring gift to an open event.
     private static let maxRecurringGifts = 500
 
     let platform: Platform

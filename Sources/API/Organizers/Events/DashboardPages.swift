@@ -5,9 +5,9 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// The organizer's live dashboard.
+/// The organizer's live dashboard. `lookup.event` refuses anybody but the event's organizers.
 struct DashboardPages: OrganizerPageGroup {
-    /// The polling interval for sales and check-ins. Gifts are pushed as they arrive.
+    /// The polling interval for sales and check-ins. Gifts and their refunds end the wait at once.
     private static let pollInterval = Duration.seconds(4)
     /// The lifetime of a stream. The browser then reconnects, which rechecks its session.
     private static let maxStreamDuration = Duration.minutes(15)

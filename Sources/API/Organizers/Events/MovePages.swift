@@ -3,7 +3,8 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// The page on which an organizer moves a cause or event to another organization.
+/// The page on which an organizer moves a cause or event to another organization. `lookup.event` refuses anybody but
+/// the event's organizers.
 struct MovePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

@@ -7,7 +7,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Lists, creates, edits and ends an organizer's events.
+/// Lists, creates, edits and ends an organizer's events. `lookup.event` refuses anybody but the event's organizers.
 struct OrganizerPages: PageGroup {
     private static let pageSize = 50
 

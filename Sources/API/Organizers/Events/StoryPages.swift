@@ -6,7 +6,8 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// The organizer's pages for telling an event's story, publishing it and sharing it.
+/// The organizer's pages for telling an event's story, publishing it and sharing it. `lookup.event` refuses anybody but
+/// the event's organizers.
 struct StoryPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
@@ -57,6 +58,7 @@ struct StoryPages: OrganizerPageGroup {
     }
 
     /// Saves the story form. The picture is converted before anything is written, so a rejected form changes nothing.
+    /// The picture is then stored in a second transaction, after the details.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let user = try call.user()

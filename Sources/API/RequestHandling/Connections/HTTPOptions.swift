@@ -10,13 +10,14 @@ public struct HTTPOptions: Sendable {
     public var connectionsLimit = 10_000
     /// The idle timeout, which also limits the time to receive a request head.
     public var idleSeconds: Int64 = 60
-    /// The timeout for receiving a whole request, and for a client that stops reading a response.
+    /// The timeout for receiving a request, and for a client that stops reading a response. Each MiB of a request's
+    /// body restarts it.
     public var transferSeconds: Int64 = 30
     /// Replaces ``transferSeconds`` during shutdown, if it is shorter.
     public var shutdownSeconds: Int64 = 5
     /// The memory budget for request bodies and large responses, across all clients.
     public var heldBytesLimit = 256 << 20
-    /// How long a write is retried before its outcome is reported as unknown.
+    /// How long a put or a delete of one key is retried before its outcome is reported as unknown.
     public var writeTimeout: Duration = .seconds(5)
 
     /// The rate limit per user and node.

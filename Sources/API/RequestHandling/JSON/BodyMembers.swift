@@ -78,7 +78,7 @@ package struct BodyMembers {
 // MARK: Typed values
 
 extension BodyMembers {
-    /// Takes a string without control characters whose UTF-8 length is within `bytes`.
+    /// Takes a string whose UTF-8 length is within `bytes`. The only control character allowed is the line feed.
     package mutating func string(_ name: String, bytes: ClosedRange<Int>) throws(Problem) -> String {
         try text(required(name), name, bytes)
     }

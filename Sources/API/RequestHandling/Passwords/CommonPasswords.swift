@@ -25,7 +25,8 @@ package enum CommonPasswords {
 }
 
 extension Sessions {
-    /// Applies `security.commonPasswords` to a new password in a request body.
+    /// Applies `security.commonPasswords` to a new password that an API route has received. Pages refuse common
+    /// passwords whatever the setting.
     package func checkNewPassword(_ password: String, at pointer: String) async throws {
         let refuses =
             overrides.withLockedValue { $0.refusesCommonPasswords } ?? users?.accounts.policy.refusesCommonPasswords

@@ -29,7 +29,7 @@ package struct OptionalAuthentication: RouterMiddleware {
 extension APIContext {
     /// Returns the caller's user ID.
     ///
-    /// - Throws: 401 if unauthenticated, 403 for an operator account without a valid user ID.
+    /// - Throws: 401 if unauthenticated, 403 if the caller has no user, such as a namespace's API key.
     package func user() throws(Problem) -> UserID {
         guard let caller else { throw .unauthenticated }
         guard let user = caller.user else { throw .forbidden }

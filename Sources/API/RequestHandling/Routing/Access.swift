@@ -13,7 +13,7 @@ package enum Access: Hashable, Sendable {
     /// - Parameters:
     ///   - role: An additional required role. Admins have all roles.
     ///   - foreign: The status for a request for another user's resource. 200 if that is allowed, or if the route only
-    ///     addresses the caller's own resources.
+    ///     addresses the caller's own resources. Only tests read it: the route's service must refuse such a request.
     case users(role: Roles? = nil, foreign: Int)
     /// An authenticated user with a session. Operator accounts are defined in a file and have no sessions.
     case sessions

@@ -62,6 +62,7 @@ struct RequestValidator: Sendable {
 
     private func checkCaller(_ context: APIContext) throws {
         switch access {
+        // For `admins`, the middleware `RequiredRole` has checked the role.
         case .nobody, .optional, .admins: return
         case .sessions: _ = try context.sessionUser()
         case .users where context.caller?.key?.namespace != nil: return

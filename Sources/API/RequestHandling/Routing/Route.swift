@@ -49,16 +49,17 @@ import KVStore
 ///             },
 ///             Route(
 ///                 .patch("/v1/pledges/{pledge}"), "Updates a pledge.",
-///                 for: .users(foreign: 404), hasVersion: true, body: PledgeChange.read, reply: .stored(Self.full.stored)
+///                 for: .users(foreign: 404), hasVersion: true, body: PledgeChange.read,
+///                 reply: .stored(Self.full.stored)
 ///             ) { call in
 ///                 try await pledges.change(call.id("pledge"), call.body, seen: call.version, by: call.user())
 ///             },
 ///         ]
 ///     }
 ///
-/// Errors thrown by a route become problems: a `DomainError` according to its kind, and a `TransactionError` as 503 (no
-/// effect) or 504 (unknown outcome). Path parameters are IDs unless `texts` describes them, and a malformed ID gives
-/// 404. All methods of a resource must be in the same list, and other methods give 405.
+/// Errors thrown by a route become problems: a `DomainError` according to its kind, and a `TransactionError` usually as
+/// 503 (no effect) or 504 (unknown outcome). Path parameters are IDs unless `texts` describes them, and a malformed ID
+/// gives 404. All methods of a resource must be in the same list, and other methods give 405.
 package struct Route: Sendable {
     package internal(set) var operation: Operation
     /// Nil for a route that is only documented here.

@@ -1,4 +1,5 @@
-/// A departure from the rule that an admin's write needs a recent login, and is logged in its own commit.
+/// A departure from the rule that an admin's write needs a recent login, and is logged in the commit of the write. The
+/// rule applies only under `security.staffLogins: strict`.
 ///
 /// `docs/operating/staff-logins.md` lists the exceptions for operators.
 package enum AdminWriteException: Sendable {

@@ -12,7 +12,7 @@ package enum BulkRead: Sendable {
     /// Anybody who has an invitation's token can take its role.
     case invitationTokens
 
-    /// Whether the read is checked and logged even if staff logins are not strict.
+    /// Whether the read is logged even if staff logins are not strict.
     fileprivate var isLoggedOnEverySite: Bool { self == .query || self == .namespaceExport }
 
     var activity: ActivityAction {
@@ -26,7 +26,8 @@ package enum BulkRead: Sendable {
 }
 
 extension Sessions {
-    /// Checks the caller's login, runs `body`, and logs the read if it has succeeded.
+    /// Checks the caller's login, runs `body`, and logs the read if it has succeeded. Unless staff logins are strict,
+    /// the login is not checked, and only queries and exports of namespaces are logged.
     ///
     /// - Parameter source: The organization's id, the namespace's name, or `ledger`.
     /// - Throws: `recent-login-needed`, a store error, or the error of `body`.

@@ -60,7 +60,7 @@ package struct Caller: Hashable, Sendable {
 extension APIContext {
     /// Returns the caller, for domain services.
     ///
-    /// - Throws: 401 if unauthenticated, 403 for an operator account without a valid user ID.
+    /// - Throws: 401 if unauthenticated, 403 if the caller has no ``Caller/user``.
     package func actor() throws(Problem) -> Actor {
         guard let caller else { throw .unauthenticated }
         guard let user = caller.user else { throw .forbidden }

@@ -5,7 +5,7 @@ package import DomainAccounts
 package enum GuestAccess: Hashable, Sendable {
     /// Creates a gift or a reservation. For the token of a visit.
     case creating
-    /// Addresses the object whose id is the path's first parameter. For every token that opens it.
+    /// Addresses the object whose id is in the path. For every token that opens it.
     case object(GuestObject.Kind)
     /// Like `object`, but only for a token that came by email.
     case confirmedObject(GuestObject.Kind)

@@ -6,7 +6,8 @@ import HTTPTypes
 extension Sessions {
     /// Guards an action that needs a second factor under `security.secondFactor: admins`, such as approving a payout.
     ///
-    /// It reads the store, because a token may be older than the setting. Operator accounts have no second factor.
+    /// It reads the store, because a token may be older than the setting. Operator accounts have no second factor, so
+    /// the setting refuses them.
     ///
     /// - Throws: 403 `second-factor-needed`, or a store error.
     package func requireSecondFactor(_ actor: Actor) async throws {

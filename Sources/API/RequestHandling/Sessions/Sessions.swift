@@ -146,7 +146,7 @@ public final class Sessions: Sendable {
 
     /// Returns whether the password is the named user's. Used to authenticate a replayed sign-up.
     ///
-    /// Failures count as for a login, so that this cannot bypass the backoff. They are counted only after the check,
+    /// Failures count towards the login backoff, so that this cannot bypass it. They are counted only after the check,
     /// because legitimate retries of one request arrive concurrently, and the number of concurrent checks is bounded.
     package func isPassword(_ password: String, of username: Username, address: String) async throws -> Bool {
         guard let users else { return false }

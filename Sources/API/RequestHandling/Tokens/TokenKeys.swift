@@ -6,7 +6,8 @@ package import JWTKit
 /// private keys in base64url (RFC 8037).
 ///
 /// The first key signs. To rotate, append the new key on every node, then move it to the front, and remove the old key
-/// once its last token has expired.
+/// once its last token has expired. The keys of guests' tokens, device tokens and login tickets are derived from these
+/// keys, so those tokens also end when their key is removed.
 public struct TokenKeys: Sendable {
     /// The file is invalid.
     public struct Unusable: Error, CustomStringConvertible {
