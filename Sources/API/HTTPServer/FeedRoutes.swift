@@ -66,7 +66,7 @@ struct FeedRoutes: PlatformRouteGroup {
                 details: """
                     `totals` is sent first and after each batch of donations, and matches `GET \
                     /v1/events/{event}/totals` at that timestamp. `donation` has the format of an item in the event's \
-                    donation list.
+                    donation list. Refunds and offline gifts alone send nothing.
                     """,
                 for: .users(foreign: 200),
                 reply: Reply.events(Self.message)

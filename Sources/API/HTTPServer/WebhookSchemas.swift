@@ -70,17 +70,17 @@ enum WebhookSchemas {
     }
 
     private static let contents: [WebhookEventType: (String, Schema)] = [
-        .init(.donationReceived): ("An event received a gift.", DonationSchemas.received.schema),
-        .donationRefunded: ("A gift was refunded, in full or in part.", donationBalance.schema),
+        .init(.donationReceived): ("An event received an online gift.", DonationSchemas.received.schema),
+        .donationRefunded: ("An online gift was refunded, in full or in part.", donationBalance.schema),
         .donationDisputed: ("A dispute about a gift began, or was won or lost.", donationBalance.schema),
         .recurringStarted: ("The first donation of a recurring gift was paid.", recurringGift.schema),
         .recurringUpdated: ("A recurring gift was paused or resumed, or its amounts changed.", recurringGift.schema),
-        .recurringEnded: ("The donor or the organization ended a recurring gift.", recurringGift.schema),
+        .recurringEnded: ("A recurring gift was ended, or its donor was erased.", recurringGift.schema),
         .payoutRequested: ("A manager requested a payout.", payout.schema),
         .payoutApproved: ("An administrator approved a payout.", payout.schema),
-        .payoutPaid: ("A payout was sent to the bank.", payout.schema),
+        .payoutPaid: ("An administrator recorded a payout as paid.", payout.schema),
         .payoutStopped: ("A payout was rejected or cancelled, or has failed.", payout.schema),
-        .init(.eventUpdated): ("An event was changed.", EventSchemas.event.schema),
+        .init(.eventUpdated): ("An event was edited, published, closed or moved.", EventSchemas.event.schema),
         .init(.eventCancelled): ("An event was cancelled.", EventSchemas.event.schema),
         .init(.reservationPaid): (
             "A reservation was paid, or confirmed if free.", ReservationSchemas.reservation.schema

@@ -9,8 +9,8 @@ import KVStore
 struct AnalyticsRoutes: PlatformRouteGroup {
     static let title = "Analytics"
     static let about = """
-        Figures for the managers and owners of an organization. Each response is read from one snapshot, `at`. A user's \
-        personal organization has the user's id.
+        Figures for the managers and owners of an organization. They are read from one snapshot, `at`, except that \
+        the `ages` of a large event can be ten minutes old. A user's personal organization has the user's id.
         """
     static let problems: [ProblemKind] = []
 
@@ -36,8 +36,9 @@ struct AnalyticsRoutes: PlatformRouteGroup {
                 .get("/v1/organizations/{id}/dashboard/feed"),
                 "Streams an organization's dashboard.",
                 details: """
-                    A `dashboard` event is sent at once, also after a reconnect, and within two seconds of each change. \
-                    Each has the whole dashboard. The feed ends if the caller is no longer an organizer.
+                    A `dashboard` event is sent at once, also after a reconnect, and usually within two seconds of a \
+                    change. Each has the whole dashboard. The feed ends after 15 minutes, or if the caller is no \
+                    longer an organizer.
                     """,
                 for: .users(foreign: 403),
                 reply: Reply.events(AnalyticsSchemas.dashboard)

@@ -19,11 +19,11 @@ enum AnalyticsSchemas {
         [
             .id("id") { $0.id },
             .text("name") { $0.name },
-            .member("raised", .money, "Online gifts.") { $0.raised },
+            .member("raised", .money, "Online gifts, less refunds and chargebacks.") { $0.raised },
             .member("offline", .money, "Gifts received outside the platform.") { $0.offline },
             .member("total", .money, "`raised` plus `offline`: the amount that the pages show.") { $0.combined },
             .integer("totalGifts", "The number of online and offline gifts.") { $0.combinedGifts },
-            .integer("gifts", "The number of donations.") { $0.gifts },
+            .integer("gifts", "The number of online gifts.") { $0.gifts },
             .member("totalSales", .money, "Ticket money by all methods, less what went back.") { $0.sales },
             .integer("sold", aboutSold) { $0.sold },
             .integer("used", "Tickets that were checked in.") { $0.used },
@@ -38,7 +38,7 @@ enum AnalyticsSchemas {
             .member("at", .timestamp, aboutSnapshot) { $0.activity.at },
             .member("days", .list(of: day), "The days with activity, oldest first.") { $0.activity.days },
             .member("attendance", attendance) { $0.activity },
-            .member("ages", .list(of: ages), "Donors who are not anonymous, and ticket holders.") { $0.ages },
+            .member("ages", .list(of: ages), "Online donors who are not anonymous, and ticket holders.") { $0.ages },
         ]
     )
 
@@ -48,7 +48,7 @@ enum AnalyticsSchemas {
         [
             .member("day", .date) { $0.date },
             .integer("gifts") { $0.gifts },
-            .member("raised", .money, "Online gifts.") { $0.raised },
+            .member("raised", .money, "Online gifts, less refunds and chargebacks.") { $0.raised },
             .member("offline", .money, "Gifts received outside the platform.") { $0.offline },
             .member("total", .money, "`raised` plus `offline`: the amount that the pages show.") { $0.combined },
             .integer("totalGifts", "The number of online and offline gifts.") { $0.combinedGifts },

@@ -9,7 +9,8 @@ struct OrganizationProfileRoutes: SimpleRouteGroup {
     static let title = "Organization profiles"
     static let about = """
         A profile names an organization on its pages, mails, receipts and tickets, and sets the time zone and tax year \
-        of its statements. It is public, apart from the bank account. A personal organization has none.
+        of its statements. It is public, apart from the bank account, unless moderation has suspended the \
+        organization. A personal organization has none.
         """
     static let problems: [ProblemKind] = []
 

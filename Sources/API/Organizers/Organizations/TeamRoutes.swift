@@ -67,8 +67,9 @@ package struct TeamRoutes: PlatformRouteGroup {
                 .invite,
                 "Invites somebody to an organization by mail. For its owners.",
                 details: """
-                    The link is valid for 14 days and for one account. It replaces an open invitation to the same \
-                    address. An organization can have \(Teams.invitationLimit) open invitations.
+                    The link is valid for 14 days and for one account, while its author may still invite. It replaces \
+                    an open invitation to the same address. An organization can have \
+                    \(Teams.invitationLimit) open invitations.
                     """,
                 for: .users(foreign: 403),
                 key: .optional,
@@ -166,7 +167,7 @@ package struct TeamRoutes: PlatformRouteGroup {
             .text("email") { $0.email },
             .choice("role", OrganizationRole.allCases.map(\.name)) { $0.role.name },
             .id("invitedBy") { $0.inviter },
-            .text("token", "The mail links to `/invitation?code={token}`.") { $0.token },
+            .text("token", "The page `/invitation?code={token}` accepts the invitation.") { $0.token },
             .time("expiresAt") { $0.expiresAt },
         ]
     )

@@ -37,7 +37,10 @@ struct SiteRoutes: PlatformRouteGroup {
                 .post("/v1/site/setup-link"),
                 "Creates a single-use link to the first-run page.",
                 details:
-                    "It is valid for 24 hours, and replaces any earlier link. Its user becomes the charity's owner.",
+                    """
+                    It is valid for 24 hours while its author is an admin, and replaces any earlier link. Its user \
+                    becomes the charity's owner.
+                    """,
                 for: .admins,
                 reply: .value(Self.link),
                 problems: [Self.alreadySetUp, .upgradeNotFinished]
