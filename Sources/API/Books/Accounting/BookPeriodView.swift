@@ -53,7 +53,7 @@ struct BookPeriodView: Sendable {
     let accounts: [Section]
     /// The hidden fields of the export's form.
     let selectors: [FormField]
-    /// What the selected payout consists of. Nil if the period was selected by its days.
+    /// A sentence about which movements the selected payout covers. Nil if the period was selected by its days.
     private(set) var explanation: String?
     private(set) var causes: [Line] = []
     private(set) var neighbours: [Link] = []

@@ -21,9 +21,9 @@ package struct BookRoutes: PlatformRouteGroup {
     private static let from = QueryParameter(
         "from",
         .date,
-        "The first booking day. Defaults to the first of the month."
+        "The first booking day. Defaults to the first day of the month of `to`, or else of this month."
     )
-    private static let to = QueryParameter("to", .date, "The last booking day. Defaults to the last of the month.")
+    private static let to = QueryParameter("to", .date, "The last booking day. Defaults to the end of `from`'s month.")
     private static let payout = QueryParameter(
         "payout",
         .bytes(1...255, example: "po_1"),
@@ -106,7 +106,7 @@ package struct BookRoutes: PlatformRouteGroup {
             },
             Route(
                 .put(Self.path + "/books/first-day"),
-                "Sets the first day of the books. Older offline gifts become history.",
+                "Sets the first day of the books. Older offline gifts become history, unless they are in a deposit.",
                 details: "Up to 100 recorded gifts follow at once, and a job rebooks the others.",
                 for: .users(foreign: 403),
                 body: Self.newStart,

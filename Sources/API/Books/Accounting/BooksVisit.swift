@@ -1,7 +1,8 @@
 import APIPageFramework
 import APISiteServices
 
-/// A request for a page of the books of the organization in the path. Creating it requires the manager role.
+/// A request for a page of the books of the organization in the path. Creating it admits managers, owners
+/// and admins, but each method of ``books`` refuses an admin who is not a manager or an owner.
 package struct BooksVisit: Sendable {
     package static let path = "/organizations/{organization}/books"
 

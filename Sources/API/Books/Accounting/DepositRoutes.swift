@@ -4,8 +4,8 @@ package import APISiteServices
 package struct DepositRoutes: PlatformRouteGroup {
     package static let title = "Deposits"
     package static let about = """
-        A deposit groups offline gifts by cheque or cash that were paid in together. For managers and owners. Its amount \
-        follows corrections of its payments, and stays as it was if one of them bounces.
+        A deposit groups cheques and cash that were paid in together, for gifts or tickets. For managers and owners. \
+        Its amount follows corrections of its payments, and stays as it was if one of them bounces.
         """
     package static let problems = [alreadyDeposited]
 
@@ -24,7 +24,8 @@ package struct DepositRoutes: PlatformRouteGroup {
         [
             Route(
                 .get("/v1/organizations/{id}/undeposited-gifts"),
-                "Lists the cheques and cash that are in no deposit, latest first.",
+                "Lists the gifts by cheque or cash that are in no deposit, latest first.",
+                details: "It omits payments for tickets, and gifts from before the first day of the books.",
                 for: .users(foreign: 403),
                 reply: .page(Self.undeposited)
             ) { call in

@@ -69,7 +69,9 @@ package struct GatewayPayoutRoutes: PlatformRouteGroup {
         .integer("gross") { $0.share.gross },
         .integer("fee") { $0.share.fee },
         .integer("net") { $0.share.net },
-        .member("whole", whole, .orAbsent, "Absent if it would reveal the money of others.") { $0.whole },
+        .member("whole", whole, .orAbsent, "Absent for a manual payout, or if it would reveal the money of others.") {
+            $0.whole
+        },
     ]
 
     private static let whole = ResponseSchema<VisibleGatewayPayout.Whole>(

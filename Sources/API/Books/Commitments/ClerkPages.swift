@@ -10,7 +10,8 @@ import KVStore
 /// the entries, so that typing never waits for the network.
 struct ClerkPages: SimplePageGroup {
     private static let entriesShown = 30
-    /// Without preset levels, the first entry is an outlier if it is at least this many whole currency units.
+    /// Without preset levels and recent entries, a level is an outlier if it is at least this many whole currency
+    /// units.
     private static let firstOutlier: Int64 = 10_000
 
     let platform: Platform

@@ -229,7 +229,8 @@ struct CommitmentPages: PageGroup {
         return .page("party-commitments", view, title: "Paddle raise: " + row.who, form: form)
     }
 
-    /// Asks whether the typed payer is a known donor. Returns nil if the payer is the guest and has an email address.
+    /// Asks whether the typed payer is a known donor. Returns nil if no donor is similar, or if the gift joins the
+    /// record of a guest with an email address.
     private func donorQuestion(
         _ found: CommitmentStatement,
         at event: Event,

@@ -213,7 +213,7 @@ package enum CommitmentSchemas {
         payment.amount = body.alternative(
             "amount",
             amount,
-            "Defaults to what is due of the commitments."
+            "Defaults to what is due of each commitment, or to its whole amount if nothing is due."
         )
         payment.promiser = body.alternative("promiserId", .id(), "Pays this person's oldest open commitments.")
         payment.settles = !body.optional(

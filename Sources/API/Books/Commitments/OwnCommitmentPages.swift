@@ -36,6 +36,7 @@ struct OwnCommitmentPages: SimplePageGroup {
         let eventName: String
         let lines: [Line]
         let back: String?
+        /// Whether another guest holds the paddle, and is asked to pay.
         let isShared: Bool
         let showsName: Bool
         let isSaved: Bool

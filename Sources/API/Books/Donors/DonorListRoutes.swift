@@ -6,14 +6,14 @@ struct DonorListRoutes: SimpleRouteGroup {
     static let title = "Donors"
     static let about = """
         An organization's gifts and donors across all its events, for its managers and owners. A user's personal \
-        organization has the user's id. Anonymous gifts are listed without a donor, are found only by their `id`, \
+        organization has the user's id. Anonymous gifts are listed without a donor, are never found by words, \
         and are not part of any donor's row. A page of a search may be short or empty and still have a \
         `nextCursor`.
         """
     static let problems: [ProblemKind] = []
 
     private static let path = "/v1/organizations/{id}"
-    private static let search = QueryParameter("q", .bytes(0...800), "Words from a name, an address or a message.")
+    private static let search = QueryParameter("q", .bytes(0...800), "Words from a name, an address or a gift's texts.")
     private static let prefix = QueryParameter(
         "prefix",
         .flag,
@@ -60,7 +60,7 @@ struct DonorListRoutes: SimpleRouteGroup {
         [
             Route(
                 .get(Self.path + "/donors"),
-                "Lists an organization's donors: users and guests by their latest gift, then contacts, newest first.",
+                "Lists an organization's donors by their latest online gift, and then those without one, newest first.",
                 details: """
                     With `prefix`, more results than 50 and than `limit` are listed by descending id. If all words are \
                     common, the donors with exactly that name come first, on a page of their own.

@@ -6,9 +6,9 @@ struct DonorRecordRoutes: SimpleRouteGroup {
     static let title = "Donor records"
     static let about = """
         An organization has a record for each account, each name given with a guest's address, and each contact. \
-        Records with the same name and e-mail address are merged automatically; managers and owners merge others. \
-        A merged record's id keeps working, and stands for the whole donor. These operations are idempotent, and change \
-        only what the organization sees and sends.
+        Records with the same name and e-mail address are merged automatically, except two accounts. Managers and \
+        owners merge others. A merged record's id keeps working, and stands for the whole donor. These operations are \
+        idempotent. Except for stopping a recurring gift, they change only what the organization sees and sends.
         """
     static let problems = [donorErased, mergeLimit]
 

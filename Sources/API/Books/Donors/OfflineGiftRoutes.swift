@@ -64,7 +64,10 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
             Route(
                 .post(path + "/void"),
                 "Takes an offline gift out of all sums. It stays in the list. Idempotent.",
-                details: "A deposited gift bounces today, and any other is removed. Refunds that staff have paid stay.",
+                details: """
+                    A deposited gift bounces today. Any other gift is removed or, if staff have recorded a refund, \
+                    bounces on the day on which it was received, so that the refund stays in the books.
+                    """,
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(OfflineGiftSchemas.gift, statuses: [200]),
@@ -107,7 +110,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
             route(.moveOfflineGift, "Moves an offline gift to another cause in the same currency. Idempotent.") {
                 .correct(.init(event: $0.required("eventId", .id(EventID.self))))
             },
-            route(.refundOfflineGift, "Records that a part of an offline gift went back. No money moves.") {
+            route(.refundOfflineGift, "Records that all or part of an offline gift went back. No money moves.") {
                 .refund(.init($0.required("amount", amount), on: $0.required("date", .date, "The day of the refund.")))
             },
             route(.removeOfflineRefund, "Removes the refund of an offline gift that was recorded last.") { _ in
@@ -136,7 +139,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
     func receipt(organization: String = "id") -> Route {
         Route(
             .get("/v1/organizations/{\(organization)}/offline-gifts/{gift}/receipt"),
-            "Returns the latest receipt for an offline gift, in the caller's language.",
+            "Returns the latest receipt for an offline gift, in the caller's language if its tax form allows that.",
             details: "For a void gift, it is the cancelled copy, or `not-paid` if the register has none.",
             for: .users(foreign: 404),
             query: [PDFRoutes.size],

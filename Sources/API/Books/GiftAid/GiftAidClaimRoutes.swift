@@ -5,7 +5,7 @@ import APISpreadsheets
 package struct GiftAidClaimRoutes: PlatformRouteGroup {
     package static let title = "Gift Aid claims"
     package static let about = """
-        A claim has up to 1,000 gifts that no earlier claim has, and adjustments for claimed gifts that no longer \
+        A claim has up to 1,000 gifts with an unclaimed amount, and adjustments for claimed gifts that no longer \
         qualify. Amounts are in pence. For managers and owners, who submit it to HMRC themselves.
         """
     package static let problems = [nothingToClaim, laterClaim, withdrawn]
@@ -88,7 +88,8 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
             },
             Route(
                 .post(Self.path + "/claims/{claim}/withdraw"),
-                "Takes back the latest claim, if HMRC has not accepted it. Idempotent.",
+                "Takes back the latest claim, unless its payment is recorded. Idempotent.",
+                details: "Use it only if HMRC has not accepted the claim: the next claim has its lines again.",
                 for: .users(foreign: 403),
                 reply: .value(GiftAidSchemas.claim),
                 problems: [Self.laterClaim, .illegalTransition, .upgradeNotFinished]

@@ -1,7 +1,8 @@
 import APIPageFramework
 import APISiteServices
 
-/// A request for a Gift Aid page of the organization in the path. Creating it requires the manager role.
+/// A request for a Gift Aid page of the organization in the path. Creating it admits managers, owners and
+/// admins, but each method of ``giftAid`` refuses an admin who is not a manager or an owner.
 package struct GiftAidVisit: Sendable {
     package static let path = "/organizations/{organization}/gift-aid"
     static let pageSize = 50

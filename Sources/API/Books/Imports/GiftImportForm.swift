@@ -18,7 +18,7 @@ struct GiftImportForm {
 
     var hasChanges: Bool { changesRows || !correction.answers.isEmpty || !correction.otherAnswers.isEmpty }
 
-    /// Whether staff have seen what the corrected import would book.
+    /// Whether staff have seen the count and the sum that the corrected import would book. Other answers may differ.
     func hasShown(_ corrected: GiftImport) -> Bool {
         !changesRows && corrected.preview.forecast?.bookable == upload.preview.forecast?.bookable
             && corrected.preview.forecast?.bookableSum == upload.preview.forecast?.bookableSum

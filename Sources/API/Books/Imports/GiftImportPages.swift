@@ -6,7 +6,7 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Uploads a file of gifts, shows its preview and progress, and undoes it.
+/// Uploads a file of gifts, shows its preview and progress, and undoes it. Only managers and owners are admitted.
 struct GiftImportPages: SimplePageGroup {
     private static let path = "/organizations/{organization}/imports"
 

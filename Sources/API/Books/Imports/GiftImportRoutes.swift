@@ -173,7 +173,11 @@ struct GiftImportRoutes: SimpleRouteGroup {
             Route(
                 .post(Self.path + "/confirm"),
                 "Starts booking an import. Idempotent.",
-                details: "Confirming with `plan.warnings` is deprecated: it books those rows as gifts.",
+                details: """
+                    Confirming with `plan.warnings` is deprecated. Each unanswered row then gets its default answer: \
+                    `replace` for `replacing`, which voids the earlier gift; `deduct` for `refund`, but `skip` if \
+                    `bank` is true; `skip` for `secondPayment`; and `book` for any other question.
+                    """,
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),

@@ -177,7 +177,9 @@ package enum GiftImportSchemas {
             .integer("ownCharges", "The known rows that this site has charged.") { Int64($0.forecast.ownCharges) },
             .integer("refunding", "The known rows that add a refund.") { Int64($0.forecast.refunding) },
             .integer("payments", "The new rows that may pay an invoice or a promise.") { Int64($0.forecast.payments) },
-            .integer("bookable", "The gifts that confirming would add.") { Int64($0.forecast.bookable) },
+            .integer("bookable", "The gifts that confirming would add, without replacements.") {
+                Int64($0.forecast.bookable)
+            },
             .member("sum", .money) { Money($0.forecast.bookableSum, $0.upload.currency) },
             .member("earliestDate", .date, .orNull, "Of the rows that are not known.") { $0.forecast.days?.lowerBound },
             .member("funds", .list(of: fund)) { plan in plan.forecast.funds.map { ($0, plan.upload.cause(of: $0)) } },
@@ -257,7 +259,7 @@ package enum GiftImportSchemas {
         [
             .integer("booked") { Int64($0.booked) },
             .member("sum", .money) { Money($0.bookedSum, $0.currency) },
-            .integer("skipped", "The rows that earlier imports had booked.") { Int64($0.skipped) },
+            .integer("skipped", "The rows that were already imported, decided or recorded.") { Int64($0.skipped) },
             .integer("updated", "The earlier gifts that it has corrected, refunded or voided.") { Int64($0.updated) },
             .integer("repeated", "A warning: the booked gifts whose id an earlier import has for another day.") {
                 Int64($0.repeated)

@@ -137,7 +137,8 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
         let isDueAgain = body.alternative(
             "dueAgain",
             .flag,
-            "Whether its order owes the amount again, or else costs less. Defaults to whether the order is unpaid."
+            "Whether its order owes the amount again, or else costs less. Defaults to whether the order is unpaid. "
+                + "Returning an overpayment never lowers the price."
         )
         return PaymentChange.Refund(amount, on: date, isFromHand: source == .hand, isDueAgain: isDueAgain)
     }

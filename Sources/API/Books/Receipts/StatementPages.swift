@@ -131,7 +131,8 @@ struct StatementPages: OrganizerPageGroup {
         return .page("organization-statements", view, title: "Year end: " + visit.name, refreshSeconds: refresh)
     }
 
-    /// Starts the year-end task that the form names. A form without a task emails every donor their statement.
+    /// Starts the year-end task that the form names. A form without a task starts a ``StatementMailing``, which
+    /// emails the statements even to donors who already have theirs. An admin may start a mailing, but no task.
     @Sendable private func start(_ call: PageCall) async throws -> PageReply {
         let visit = try await OrganizationVisit(call, as: .manager, platform)
         let (year, task, revision) = try call.read { form in

@@ -28,7 +28,7 @@ extension StatementRoutes {
                 "Starts a task of a year end. For managers.",
                 details: """
                     `check` lists what donors lack. `issue` also issues it, and mails it or prepares a letter. \
-                    `confirm-post` notes that the letters are in the post.
+                    Only an approved organization mails. `confirm-post` notes that the letters are in the post.
                     """,
                 for: .users(foreign: 403),
                 key: .optional,

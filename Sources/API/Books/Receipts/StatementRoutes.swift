@@ -91,10 +91,10 @@ package struct StatementRoutes: PlatformRouteGroup {
             },
             Route(
                 .mailStatements,
-                "Mails each donor of a tax year their statement. For managers of an approved organization.",
+                "Mails a tax year's statements to the donors who have an e-mail address. For managers and admins.",
                 details: """
-                    A donor record gets one statement. Anonymous gifts get a separate one. A year can be mailed again \
-                    after 24 hours.
+                    The organization must be approved. A donor record gets one statement. Anonymous gifts get a \
+                    separate one. A year can be mailed again after 24 hours.
                     """,
                 for: .users(foreign: 403),
                 key: .optional,
@@ -110,7 +110,7 @@ package struct StatementRoutes: PlatformRouteGroup {
             },
             Route(
                 .get("/v1/organizations/{id}/statement-mailings"),
-                "Lists the latest mailing of each tax year. For managers.",
+                "Lists the latest mailing of each tax year. For managers and admins.",
                 for: .users(foreign: 403),
                 reply: .page(Self.mailing.stored)
             ) { call in

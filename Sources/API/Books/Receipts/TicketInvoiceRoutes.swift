@@ -8,8 +8,9 @@ import PDF
 package struct TicketInvoiceRoutes: PlatformRouteGroup {
     package static let title = "Invoices for tickets"
     package static let about = """
-        A sale with billing details has an invoice. An organization's numbers, such as `INV-000012`, have no gaps. An \
-        invoice never changes: other details, a refund or another price cancel it, and issue one that cites it.
+        A sale with a price and billing details has an invoice. An organization's numbers, such as `INV-000012`, have \
+        no gaps. An invoice never changes: other details, a refund or another price cancel it. Unless nothing is left \
+        of the price, a new invoice cites it.
         """
     package static let problems: [ProblemKind] = []
     fileprivate static let path = "/v1/organizations/{id}/ticket-invoices"
@@ -50,7 +51,7 @@ package struct TicketInvoiceRoutes: PlatformRouteGroup {
             Route(
                 .reservationInvoice,
                 "Returns the latest invoice of a sale. For its buyer and organizers of the event.",
-                details: "Returns 404 until the sale has billing details.",
+                details: "Returns 404 until the sale has a price, billing details and its tickets.",
                 for: .users(foreign: 404),
                 guests: .object(.reservation),
                 query: [PDFRoutes.size],

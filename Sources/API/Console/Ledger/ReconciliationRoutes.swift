@@ -9,7 +9,8 @@ struct ReconciliationRoutes: SimpleRouteGroup {
     static let title = "Reconciliation"
     static let about = """
         Every five minutes, one node reads the gateway's balance transactions, books what the ledger lacks, and \
-        compares `gateway-clearing` with the gateway's balance.
+        compares `gateway-clearing` with the gateway's balance. While the two agree and no transaction is new or \
+        waiting, it compares them only every six hours.
         """
     static let problems = [chargeDecided, refundRefused]
 
