@@ -10,7 +10,8 @@ struct AssociateMoneyRoutes: SimpleRouteGroup {
     static let title = "Associates' money"
     static let about = """
         An order that is paid by wallet or card adds its earnings to the associate's balance. After a cash order the \
-        associate owes its commission and tax, so a balance can be negative.
+        associate owes its commission and tax, so a balance can be negative. A manager who confirms the cash owes them \
+        instead, unless the seller owns the site.
         """
     static let problems: [ProblemKind] = []
 

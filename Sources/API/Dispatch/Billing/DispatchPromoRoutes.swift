@@ -61,7 +61,7 @@ struct DispatchPromoRoutes: SimpleRouteGroup {
         let code = body.required("code", .text(DispatchPromoDraft.codeCharacters), "Must not contain spaces.")
         let currency = body.required("currency", .currency)
         let percent = body.optional("percentOff", .integer(percents), "Of the bill before tax, rounded down.")
-        let amount = body.alternative("amountOff", .amount, "Minor units, at most the bill before tax.")
+        let amount = body.alternative("amountOff", .amount, "Minor units. It is capped at the bill before tax.")
         body.check(
             (percent == nil) != (amount == nil),
             at: "percentOff",
@@ -75,7 +75,7 @@ struct DispatchPromoRoutes: SimpleRouteGroup {
             maxDiscount: body.optional(
                 "maxDiscount",
                 .amount,
-                "The most that one order saves. Defaults to `amountOff`."
+                "The most that one order saves. Required with `percentOff`. Defaults to `amountOff`."
             ),
             budget: body.required("budget", .amount, "The most that all orders save together."),
             startsAt: body.optional("startsAt", .time),

@@ -14,7 +14,8 @@ package struct InvoiceRoutes: PlatformRouteGroup {
     package static let title = "Invoices"
     package static let about = """
         A paid order has an invoice, and each of its refunds a credit note. They share one sequence of numbers for each \
-        organization and year, and never change. Documents are in the caller's notification language.
+        organization and year, which has gaps only after a restore or a recovery. Documents never change, and are in \
+        the caller's notification language.
         """
     package static let problems: [ProblemKind] = []
 

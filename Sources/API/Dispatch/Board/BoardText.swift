@@ -21,7 +21,8 @@ struct BoardText: Sendable {
         request.details.isForCaller ? request.details.callerName ?? "A caller" : names[request.requester] ?? ""
     }
 
-    /// Returns a phrase about the helper whom a manager has chosen, or nil if there is none.
+    /// Returns a phrase about the helper whom a manager has chosen, even if that helper has dropped out. Nil if there
+    /// is none.
     func chosenHelper(of request: DispatchRequest) -> String? {
         guard let assignment = request.assignment, let name = names[assignment.associate] else {
             return request.droppedBy.flatMap { names[$0] }.map { "\($0) will not come" }

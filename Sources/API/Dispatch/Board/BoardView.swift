@@ -17,6 +17,7 @@ struct BoardView: Sendable {
 
     /// Whether nothing needs a manager's attention.
     let isCalm: Bool
+    /// False if the organization has more requests or orders than the board reads.
     let isComplete: Bool
     /// The sections that have rows.
     let sections: [Section]

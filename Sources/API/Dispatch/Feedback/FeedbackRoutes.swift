@@ -30,6 +30,10 @@ struct FeedbackRoutes: SimpleRouteGroup {
             Route(
                 .get("/v1/orders/{order}/feedback"),
                 "Lists the feedback on an order: the requester's, the associate's, and then the posts.",
+                details: """
+                    Managers see all of it. A party never sees the other's rating of 1 or 2, and sees a higher one \
+                    only once they have rated too, or the time for that is over.
+                    """,
                 for: .users(foreign: 404),
                 reply: .page(Self.feedback)
             ) { call in

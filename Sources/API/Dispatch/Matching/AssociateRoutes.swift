@@ -60,8 +60,8 @@ struct AssociateRoutes: PlatformRouteGroup {
             Route(
                 .delete(Self.list + "/{user}"),
                 "Ends an engagement. For managers, and for the associate.",
-                details: "Idempotent. An offer is withdrawn, an order searches again, and started work is stopped. "
-                    + "An order whose start is overdue is `interrupted`, and waits for `correct` or `waive`.",
+                details: "Idempotent. An offer is withdrawn, an order searches again, and started work is billed. "
+                    + "An order whose start is overdue may be `interrupted`, and then waits for `correct` or `waive`.",
                 for: .users(foreign: 404),
                 reply: .nothing
             ) { call in
@@ -96,8 +96,8 @@ struct AssociateRoutes: PlatformRouteGroup {
                 .put("/v1/associates/me/shift"),
                 "Begins or ends the caller's shift.",
                 details: """
-                    Going offline declines an open offer, and an order goes on. Three expired offers in a row end \
-                    the shift too.
+                    Going online accepts the caller's engagement, if they have only one. Going offline declines an \
+                    open offer, and an order goes on. Three expired offers in a row end the shift too.
                     """,
                 for: .users,
                 body: AssociateSchemas.shift,
@@ -113,7 +113,7 @@ struct AssociateRoutes: PlatformRouteGroup {
         [
             Route(
                 .acceptOffer,
-                "Accepts an offer, and returns its order.",
+                "Accepts an offer and the engagement with its organization, and returns the order.",
                 details: "Repeating it returns the same order. 409 once the offer has expired, or has ended otherwise.",
                 for: .users(foreign: 404),
                 key: .optional,

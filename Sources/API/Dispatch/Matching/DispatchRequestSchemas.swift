@@ -14,7 +14,7 @@ package enum DispatchRequestSchemas {
         [
             .id("id") { $0.request.id },
             .choice("status", DispatchRequest.Status.allCases.map(\.name)) { $0.request.status.name },
-            .time("searchUntil", "No offer is made after this time.") { $0.request.searchUntil },
+            .time("searchUntil", "The automatic search ends at this time.") { $0.request.searchUntil },
             .integer("offers", "The number of offers made so far.") { Int64($0.request.offers) },
             .id("orderId", .orNull) { $0.request.order },
             .member("estimate", estimate, "Managers also see `commission` and `earnings`.") { $0 },
@@ -92,7 +92,7 @@ package enum DispatchRequestSchemas {
             details.startsAt = body.alternative(
                 "startsAt",
                 .time,
-                "The search begins 30 minutes earlier, and lasts until then. Default: now."
+                "The search begins 30 minutes earlier, and lasts at least until the start. Default: now."
             )
             details.minutes = body.optional("minutes", MatchingRules.minutes, "The duration to estimate.")
             details.skills = body.optional("skills", MatchingRules.skills, or: [], "Besides those of the service.")

@@ -10,7 +10,8 @@ struct DispatchServiceRoutes: SimpleRouteGroup {
     static let title = "Dispatch services"
     static let about = """
         A service is a kind of help that an organization offers in some zones, with its prices and time limits. Anyone \
-        may read services, and the organization's managers write them. A request keeps the terms that it began with.
+        may read the services that no admin has hidden, and the organization's managers write services. A request \
+        keeps the terms that it began with.
         """
     static let problems: [ProblemKind] = []
 
@@ -31,7 +32,7 @@ struct DispatchServiceRoutes: SimpleRouteGroup {
             Route(
                 .get("/v1/services"),
                 "Lists the services at a place, with their free associates and an estimate.",
-                details: "Reserves nothing. A page has at most 100 services.",
+                details: "Omits paused services, and reserves nothing. A page has at most 100 services.",
                 for: .users,
                 query: [Self.latitude, Self.longitude, Self.minutes],
                 reply: .page(DispatchServiceSchemas.nearby)

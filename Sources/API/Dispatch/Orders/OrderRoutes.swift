@@ -10,16 +10,17 @@ import KVStore
 struct OrderRoutes: PlatformRouteGroup {
     static let title = "Orders"
     static let about = """
-        An order begins when an associate accepts an offer. Its requester, its associate and the organization's managers \
-        can read it. Repeating the last step changes nothing. Any other step that the status does not allow is \
-        `illegal-transition`, with the caller's legal steps in `possible`.
+        An order begins when an associate accepts an offer, or when an accepted assignment is due. Its requester, its \
+        associate and the organization's managers can read it. Repeating the last step changes nothing. Any other step \
+        that the status does not allow is `illegal-transition`, with the caller's legal steps in `possible`.
         """
     static let problems: [ProblemKind] = []
 
     private static let list = QueryParameter(
         "list",
         .choice(OrderList.self),
-        "An order is `ongoing` until it has an outcome, and only `archived` 90 days later. By default, all others."
+        "An order is `ongoing` until it has an outcome, and `archived` 90 days later unless it is unpaid. "
+            + "By default, all that are not archived."
     )
 
     let orders: Orders
@@ -116,7 +117,9 @@ struct OrderRoutes: PlatformRouteGroup {
             route(
                 .correct,
                 "Corrects an unpaid bill, or ends an ongoing order and bills its `minutes`.",
-                "For managers. `minutes` can be at most the time from the arrival to the end of the order. "
+                "For managers. `minutes` can be at most the time from the arrival, or from the acceptance if the "
+                    + "arrival is missing or in doubt, to the end of the order. Work that was never started is also "
+                    + "limited to the estimate, unless it is for a caller or the seller owns the site. "
                     + "Discount, tax and commission follow. A total of 0 closes the order.",
                 problems: [.upgradeNotFinished]
             ) { body in
@@ -136,7 +139,8 @@ struct OrderRoutes: PlatformRouteGroup {
             "Ends the work and bills it.",
             details: """
                 For either party, and for managers. `at` can only lower the bill. It does so even if the work was \
-                stopped meanwhile, until the bill is paid or cash is announced. A requester's `at` is ignored.
+                stopped meanwhile, unless the bill is paid or being paid, cash is announced, or a manager has \
+                corrected it. A requester's `at` is ignored.
                 """,
             for: .users(foreign: 404),
             key: .optional,

@@ -91,7 +91,7 @@ package enum OrderSchemas {
         },
         .text("correctionReason", .orAbsent, "Why a manager corrected the bill.") { $0.order.billing.correctionReason },
         .id("correctedById", .orAbsent, "That manager.") { $0.order.billing.correctedBy },
-        .integer("cancelFee", "The service's, but at most the estimate. Before tax.") {
+        .integer("cancelFee", "The service's, up to the estimate, or 0 after a late assignment. Before tax.") {
             $0.order.terms.rules.cancelFee
         },
         .text("code", .orAbsent, "Four digits, for the requester. For managers if they act for a caller.") { $0.code },
@@ -136,7 +136,7 @@ package enum OrderSchemas {
             .integer("sequence") { Int64($0.sequence) },
             .choice("event", Order.Event.allCases.map(\.name)) { $0.event.name },
             .choice("status", Order.Status.allCases.map(\.name), "The status afterwards.") { $0.status.name },
-            .id("actorId", .orNull, "Null for a timer or the payment gateway.") { $0.actor },
+            .id("actorId", .orNull, "Null if no user took the step.") { $0.actor },
             .time("at") { $0.at },
         ]
     )

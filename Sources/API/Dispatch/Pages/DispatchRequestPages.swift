@@ -150,7 +150,7 @@ struct DispatchRequestPages: DispatchPageGroup {
         var terms: String?
     }
 
-    /// Returns what a cancellation would cost now. A manager's cancellation is free.
+    /// Returns what a cancellation would cost now. It is free if a manager other than the requester cancels.
     private func cancellation(of view: DispatchRequestView) async throws -> Cancellation {
         var cancellation = Cancellation(name: view.request.terms.serviceName, back: view.request.id.page)
         guard !view.isForManager, let id = view.request.order else { return cancellation }

@@ -65,10 +65,11 @@ struct InboundRoutes: PlatformRouteGroup {
                     A bounce (RFC 3464) that names the mailbox as unknown and includes the header of a mail from this \
                     cluster stops mail to that address, except password resets, until the mark is cleared. The result \
                     is then `bounced`. For any other message it is `ignored`. A calendar's reply to an invitation is \
-                    that attendee's answer. If `support.inbound` is set, any other message but a delivery report joins \
-                    the support case that it answers, if the sender may write in it, or else opens one. Doubtful mail \
-                    is held for the agents. Without that \
-                    setting, JSON is refused and a mail can have 2 MiB.
+                    that attendee's answer, and a typed reply is a message to the organizers. If `support.inbound` is \
+                    set, any other message but a delivery report joins the support case that it answers, if the sender \
+                    may write in it, or else opens one. Doubtful mail is held for the agents. The cluster's own \
+                    notifications, and automatic replies to its mail about an account, are dropped. Without \
+                    `support.inbound`, JSON is refused and a mail can have 2 MiB.
                     """,
                 for: .nobody,
                 headers: [Self.signature],

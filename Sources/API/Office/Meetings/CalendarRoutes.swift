@@ -74,8 +74,8 @@ struct CalendarRoutes: SimpleRouteGroup {
                 .get(MeetingCalendars.feedPath + "{token}"),
                 "Returns a feed.",
                 details: """
-                    It has the meetings that its owner created, or is invited to and has not rejected: the newest 500 \
-                    that ended no more than a year ago.
+                    It has the meetings that its owner hosts, or is invited to and has not rejected: up to 500 of the \
+                    newest that ended no more than a year ago.
                     """,
                 for: .nobody,
                 texts: Self.token,

@@ -11,8 +11,9 @@ struct MeetingRoutes: SimpleRouteGroup {
     static let title = "Meetings"
     static let about = """
         A meeting happens once or repeats by a rule, at the same local time. The managers and owners of its \
-        organization change it. The organization's members and its attendees can read it, and others get 404. It ends \
-        with its last occurrence, and is archived `meetings.archiveDays` after it ended or was cancelled.
+        organization change it. The organization's members and its attendees can read it, and others get 404. A member \
+        who is neither a manager nor invited does not see its minutes and files. A meeting ends with its last \
+        occurrence, and is archived `meetings.archiveDays` after it ended or was cancelled.
         """
     static let problems = [archived, alreadyBegun, unsupportedRecurrence, capacityBelowAccepted, tooManyChanges]
 
@@ -188,7 +189,10 @@ struct MeetingRoutes: SimpleRouteGroup {
                     answer: MeetingSchemas.changed
                 )
             },
-            moderation("hide", "Hides a meeting from its attendees, and stops its mail. Idempotent."),
+            moderation(
+                "hide",
+                "Hides a meeting from its attendees, and stops its mail except cancellations. Idempotent."
+            ),
             moderation("show", "Shows a hidden meeting to its attendees again. Idempotent."),
         ]
     }
@@ -218,8 +222,8 @@ struct MeetingRoutes: SimpleRouteGroup {
                 .patch(path),
                 "Changes a coming occurrence and all that follow it.",
                 details: """
-                    The series ends before this occurrence, and a new meeting with the same attendees continues it. \
-                    Returns the meeting that has these occurrences afterwards.
+                    Unless this occurrence is the first, the series ends before it, and a new meeting with the same \
+                    attendees continues it. Returns the meeting that has these occurrences afterwards.
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,

@@ -110,7 +110,7 @@ package enum MeetingSchemas {
 
     private static let attendeeMembers: [ResponseSchema<Answered>.Member] = [
         .id("id") { $0.attendee.id },
-        .text("name", "A username until the user has accepted. Empty if they were erased.") { $0.attendee.name },
+        .text("name", "A username until the user answers `accepted` or `maybe`. Empty if erased.") { $0.attendee.name },
         .choice("answer", answers) { $0.answer },
         .flag("outdated", "Whether the meeting or occurrence got a new time after this answer.") { $0.isOutdated },
         .flag("enteredByOrganizer") { $0.attendee.isEntered(for: $0.occurrence) },
@@ -129,7 +129,7 @@ package enum MeetingSchemas {
 
     static let attendee = ResponseSchema<Answered>("MeetingAttendee", attendeeMembers)
 
-    /// What the link of an invitation shows: its holder cannot read the meeting in any other way.
+    /// What an invitation's link shows. It includes the meeting, because a token gives no access to `/v1/meetings`.
     static let invitation = ResponseSchema<(answered: Answered, view: MeetingView)>(
         "MeetingInvitation",
         attendeeMembers.map { member in

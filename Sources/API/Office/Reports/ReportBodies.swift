@@ -42,7 +42,11 @@ enum ReportBodies {
         var draft = ReportSchedules.Draft(
             source ?? .builtIn(.donations),
             body.required("format", .choice(ReportFormat.self)),
-            start: body.required("start", MeetingTimeRule(), "The first occurrence. It may be in the past."),
+            start: body.required(
+                "start",
+                MeetingTimeRule(),
+                "The first occurrence. Only a series may begin in the past."
+            ),
             timeZone: body.optional("timeZone", zone, aboutZone),
             recurrence: body.optional("recurrence", RecurrenceTextRule(), "As for meetings. Default: once."),
             period: body.required("period", .choice(ReportPeriod.self), aboutPeriod)

@@ -83,7 +83,8 @@ struct ReportSchedulePages: PageGroup {
     private struct One: Sendable {
         let row: Row
         let isResumable: Bool
-        /// Whether the schedule paused because its author left, so that an owner must confirm its recipients.
+        /// Whether the schedule paused because the manager who last changed it has lost that role. An owner of the
+        /// organization must then confirm its recipients.
         let isConfirmable: Bool
         /// Why the schedule has paused itself.
         let warning: String?

@@ -7,7 +7,8 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
     static let about = """
         A schedule makes one report for each future occurrence of a recurrence, and notifies each recipient once. \
         After an outage, the last 31 missed occurrences are caught up. It pauses itself if its owner is no longer a \
-        manager or owner of the organization, and after five failed reports in a row.
+        manager or owner of the organization, if an admin hides the organization, and after five failed reports in a \
+        row.
         """
     static let problems = [tooMany]
 
@@ -59,8 +60,8 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
                 .patch(path),
                 "Changes, pauses or resumes a schedule.",
                 details: """
-                    The caller becomes its owner. Occurrences that passed during a pause get no report. After \
-                    `owner-left`, only an owner of the organization can resume it.
+                    A caller who changes anything becomes its owner. Occurrences that passed during a pause get no \
+                    report. After `owner-left`, only an owner of the organization can resume it.
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,

@@ -76,7 +76,7 @@ package enum ReportSchemas {
         [
             .id("id") { $0.id },
             .id("organizationId") { $0.organization },
-            .id("ownerId", "The organizer who last changed it.") { $0.owner },
+            .id("ownerId", "The organizer who last changed it, or their successor.") { $0.owner },
             .text("report", .orNull, aboutReport) { $0.source.reference },
             .text("query", .orNull) { $0.source.query },
             .choice("format", ReportFormat.allCases.map(\.name)) { $0.format.name },

@@ -4,7 +4,7 @@ import DomainSupport
 
 extension SupportCapability: PageProvider {
     static let menuEntries: [MenuEntry] = [
-        // Only agents get menu entries for the queue. Everybody else finds support in the footer.
+        // Only agents and admins get menu entries for the queue. Everybody else finds support in the footer.
         MenuEntry(trKey("Support"), "/support", in: .account, rank: 70, covering: ["/support/"]) { $0.isAgent },
         MenuEntry("Support", "/support", in: .organization, rank: 38, role: .member) { $0.isAgent }.leavingMenu,
         MenuEntry("Support", "/support", in: .console, rank: 35) { $0.isAgent }.leavingMenu,

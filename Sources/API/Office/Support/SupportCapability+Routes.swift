@@ -23,7 +23,7 @@ extension SupportCapability: StoredResponseProvider {
                 return .paths(path + (message.value(of: "internal") == .bool(true) ? "/history" : "/messages"), path)
             }
         ),
-        // A case's subject changes only if its author is erased. Agents can still read the rest of that case.
+        // A case's subject changes only by an erasure, of the case or of its author. The case itself stays readable.
         StoredResponseRule(
             SupportSchemas.supportCase.schema,
             revise: { stored, body, current in body.text(of: "subject") == current.text(of: "subject") ? stored : nil },

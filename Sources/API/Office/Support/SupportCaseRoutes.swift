@@ -8,8 +8,9 @@ import KVStore
 struct SupportCaseRoutes: PlatformRouteGroup {
     static let title = "Support cases"
     static let about = """
-        A case's requesters are the user who raised it, or the organizers of its organization. Users with the role \
-        `agent` or `admin` handle all other cases. Requesters see no trace of internal messages.
+        A case's requester is the user who raised it, or who has confirmed the address that it came from. The \
+        requesters of an organization's case are its current managers and owners instead. Users with the role `agent` \
+        or `admin` handle all other cases. Requesters see no trace of internal messages.
         """
     static let problems: [ProblemKind] = []
 
@@ -23,7 +24,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
     private static let prefix = QueryParameter(
         "prefix",
         .flag,
-        "Match `q` only at the beginnings of words in messages, which uses an index."
+        "Match `q` only at the beginnings of words, which uses an index."
     )
     private static let words = QueryParameter(
         "q",
@@ -129,7 +130,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                 "Adds a message to a case, or to the case that it was merged into.",
                 details: """
                     A requester's message reopens a pending or closed case. An agent's visible message assigns an \
-                    unassigned case to them.
+                    unassigned case to them, unless it is closed.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,
@@ -205,7 +206,8 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                 "Closes a case and continues it in another.",
                 details: """
                     For agents. Both cases must have the same requester and organization, unless this one is from the \
-                    confirmed address of the other's requester, or `changeRequester` is set.
+                    confirmed address of the other's requester, or `changeRequester` is set. A case that a user raised \
+                    never gets another requester.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,

@@ -4,7 +4,7 @@ import APISiteServices
 import DomainSupport
 import HTTPTypes
 
-/// The routes that open a case without the requester's account: a visitor's question, a telephone call, or a held
+/// The routes that open a case for somebody who is not signed in: a visitor's question, a telephone call, or a held
 /// email.
 struct SupportIntakeRoutes: PlatformRouteGroup {
     static let title = "Support intake"
@@ -26,7 +26,8 @@ struct SupportIntakeRoutes: PlatformRouteGroup {
             Route(
                 .post("/v1/support/questions"),
                 "Opens a case for a visitor without an account, who is answered by mail.",
-                details: "The same question on the same day returns the same case's number.",
+                details:
+                    "The same question from the same address on the same day (UTC) returns the same case's number.",
                 for: .nobody,
                 rate: .addresses(rate),
                 bodyBytesLimit: SupportSchemas.bodyBytesLimit,

@@ -21,7 +21,8 @@ struct SupportListPages: SimplePageGroup {
 
     // MARK: Lists
 
-    /// The tabs of the queue. `mine` has the cases assigned to the agent, and `own` those that the viewer has raised.
+    /// The tabs of the queue. `mine` has the cases assigned to the agent, and `own` those of which the viewer is a
+    /// requester.
     private enum Tab: String, CaseIterable {
         case open, mine, unassigned, closed, own
 

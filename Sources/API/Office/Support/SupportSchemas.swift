@@ -27,7 +27,7 @@ package enum SupportSchemas {
             subject: body.required("subject", subject),
             text: body.required("text", text, "The first message."),
             category: body.optional("category", category, "Selects the team."),
-            organization: body.optional("organizationId", .id(), "Its organizers become requesters too."),
+            organization: body.optional("organizationId", .id(), "The case belongs to its managers and owners."),
             attachments: body.optional("attachmentIds", AttachmentSchemas.ids, or: [])
         )
     }
@@ -62,7 +62,7 @@ package enum SupportSchemas {
     @Sendable static func merge(_ body: inout Body) -> (target: SupportCaseID, changesRequester: Bool) {
         (
             body.required("into", .id(), "The case to continue in."),
-            body.optional("changeRequester", .rareFlag, or: false, "Lets the other case's requesters read this one.")
+            body.optional("changeRequester", .rareFlag, or: false, "Gives this case to the other's requester.")
         )
     }
 
@@ -108,7 +108,9 @@ package enum SupportSchemas {
         .integer("number") { Int64($0.number) },
         .text("subject") { $0.subject },
         .id("requesterId", .orNull, "Null for a requester without an account.") { $0.requester.user },
-        .text("requesterAddress", .orAbsent, "Their mail address or chat handle.") { $0.requester.address },
+        .text("requesterAddress", .orAbsent, "Their mail address, chat handle or phone number.") {
+            $0.requester.address
+        },
         .id("organizationId", .orNull) { $0.organization },
         .time("createdAt") { $0.createdAt },
     ]

@@ -3,7 +3,8 @@ import APIRequestHandling
 import APISiteServices
 import DomainSupport
 
-/// Support for people who have no account or cannot sign in.
+/// The form for people who have no account or cannot sign in, and the signed links by which an email's recipient
+/// downloads a case's large files without signing in.
 struct SupportVisitorPages: PlatformPageGroup {
     static let path = "/support/ask"
 
