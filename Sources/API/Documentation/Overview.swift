@@ -17,10 +17,10 @@ enum Overview {
                     Authorization: Bearer eyJhbGciOi…
 
                 It is valid for `expiresIn` seconds. `POST /v1/sessions/refresh` exchanges the single-use \
-                `refreshToken` for a new pair. Public routes also reject an invalid token.
+                `refreshToken` for a new pair. Where a token is optional, an invalid one is still rejected.
 
                 A program sends the secret of an API key, `gala_…`, in the same header. A key belongs to one \
-                namespace or organization, and works only on routes that list one of its scopes.
+                namespace, one organization or the cluster, and works only on routes that list one of its scopes.
                 """
         ),
         Section(
@@ -49,8 +49,9 @@ enum Overview {
         Section(
             title: "Errors and retries",
             text: """
-                A 4xx or 503 problem means that the request had no effect and never will. The exception is \
-                `request-in-flight`: an earlier attempt is still being processed. After a 503, retry after \
+                A 4xx or 503 problem means that the request had no effect and never will. The exceptions are \
+                `request-in-flight`, which means that an earlier attempt is still being processed, and routes that \
+                describe a partial effect. After a 503, retry after \
                 `Retry-After` seconds. A 504 `outcome-unknown` means that the request may have taken effect, or may \
                 do so later: retry with the same `Idempotency-Key`, or check `Location`. Treat a dropped connection \
                 like a 504, and also any error whose `type` does not begin with `urn:gala:problem:`, such as a proxy's 503.
@@ -70,9 +71,9 @@ enum Overview {
         Section(
             title: "Versions",
             text: """
-                A mutable resource has an `ETag`. An update must send it in `If-Match`, and fails with 428 if the \
-                header is missing or with 412 if the resource has changed. A read with `If-None-Match` returns 304 if \
-                the resource is unchanged.
+                Many resources have an `ETag`. An update that lists `If-Match` must send the tag in it, and fails with \
+                428 if the header is missing or with 412 if the resource has changed. A read that lists \
+                `If-None-Match` returns 304 if the resource is unchanged.
                 """
         ),
         Section(

@@ -39,7 +39,8 @@ package struct APIKeyRoutes: CoreRouteGroup {
                 "Creates a key for a namespace, an organization or the cluster.",
                 details: """
                     Only this response has the secret. If it is lost, revoke the key and create another. An \
-                    organization's key acts for the caller, who must be one of its managers.
+                    organization's key acts for the caller, who must be one of its managers or owners. Only an \
+                    operator's account can create a key with the scope `backup`.
                     """,
                 for: .users(foreign: 403),
                 body: NewKey.read,

@@ -85,7 +85,7 @@ package final class BackupMonitor: Service {
     package enum Hold: Sendable {
         /// An admin or an operator has set `effects`.
         case requested
-        /// The data was restored, recovered or copied.
+        /// The data was restored, recovered or copied, or a node was started with `--hold-effects`.
         case copy
     }
 

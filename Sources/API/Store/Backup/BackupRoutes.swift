@@ -16,7 +16,8 @@ package struct BackupRoutes: CoreRouteGroup {
     static let about = """
         `galactl backup` uses these routes. The rows contain password hashes and other secrets, so only the operators \
         in the accounts file may call them, or create a key that does. \
-        Until a restore is complete, all other routes respond with 503 `restoring`.
+        Until a restore is complete, a node serves only `/v1/restore`, `/v1/cluster`, `/livez`, `/readyz`, `/metrics` \
+        and an operator's login. Other requests get 503 `restoring`.
         """
     static let problems: [ProblemKind] = [refused] + ContinuousBackupRoutes.problems
 

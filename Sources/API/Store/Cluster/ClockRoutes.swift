@@ -8,7 +8,7 @@ package struct ClockRoutes: CoreRouteGroup {
     static let title = "Clock"
     static let about = """
         Timers and expiry follow cluster time, which never goes back. It follows a large jump of the nodes' clocks, or \
-        a long time during which the cluster was off, only after an operator has confirmed the date.
+        a long time during which the cluster was off, only after an admin or an operator has confirmed the date.
         """
     static let problems = [refused]
 

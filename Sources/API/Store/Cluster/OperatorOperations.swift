@@ -314,7 +314,7 @@ package struct OperatorOperations: CoreRouteGroup {
         )
         var operation = Operation(
             .post("/v1/verify"),
-            "Verifies the consistency of all financial records at one snapshot. May take minutes.",
+            "Verifies the consistency of the site's records and the namespaces at one snapshot. May take minutes.",
             for: .admins,
             responses: [ResponseDescription(status: 200, about: "The verification report.", schema: report), lines]
         )

@@ -10,8 +10,8 @@ package struct ConfigRoutes: CoreRouteGroup {
     static let about = """
         Cluster-wide settings, which every node applies within two seconds. A stored value wins over a node's own \
         options and file. Each change, including a rollback, makes a new version of the whole configuration. \
-        `effects` controls whether mail, messages and webhook requests leave the cluster: `hold` pauses their jobs, \
-        and `run` resumes them.
+        `effects` controls the jobs that send mail, messages and webhook requests, call the payment gateway, or run \
+        imports and reports: `hold` pauses them, and `run` resumes them.
         """
     static let problems = [notDynamic]
 
@@ -64,10 +64,11 @@ package struct ConfigRoutes: CoreRouteGroup {
             },
             Route(
                 .rollBackConfiguration,
-                "Restores all values as they were after a version.",
+                "Restores the values as they were after a version.",
                 details: """
                     Version 0 has no stored values. The rollback is a new version, and can be rolled back too. It does \
-                    not release `effects` if the data is a copy.
+                    not change `site.organization` or `site.operator`. It does not release `effects` if the data is a \
+                    copy, or if the hold is not in the history.
                     """,
                 for: .admins,
                 key: .optional,
@@ -75,7 +76,6 @@ package struct ConfigRoutes: CoreRouteGroup {
                 reply: .recorded(ConfigSchemas.rollback, statuses: [200]),
                 problems: [.upgradeNotFinished]
             ) { call in
-                // Settings with a ``SettingHook`` keep their values.
                 try await store.rollBack(
                     to: call.body.version,
                     by: ConfigurationAuthor(call.context.optionalUser, comment: call.body.comment),

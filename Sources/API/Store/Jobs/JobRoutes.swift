@@ -45,7 +45,7 @@ package struct JobRoutes: CoreRouteGroup {
         [
             Route(
                 .get("/v1/jobs"),
-                "Lists jobs, ordered by due time within each of 64 shards.",
+                "Lists jobs by shard. Within a shard, waiting jobs are ordered by due time.",
                 for: .admins,
                 query: [Self.status, Self.kind],
                 reply: .page(Self.job)

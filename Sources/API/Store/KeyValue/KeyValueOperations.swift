@@ -42,7 +42,7 @@ package struct KeyValueOperations: CoreRouteGroup {
     private static let consistency = ParameterDescription(
         name: "consistency",
         schema: .choice(["linearizable", "stale"]),
-        about: "`stale` reads this node's replica, which may be out of date."
+        about: "`stale` reads this node's replica, which may be out of date. Its pages are not one snapshot."
     )
 
     // MARK: Operations that namespaces have too

@@ -58,7 +58,10 @@ extension NamespaceRoutes {
         var revert = Operation(
             .post(Self.root + "/reverts"),
             "Returns a page of a range to its state at a past time.",
-            details: "It writes new versions and is not atomic. Repeat it with `cursor` until `nextCursor` is null.",
+            details: """
+                It writes new versions and is not atomic. Repeat it with `cursor` until `nextCursor` is null. An API \
+                key needs the scope `read` as well as `write`.
+                """,
             for: .admins,
             responses: [ResponseDescription(status: 200, about: "The page was reverted or previewed.", schema: result)]
         )

@@ -14,7 +14,7 @@ package struct NamespaceRoutes: CoreRouteGroup {
     static let title = "Namespaces"
     static let about = """
         The key-value service for applications: keys, transactions, watches, leases and locks. An admin creates a \
-        namespace and API keys for it. A key's prefix limits everything that it can see or change.
+        namespace and API keys for it. A key's prefix limits the keys, locks and leases that it can see or change.
         """
     static let problems = ProblemKind.of(
         .outsidePrefix,

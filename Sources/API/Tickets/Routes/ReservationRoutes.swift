@@ -8,8 +8,9 @@ package struct ReservationRoutes: PlatformRouteGroup {
     package static let title = "Reservations"
     package static let about = """
         A reservation holds all of the requested places, or none, for a few minutes. Paying in time issues the \
-        tickets; otherwise the places are released. A reservation of free places needs no payment and gets its \
-        tickets immediately. Organizers can give places away in a `complimentary` reservation.
+        tickets; otherwise the places are released. A reservation of free places gets its tickets immediately, unless \
+        the event asks for names or answers, or a guest must first confirm their address. It then needs a payment \
+        without a source. Organizers can give places away in a `complimentary` reservation.
         """
     package static let problems = [
         soldOut, notOnSale, limitReached, ProblemKind.promoExhausted, ProblemKind.alreadyPaid,
@@ -119,9 +120,10 @@ package struct ReservationRoutes: PlatformRouteGroup {
             "Ends tickets, refunds an amount, or does both.",
             details: """
                 Buyers can return tickets that were neither used nor transferred, until the ticket type's \
-                `refundableUntil`. Free tickets have no deadline. Organizers of the event can end any ticket, and choose \
-                the `amount`. The money returns to its source, or to the wallet after a lost dispute. A card refund \
-                is `processing` until the payment gateway decides.
+                `refundableUntil`, or a later one under which they were sold. Free tickets have no deadline. Only \
+                organizers of the event can end other tickets or those priced offline, and choose the `amount`. A \
+                table's tickets end together. The money returns to its source, or to the wallet after a lost dispute. \
+                A card refund is `processing` until the payment gateway decides.
                 """,
             for: .users(foreign: 404),
             guests: .confirmedObject(.reservation),

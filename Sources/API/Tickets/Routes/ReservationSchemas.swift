@@ -15,7 +15,9 @@ package enum ReservationSchemas {
             .member("items", .list(of: item)) { response in
                 response.reservation.items.map { Item(item: $0, currency: response.reservation.currency) }
             },
-            .member("total", .money, "The price of all places.") { $0.reservation.total },
+            .member("total", .money, "The price after discounts; 0 if the order is invoiced or paid offline.") {
+                $0.reservation.total
+            },
             .money("refunded", .orAbsent, "The refunded part of the total.") {
                 $0.reservation.refunds.isEmpty ? nil : $0.reservation.refunded
             },
@@ -23,7 +25,7 @@ package enum ReservationSchemas {
             .id("giftDonationId", .orAbsent, "That donation, once it has begun.") { $0.reservation.addedDonation },
             .id("userId", "The holder.") { $0.reservation.holder },
             .time("createdAt") { $0.reservation.made },
-            .member("complimentary", .flag, .orAbsent, "Present if an organizer gave the places away.") {
+            .member("complimentary", .flag, .orAbsent, "Present if given away, invoiced or paid offline.") {
                 $0.reservation.isComplimentary ? true : nil
             },
             .money("paidOffline", .orAbsent, "What staff have received themselves. It is not part of the total.") {
@@ -175,7 +177,7 @@ package enum ReservationSchemas {
             holdSeconds: body.optional(
                 "holdSeconds",
                 .integer(holdSeconds),
-                "How long to hold the places. Defaults to the maximum."
+                "How long to hold the places. Defaults to the maximum, and for a guest's free places to at least 1,800."
             )
         )
     }

@@ -49,7 +49,7 @@ package struct SaleRoutes: PlatformRouteGroup {
                 "Asks for an invoice, or corrects its recipient. For the buyer and organizers of the event.",
                 details: """
                     A sale gets its invoice at once, and a hold when it is paid. An earlier invoice is cancelled. \
-                    Absent members are cleared. A buyer can have five invoices issued for one sale.
+                    Absent members are cleared. After the sale, a buyer can set or change the details five times.
                     """,
                 for: .users(foreign: 404),
                 guests: .object(.reservation),
@@ -97,7 +97,7 @@ package struct SaleRoutes: PlatformRouteGroup {
             },
             .integer("places") { $0.reservation.places },
             .member("price", .money) { $0.price },
-            .member("paid", .money, "All that has arrived, by any method.") { $0.paid },
+            .member("paid", .money, "All that has arrived, except offline money for a sale paid online.") { $0.paid },
             .member("returned", .money, "Refunds, chargebacks, and what staff have given back.") { $0.returned },
             .member("due", .money, "What an unpaid order still owes.") { $0.due },
             .time("payBy", .orAbsent) { $0.reservation.isUnpaid ? $0.reservation.staffOrder?.payBy : nil },

@@ -120,7 +120,7 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
         let quantity = body.alternative("quantity", .integer(quantities), "Defaults to 1.")
         let item = ReservationDraft.Item(type: type, quantity: quantity ?? 1)
         let name = body.required("name", .text(1...TicketAttendee.nameLimit), "The guest, or the host of a table.")
-        let email = body.optional("email", EmailRule.email, "Gets the tickets. Without it, the caller keeps them.")
+        let email = body.optional("email", EmailRule.email, "Gets the tickets. Without it, the organizers keep them.")
         let method = body.required("payment", .choice(Method.self))
         let amount = body.alternative("amount", amount, "What was paid offline. Defaults to the price.")
         let date = body.alternative("date", .date, "When it was paid offline.")
@@ -129,7 +129,7 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
         let payBy = body.alternative(
             "payBy",
             .time,
-            "For an invoice or a link. Defaults to two weeks; for a link, to the event's start if sooner."
+            "For an invoice or a link. By default two weeks; for a link, until the event if sooner, but at least a day."
         )
         let hasDetails = amount != nil || date != nil || reference != nil || postmark != nil
         body.check(

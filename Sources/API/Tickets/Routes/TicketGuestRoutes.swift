@@ -18,7 +18,7 @@ package struct TicketGuestRoutes: PlatformRouteGroup {
     private static let search = QueryParameter(
         "q",
         .bytes(0...800),
-        "Words of a name, a company, an address or a ticket type; or a ticket's or reservation's id, or a paddle."
+        "Words of a name, company, ticket type or (for organizers) address; a ticket or reservation id; or a paddle."
     )
     private static let arrived = QueryParameter("arrived", .flag, "true: only used tickets. false: only valid ones.")
     private static let table = QueryParameter("table", .integer(DiningTable.numbers), "Only the guests at this table.")
@@ -80,7 +80,7 @@ package struct TicketGuestRoutes: PlatformRouteGroup {
             Route(
                 .put("/v1/tickets/{ticket}/attendee"),
                 "Replaces the name and the answers on a ticket. For its holder and organizers of the event.",
-                details: "Only organizers can change the name on a ticket that is not transferable.",
+                details: "A holder can replace a name only if the ticket is transferable, or is at their own table.",
                 for: .users(foreign: 404),
                 guests: .object(.ticket),
                 body: TicketGuestSchemas.readAttendee,

@@ -66,7 +66,7 @@ enum TicketGuestSchemas {
             .member("answers", .list(of: answer), "Empty for door staff.") { $0.ticket.attendee?.answers ?? [] },
             .time("usedAt", .orAbsent, "The time of admission.") { $0.ticket.use?.at },
             .integer("table", .orAbsent, "Where the guest is seated.") { $0.ticket.tableNumber },
-            .integer("paddle", .orAbsent, "The number of the guest's party.") { $0.paddle },
+            .integer("paddle", .orAbsent, "The guest's own number, or else that of their party.") { $0.paddle },
         ]
     )
 

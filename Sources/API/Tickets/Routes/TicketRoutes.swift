@@ -34,6 +34,7 @@ struct TicketRoutes: SimpleRouteGroup {
             Route(
                 .get("/v1/tickets/{ticket}"),
                 "Returns a ticket. For its holder and, without the code, organizers of the event.",
+                details: "Organizers count as the holder of a ticket that their organization keeps for a guest.",
                 for: .users(foreign: 404),
                 guests: .object(.ticket),
                 reply: .value(TicketSchemas.ticket)

@@ -7,8 +7,9 @@ import HTTPTypes
 struct TicketTypeRoutes: SimpleRouteGroup {
     static let title = "Ticket types"
     static let about = """
-        An event has up to \(TicketType.limit) ticket types. Types and their availability are public, and the event's \
-        organizers can update them. A ticket counts against both its type's quantity and the event's capacity.
+        An event has up to \(TicketType.limit) ticket types. Whoever can see the event can read its types and their \
+        availability, and its organizers can update them. A ticket counts against both its type's quantity and the \
+        event's capacity.
         """
     static let problems = [tooMany]
 

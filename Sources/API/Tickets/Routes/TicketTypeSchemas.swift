@@ -62,7 +62,9 @@ package enum TicketTypeSchemas {
             .integer("held", "Reserved, and not paid yet.") { places($0).held },
             .integer("blocked", "Kept off sale.") { places($0).blocked },
             .integer("returned", "Returned, and reserved for the waitlist.") { places($0).returned },
-            .integer("available", .orNull, "The size less all others; null: not limited.") { places($0).available },
+            .integer("available", .orNull, "The size less all others, within the event's capacity; null: no limit.") {
+                places($0).available
+            },
         ]
     }
 }

@@ -6,9 +6,9 @@ import HTTPTypes
 package struct WaitlistRoutes: PlatformRouteGroup {
     package static let title = "Waitlist"
     package static let about = """
-        Users can join the waitlist of a sold-out ticket type. Returned places are offered in joining order. Each \
-        offer is a reservation that must be paid before it expires. To accept free places, send a payment with the \
-        body `{}`.
+        Users can join the waitlist of a ticket type that has fewer places left than they want. Returned places are \
+        offered in joining order to the entries whose whole quantity fits. Each offer is a reservation that must be \
+        paid before it expires. To accept free places, send a payment with the body `{}`.
         """
     package static let problems = [available, waiting]
 
@@ -33,7 +33,7 @@ package struct WaitlistRoutes: PlatformRouteGroup {
             },
             Route(
                 .joinWaitlist,
-                "Joins the waitlist of a sold-out ticket type.",
+                "Joins the waitlist of a ticket type that has too few places left.",
                 for: .users(foreign: 200),
                 key: .optional,
                 body: JoinRequest.read,
@@ -102,7 +102,7 @@ package struct WaitlistRoutes: PlatformRouteGroup {
                 quantity: body.required(
                     "quantity",
                     .integer(quantities),
-                    "The number of places. Partial offers are not made."
+                    "The number of places, or of tables. Partial offers are not made."
                 )
             )
         }

@@ -69,7 +69,7 @@ struct GuestFields: Sendable {
     /// nodes. The form can replace only that guest.
     let shown: String
     let inputs: [Input]
-    /// The table and the paddle, which only staff can change.
+    /// The table and the paddle, which only organizers can change.
     let numbers: [Input]
     /// Whether the user has ticked that another person takes this place.
     let isReplaced: Bool

@@ -20,7 +20,7 @@ struct GuestNamePages: OrganizerPageGroup {
         let types: [SelectOption]
     }
 
-    /// Returns the expected guests: those of the form's order, if it has one.
+    /// Returns the guests whose tickets have not ended, even if they have arrived: those of the form's order, or all.
     private func guests(of event: EventID, _ call: PageCall) async throws -> [GuestListEntry] {
         let guests = try await platform.seating.chart(of: event, for: call.user()).guests
         guard let order = call.form.text("order") else { return guests }

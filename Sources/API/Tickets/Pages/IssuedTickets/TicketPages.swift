@@ -62,6 +62,7 @@ struct TicketPages: SimplePageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let shown = try await platform.tickets.holders.ticket(call.id("ticket"), for: call.user())
+        // A caller who gets the ticket without its code is an organizer.
         guard shown.code != nil else { return .redirect(Self.inGuestList(shown.ticket)) }
         let catalog = try await EventCatalog([shown.ticket.event], platform)
         guard let event = catalog.events[shown.ticket.event] else { throw Problem.notFound() }
@@ -78,7 +79,8 @@ struct TicketPages: SimplePageGroup {
 
     private static func inGuestList(_ ticket: Ticket) -> String { "/organize/\(ticket.event)/guests?q=\(ticket.id)" }
 
-    /// Returns the page that lists a ticket for the caller. A guest has no list of all their tickets.
+    /// Returns the page that lists a ticket for the caller. A guest gets the ticket's own page, because their pass may
+    /// not open `/me/tickets`.
     private func back(from ticket: Ticket, _ call: PageCall) -> String {
         if call.optionalUser?.isGuest == true { return "/tickets/\(ticket.id)" }
         return ticket.holder == call.optionalUser ? "/me/tickets" : Self.inGuestList(ticket)
@@ -224,7 +226,8 @@ struct TicketPages: SimplePageGroup {
         return .page("give-back", view, title: tr("Return a ticket"))
     }
 
-    /// Returns the price, less any money that has gone back before. Nil for a ticket that has no price to return.
+    /// Returns the price, less any money that has gone back without ending a ticket. Nil for a ticket that has no price
+    /// to return, and during a dispute. It does not check the deadline for returns.
     private func refundable(_ ticket: Ticket) async throws -> Money? {
         guard ticket.status == .valid, ticket.holder == ticket.buyer, ticket.price.amount > 0 else { return nil }
         let sold = try await platform.tickets.reservations.reservation(ticket.reservation, for: ticket.buyer)

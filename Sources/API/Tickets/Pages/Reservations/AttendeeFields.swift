@@ -126,13 +126,13 @@ struct AttendeeFields: Sendable {
     }
 }
 
-/// The fields for all places of a reservation, for the partial `attendees`.
+/// The fields for a reservation's places, for the partial `attendees`. A table's guests are named after the sale.
 struct AttendeesView: Sendable {
     let guests: [AttendeeFields]
     /// Whether the fields start collapsed, because the organizer asks nothing and no name has been entered.
     let isFolded: Bool
 
-    /// Returns nil while the cluster cannot store names.
+    /// Returns nil if all places are at tables, and while the cluster cannot store names.
     init?(_ reservation: Reservation, _ catalog: EventCatalog, _ form: Form, _ platform: Platform) async throws {
         guard platform.services.database.level >= .realMoney else { return nil }
         let questions = try await platform.tickets.attendees.questions(of: reservation.event)

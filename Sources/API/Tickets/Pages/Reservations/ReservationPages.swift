@@ -291,7 +291,7 @@ struct HoldView: Sendable {
     var attendees: AttendeesView?
     /// The due date of an order that staff have made. The page shows it in place of the countdown.
     var payBy: String?
-    /// False if the wallet is empty and a card can pay.
+    /// False for a guest, and if the wallet is empty and a card can pay.
     let offersWallet: Bool
     /// Whether the buyer is a guest, who has no wallet.
     let isGuest: Bool

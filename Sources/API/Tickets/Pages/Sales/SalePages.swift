@@ -220,6 +220,8 @@ struct SalePages: OrganizerPageGroup {
         return shown
     }
 
+    /// Ends the ticked tickets, and refunds the typed amount. Without an amount, it refunds the tickets' price, less
+    /// any money that has gone back without ending a ticket.
     @Sendable private func refund(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
         let shown = try await sale(call, of: event.id)
