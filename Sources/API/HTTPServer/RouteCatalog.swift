@@ -40,7 +40,7 @@ package enum RouteCatalog {
         }
         var replays: ReplayMiddleware?
         if let platform = services.platform {
-            let stored = StoredResponses(routes, dependencies)
+            let stored = StoredResponses(routes, platform.services.database, dependencies)
             replays = ReplayMiddleware(routes, stored, platform, dependencies)
             if services.hasSite {
                 let outcomes = OutcomeRoutes(lookup: OutcomeLookup(platform: platform), stored: stored).routes

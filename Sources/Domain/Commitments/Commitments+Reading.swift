@@ -39,7 +39,7 @@ package struct CommitmentStatement: Sendable {
 
 extension Commitments {
     /// How long after an entry clerks can see and undo it.
-    static let clerksView = Duration.days(1)
+    package static let clerksView = Duration.days(1)
 
     /// Returns a page of an event's commitments, latest first and without the undone ones.
     ///

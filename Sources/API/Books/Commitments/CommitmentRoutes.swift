@@ -303,14 +303,19 @@ struct CommitmentRoutes: SimpleRouteGroup {
 
 extension CommitmentsCapability: StoredResponseProvider {
     package static let storedResponseRules = [
-        // Clerks can list commitments too, but do not see how they were settled. Only organizers list the promisers.
+        // Clerks can list recent commitments, but do not see how they were settled.
         StoredResponseRule(CommitmentSchemas.commitment.schema) { commitment in
             let clerkStatuses: [String?] = [Commitment.Status.open.name, Commitment.Status.undone.name]
-            let isForClerks =
-                clerkStatuses.contains(commitment.text(of: "status")) && commitment.value(of: "gifts") == .array([])
-            return isForClerks ? .usual : .path("/v1/events/{event}/promisers")
-        }
+            guard clerkStatuses.contains(commitment.text(of: "status")), commitment.value(of: "gifts") == .array([]),
+                let enteredAt = commitment.text(of: "createdAt").flatMap({ Instant(rfc3339: $0) })
+            else { return .path(promisersPath) }
+            return .usualUntil(enteredAt.advanced(by: Commitments.clerksView))
+        },
+        StoredResponseRule(CommitmentSchemas.commitment.schema) { _ in .path(promisersPath) },
     ]
+
+    /// Only organizers can read this route.
+    private static let promisersPath = "/v1/events/{event}/promisers"
 }
 
 extension CommitmentsCapability: RouteProvider {

@@ -22,12 +22,27 @@ final class StoredResponses: Sendable {
 
     private let reads: RouteMatcher
     private let writes: RouteMatcher
+    private let database: Database
     private let dependencies: RouteDependencies
 
-    init(_ routes: [Route], _ dependencies: RouteDependencies) {
+    init(_ routes: [Route], _ database: Database, _ dependencies: RouteDependencies) {
         reads = RouteMatcher(routes.filter(\.operation.isRead))
         writes = RouteMatcher(routes.filter(\.operation.storesResponses))
+        self.database = database
         self.dependencies = dependencies
+    }
+
+    /// The scope of an idempotency key: a method, a path and, for a guest, a third word that identifies their visit.
+    private struct Scope {
+        /// Some forms have a scope without a route, whose path matches no write.
+        let path: String
+        let isOfGuest: Bool
+
+        init(_ text: String) {
+            let words = text.split(separator: " ")
+            path = String(words.dropFirst().first ?? "")
+            isOfGuest = words.count > 2
+        }
     }
 
     /// Returns a stored response as the caller may read it now.
@@ -35,9 +50,8 @@ final class StoredResponses: Sendable {
     /// - Parameter scope: The scope of its idempotency key, such as `POST /v1/meetings`.
     /// - Throws: An error of the read that leaves it open whether the caller has access.
     func disclose(_ stored: RecordedResponse, scope: String, _ context: APIContext) async throws -> RecordedResponse {
-        // A guest's scope has a third word. Some forms have a scope without a route.
-        let path = String(scope.split(separator: " ").dropFirst().first ?? "")
-        let write = writes.match(path)
+        let scope = Scope(scope)
+        let write = writes.match(scope.path)
         let schema = write?.route.operation.responses.first?.schema
         let body = (try? JSONParser.parse(ByteBuffer(bytes: stored.content))) ?? .null
         if write?.route.operation.access == .admins {
@@ -46,7 +60,7 @@ final class StoredResponses: Sendable {
 
         let rules: [StoredResponseRule?] = Self.rules.filter { $0.schemaName == schema?.name }
         for rule in rules.isEmpty ? [nil] : rules {
-            if let disclosed = try await apply(rule, to: stored, body, path: path, context) { return disclosed }
+            if let disclosed = try await apply(rule, to: stored, body, scope, context) { return disclosed }
         }
         return Self.withholding(stored, body, schema)
     }
@@ -56,10 +70,11 @@ final class StoredResponses: Sendable {
         _ rule: StoredResponseRule?,
         to stored: RecordedResponse,
         _ body: JSONInput,
-        path: String,
+        _ scope: Scope,
         _ context: APIContext
     ) async throws -> RecordedResponse? {
-        let write = writes.match(path)
+        let write = writes.match(scope.path)
+        let usualPaths = [stored.location] + (write == nil ? [] : Self.enclosingPaths(of: scope.path))
         func read(_ template: String) async throws -> Response? {
             try await response(ofFirst: [Self.filling(template, write?.parameters, body)], context)
         }
@@ -69,14 +84,18 @@ final class StoredResponses: Sendable {
         case .own:
             resource = nil
             isAdmitted = true
+        case .ownIfGuest:
+            resource = nil
+            isAdmitted = scope.isOfGuest
         case .path(let template): resource = try await read(template)
         case .pathOrAdmin(let template):
             resource = try await read(template)
             isAdmitted = context.caller?.role == .admin
         case .paths(let first, let second): resource = try await read(first) == nil ? nil : try await read(second)
-        case .usual:
-            let paths = [stored.location] + (write == nil ? [] : Self.enclosingPaths(of: path))
-            resource = try await response(ofFirst: paths, context)
+        case .usual: resource = try await response(ofFirst: usualPaths, context)
+        case .usualUntil(let end):
+            guard try await database.snapshot().timestamp.instant < end else { return nil }
+            resource = try await response(ofFirst: usualPaths, context)
         }
         guard resource != nil || isAdmitted else { return nil }
         guard let revise = rule?.revise else { return stored }

@@ -12,6 +12,8 @@ package struct StoredResponseRule: Sendable {
     package enum Resource: Sendable {
         /// The response's `Location`, or else the nearest resource at or above the request's path.
         case usual
+        /// The usual resource, if its route shows the response's content only until this time.
+        case usualUntil(Instant)
         /// The path of a `GET` route. A name in braces is a parameter of the request's path, or else a member of the
         /// stored body.
         case path(String)
@@ -21,6 +23,8 @@ package struct StoredResponseRule: Sendable {
         case paths(String, String)
         /// The response has only the caller's own data, so it needs no check.
         case own
+        /// The same, but only if a guest has sent the request. A guest cannot have acted in a role.
+        case ownIfGuest
     }
 
     package typealias Revision =

@@ -21,10 +21,11 @@ package enum TicketSchemas {
         ]
     )
 
-    /// Returns the response to a transfer. Only an organizer's response has a `Location`, because a former holder
-    /// cannot read the ticket. A replay of that response therefore requires the organizer's role.
+    /// Returns the response to a transfer. Its `Location` decides who gets a replay: an organizer's names the ticket,
+    /// which needs their role. A former holder cannot read the ticket, so theirs names their own list of tickets.
     @Sendable static func transferred(_ given: VisibleTicket, isByOrganizer: Bool) -> RecordedResponse {
-        ticket.recorded(given, status: 200, location: isByOrganizer ? "/v1/tickets/\(given.ticket.id)" : nil)
+        let location = isByOrganizer ? "/v1/tickets/\(given.ticket.id)" : "/v1/users/me/tickets"
+        return ticket.recorded(given, status: 200, location: location)
     }
 
     // MARK: Check-in

@@ -11,13 +11,10 @@ extension TicketsCapability: RouteProvider {
 
 extension TicketsCapability: StoredResponseProvider {
     package static let storedResponseRules = [
-        // The response to a holder's transfer shows their former ticket, without the new code.
-        StoredResponseRule(
-            TicketSchemas.ticket.schema,
-            revise: { stored, _, _ in stored.location == nil ? stored : nil },
-            resource: { _ in .own }
-        ),
-        // The response to an organizer has the ticket's `Location`.
+        // The `Location` of a transfer shows whether a holder or an organizer has made it. Earlier releases stored none,
+        // so their responses go to guests, and to users who can read the ticket or its reservation.
+        StoredResponseRule(TicketSchemas.ticket.schema) { _ in .ownIfGuest },
         StoredResponseRule(TicketSchemas.ticket.schema) { _ in .usual },
+        StoredResponseRule(TicketSchemas.ticket.schema) { _ in .path("/v1/reservations/{reservationId}") },
     ]
 }
