@@ -6,7 +6,8 @@ import KVStore
 
 /// The durations for which places are held.
 public struct TicketSettings: Hashable, Sendable {
-    /// The maximum duration of an unpaid hold, in seconds.
+    /// The default and maximum duration of a hold that a buyer makes, in seconds. The default for a guest's free places
+    /// can be longer, and waitlist offers and staff orders have their own durations.
     public var holdSeconds: Int {
         get { hold.wrappedValue }
         set { hold.wrappedValue = newValue }
@@ -16,7 +17,7 @@ public struct TicketSettings: Hashable, Sendable {
         get { payment.wrappedValue }
         set { payment.wrappedValue = newValue }
     }
-    /// The duration of a hold offered to a waitlisted user, in seconds.
+    /// The maximum duration of a hold offered to a waitlisted user, in seconds.
     public var offerSeconds: Int {
         get { offer.wrappedValue }
         set { offer.wrappedValue = newValue }

@@ -10,7 +10,7 @@ enum PlaceCount: UInt8 {
     case free = 1
     /// Places taken by tickets. Kept per type only; the event's count is their sum.
     case sold = 2
-    /// Places returned while the event has a waitlist.
+    /// Places that were released or added while the event has a waitlist. They are set aside for it.
     case returned = 3
 }
 

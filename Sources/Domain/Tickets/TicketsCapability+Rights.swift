@@ -2,7 +2,8 @@ package import DomainAccounts
 package import DomainCore
 
 /// Declares what stops when a user is blocked or removed from the team, or an admin hides the event. This file only
-/// lists the grants: the sales and the jobs make the checks. The unconditional jobs run in any case.
+/// lists the grants: the sales and the jobs make the checks. The unconditional jobs run in any case. Holds and waitlist
+/// entries that have begun can still finish.
 extension TicketsCapability: RightsProvider {
     package static let grants = [
         Grant("ticket-sales", endsWith: [.hiding]),

@@ -47,7 +47,7 @@ public struct CheckIn: Record, Hashable {
         public var name: String { self == .eventCancelled ? "event-cancelled" : "\(self)" }
     }
 
-    /// Whether the scan needs review: an offline scanner admitted a holder with an invalid ticket.
+    /// Whether the scan needs review: it was made offline, and its code turned out to be used or no longer valid.
     public var isFlagged: Bool { scannedAt != nil && result != .valid }
 
     init(id: CheckInID, _ scan: Scan, of ticket: Ticket, by user: UserID, _ result: Result, at time: Instant) {
@@ -146,7 +146,8 @@ public struct Scan: Hashable, Sendable {
 
 /// The outcome of a scan.
 public enum ScanResult: Hashable, Sendable {
-    /// The ticket does not exist, or the code's signature is invalid.
+    /// The code is malformed or has an invalid signature, or its ticket does not exist. A short code from a user who is
+    /// not staff also has this result.
     case unknown
     /// The ticket is for another event, or the user is not staff at its event.
     case wrongEvent

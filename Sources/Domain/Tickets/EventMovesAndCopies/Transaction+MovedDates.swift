@@ -8,8 +8,8 @@ extension Transaction {
 
     /// Moves the dates of an event's ticket types and promo codes with the event, by the rules of ``DateMove``.
     ///
-    /// Buyers keep their rights: sold tickets keep the deadline for returns that they were sold with, and holds, offers
-    /// and orders keep their time to pay.
+    /// Buyers keep their rights: sold tickets never get an earlier deadline for returns than they were sold with, and
+    /// holds, offers and orders keep their time to pay.
     func moveTicketDates(with event: Event, from old: EventDetails, at now: Instant) async throws(TransactionError) {
         let new = event.details
         guard level >= .movedDates, old.starts != new.starts || old.ends != new.ends,

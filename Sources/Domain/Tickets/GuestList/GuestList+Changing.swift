@@ -29,7 +29,8 @@ extension GuestList {
     /// Applies changes to guests. All changes are validated before the first is saved, except that `paddle-taken` is
     /// only detected after the other details are saved. Repeating the call changes nothing.
     ///
-    /// A guest whose address is new is emailed their ticket, with a new code. Required answers may be missing.
+    /// A guest whose address is new is emailed their ticket, with a new code. Required answers may be missing. Once a
+    /// named guest has a ``Promiser``, this method lets only organizers correct the name.
     ///
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `forbidden`, `not-changeable`, `guest-changed`,
     ///   `paddle-taken`, `upgrade-not-finished`.

@@ -9,14 +9,15 @@ package struct GuestListEntry: Hashable, Sendable {
     /// The ticket. It includes the guest's answers only for organizers.
     package fileprivate(set) var ticket: Ticket
     package let typeName: String
-    /// The name on the ticket, or else the holder's name if the holder has bought or accepted the ticket.
+    /// The name on the ticket, or else the holder's name if the holder has bought or accepted the ticket. By default, a
+    /// host's name stands only on the first place of their sale.
     package let name: String?
     package let buyerName: String?
     package let company: String?
     /// The place's share of its order's price, whether that is paid online or offline.
     package let price: Money
     package let isUnpaid: Bool
-    /// Whether ``email`` is the guest's own, and not their host's.
+    /// Whether ``email`` is the guest's own, and not that of the buyer or host who holds the ticket for them.
     package let hasOwnAddress: Bool
     /// The holder's email address. Only organizers get it, and not for a holder who is only invited.
     package fileprivate(set) var email: String?

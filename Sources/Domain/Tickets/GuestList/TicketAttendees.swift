@@ -65,7 +65,8 @@ package struct TicketAttendees: Sendable {
     }
 
     /// Sets the attendee of a ticket, for its holder or an organizer. A holder may change only a valid ticket, and may
-    /// replace its name only if they may also transfer it. The ticket keeps its code.
+    /// replace its name only if its terms allow a transfer, or if it is a place at their own table. The ticket keeps
+    /// its code.
     ///
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `not-changeable`, `upgrade-not-finished`.
     package func setAttendee(_ attendee: TicketAttendee, of id: TicketID, by user: UserID) async throws {

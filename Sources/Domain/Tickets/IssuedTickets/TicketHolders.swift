@@ -49,7 +49,8 @@ public struct TicketHolders: Sendable {
 
     // MARK: Transferring
 
-    /// Transfers a ticket to another user. The ticket gets a new code, and the old one is rejected from then on.
+    /// Transfers a ticket to another user. The ticket gets a new code, and the old one is rejected from then on. The
+    /// guest's name and answers are removed, and any refund still goes to the buyer.
     ///
     /// - Parameter answer: Builds the response. The ticket is passed without its code.
     /// - Returns: The outcome. Refusals: `not-transferable`.

@@ -61,8 +61,8 @@ package enum TicketMail {
         return found
     }
 
-    /// Returns the label of the link through which an email's recipient can pay by card, or nil if the email has no
-    /// such link.
+    /// Returns the label of the link through which an email's recipient can pay for an order or a promise, or nil if
+    /// the email has no such link.
     package static func paymentLabel(in mail: MailContext) -> String? {
         let isOrder = mail.isOne(of: [Notices.paymentRequested]) && mail.text("variant") != OrderMail.noCardVariant
         guard isOrder || mail.text("page") == "commitments",

@@ -86,7 +86,8 @@ public struct ReservationPurpose: PaymentPurpose {
         }
     }
 
-    /// Returns the event's share: the total minus earlier refunds.
+    /// Returns the event's share: the total minus earlier refunds. A payment that has bought no places has no
+    /// recipient.
     public func recipients(of payment: Payment) async throws -> [RefundOrder.Share] {
         let reservation = try await Self.reservation(of: payment, in: services.database.snapshot()).record
         guard reservation.payment == payment.id, reservation.isSold else { return [] }

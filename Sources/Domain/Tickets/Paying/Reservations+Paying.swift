@@ -11,7 +11,7 @@ extension Reservations {
     ///   - answer: Builds the response.
     /// - Returns: The outcome. Refusals: `insufficient-funds`, `already-paid`, `payment-in-progress`,
     ///   `attendees-missing`, or `event-closed` if the event was cancelled. A hold can still be paid after the event
-    ///   has closed.
+    ///   was closed or hidden.
     /// - Throws: ``DomainError``: `not-found`, also for another user's reservation; `hold-expired`; `invalid` if the
     ///   source is missing; or ``TransactionError``.
     public func pay(

@@ -68,9 +68,10 @@ extension Reservations {
     /// Refunds money to its source and invalidates tickets.
     ///
     /// Buyers may return tickets that were neither used nor transferred, until the deadline of their terms. A free
-    /// ticket has no deadline. Only organizers may state an amount, or end tickets that are priced offline. They have
-    /// no deadline, and may end used and transferred tickets. For everybody, the tickets of a table end together, and
-    /// no money is refunded while a dispute is open.
+    /// ticket has no deadline. Only organizers may state an amount, or end tickets that are priced offline, whose money
+    /// this method does not return. Organizers have no deadline, and may end used and transferred tickets. For
+    /// everybody, the tickets of a table end together, and no money is refunded while a dispute is open. After a final
+    /// chargeback, the remaining money goes to the wallet, because the card accepts no refund.
     ///
     /// - Parameter answer: Builds the response. A card refund may still be processing.
     /// - Returns: The outcome. Refusals: `not-refundable`, `not-paid`, `refund-too-large`, `disputed`, or

@@ -57,7 +57,8 @@ struct TicketsRefunded: Job {
             let buyerVariant: [NoticeArgument] = hasPaidOffline ? [.variant(Notice.paidOffline)] : variant
             let cancellation = MailCause.cancellation(by: event.owner, for: event.organizationID)
             var notices: [JobChanges] = []
-            // A guest is not notified of a refund that ended no ticket and could not go to their card.
+            // If a refund ended no ticket and could not go to a guest's card, this job sends nothing. Another
+            // notification tells the guest that the money is still owed.
             let hasNews = !refund.tickets.isEmpty || variant.isEmpty || !reservation.holder.isGuest
             if !refund.isByBank, hasNews {
                 notices.append(

@@ -28,7 +28,8 @@ package import DomainPayments
 public struct Reservation: Record, Hashable {
     public let id: ReservationID
     public let event: EventID
-    /// The user that holds and pays for the places.
+    /// The user that holds and pays for the places. A transfer of a ticket does not change it. For a staff order
+    /// without an email address, see ``isKeptByStaff``.
     public let holder: UserID
     public private(set) var status: Status
     /// Incremented on every status change. An expiry timer is valid for one revision.
@@ -92,7 +93,7 @@ public struct Reservation: Record, Hashable {
         case held = 1
         /// A card payment has begun and its outcome is not known yet.
         case processing = 2
-        /// The places are sold.
+        /// The tickets were issued. A ``StaffOrder`` may still be unpaid.
         case paid = 3
         /// The hold expired before payment.
         case expired = 4
@@ -205,7 +206,8 @@ public struct Reservation: Record, Hashable {
     /// The total price after discounts. It is 0 for an order that is unpaid or was paid offline: see ``price``.
     public var total: Money { Money(items.reduce(0) { $0 + $1.quantity * $1.toPay }, currency) }
 
-    /// The sum of all refunds. It includes neither chargebacks nor offline money that staff have returned.
+    /// The sum of all refunds of the places. It includes neither chargebacks nor offline money that staff have
+    /// returned.
     public var refunded: Money { Money(refunds.reduce(0) { $0 + $1.amount }, currency) }
 
     /// The sum of all discounts.
@@ -217,10 +219,10 @@ public struct Reservation: Record, Hashable {
     /// The number of places per ticket type.
     var placesByType: [TicketTypeID: Int64] { items.reduce(into: [:]) { $0[$1.type, default: 0] += $1.places } }
 
-    /// Whether the places are held but not yet paid.
+    /// Whether the places are held but not yet paid. It stays true after ``holdEnds``, until ``HoldExpiry`` has run.
     var isHeld: Bool { status == .held || status == .processing }
 
-    /// Whether the places were paid, even if refunded later.
+    /// Whether the tickets were issued, even if they are free, unpaid or have ended since.
     var isSold: Bool { status == .paid || status == .refunded }
 
     /// The time at which unpaid places are released.

@@ -6,7 +6,7 @@ public struct ReservationDraft: Hashable, Sendable {
     public var items: [Item]
     /// The promo code to apply, if any.
     public var promoCode: String?
-    /// The duration of the hold in seconds, or nil for the maximum.
+    /// The duration of the hold in seconds, or nil for the default. See ``TicketSettings/holdSeconds``.
     public var holdSeconds: Int64?
 
     /// The maximum number of ticket types per reservation.

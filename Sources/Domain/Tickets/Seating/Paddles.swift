@@ -47,7 +47,7 @@ package struct Paddles {
     /// Updates the paddle and the promiser of a place whose guest changes. The caller saves the ticket afterwards.
     ///
     /// A new guest takes over an unused paddle, unless it is shared. A used paddle stays with the person who made the
-    /// promise.
+    /// promise. The new guest does share the paddle of a party with several places, even a used one.
     func handOver(_ old: Ticket, as new: inout Ticket) async throws {
         guard txn.level >= .promiseBalances else { return }
         if new.guestNumber == old.guestNumber { return try await correct(old, as: &new) }

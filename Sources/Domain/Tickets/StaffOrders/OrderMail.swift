@@ -24,8 +24,8 @@ struct OrderMail: Job {
     let reason: Reason
     let reservation: ReservationID
     let holder: UserID
-    /// The user who caused the email: the buyer, or an organizer. An organizer's email is dropped if they are no longer
-    /// a manager, or if an admin has hidden the event.
+    /// The user who caused the email: the buyer, or an organizer. An organizer's email is dropped if they are blocked
+    /// or no longer a manager, or if an admin has hidden the event.
     let author: UserID
     var subject: UInt64 { reservation.rawValue }
     var revision: UInt64 { reason.rawValue }

@@ -63,7 +63,8 @@ extension StaffOrders {
         return order
     }
 
-    /// Records a payment of an order, even if the order was cancelled meanwhile. This method issues no tickets.
+    /// Records a payment of an order, even if the order was cancelled meanwhile. This method issues no tickets. It
+    /// refuses the payment while a card payment for the order is undecided.
     ///
     /// - Parameter newID: The id of the payment, unless it is the order's first.
     @discardableResult

@@ -114,7 +114,9 @@ package struct StaffOrders: Sendable {
     }
 
     /// Records an offline payment of an unpaid order, or records the payment and issues the tickets of an order that
-    /// awaits payment through its link. After the event's cancellation, this method records only the money.
+    /// awaits payment through its link. In the second case, the amount becomes the order's price. After the event's
+    /// cancellation, this method records only the money. With ``OfflineSale/Entry/allowsExcess``, it also records money
+    /// for a sale that is already paid, or for an order whose hold has ended.
     ///
     /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `event-closed`.
     /// - Throws: ``DomainError`` `not-found`, `hold-expired` or `invalid`.

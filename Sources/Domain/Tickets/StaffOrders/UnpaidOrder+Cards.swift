@@ -6,8 +6,9 @@ import KVStore
 
 /// Card payments for unpaid orders.
 ///
-/// The order keeps its tickets whatever the gateway decides. A pending payment is therefore noted only in the
-/// ``StaffOrder``. Success turns the order into an ordinary card sale.
+/// An *unpaid* order is a staff order whose tickets were issued and whose price is still due. The order keeps its
+/// tickets whatever the gateway decides. A pending payment is therefore noted only in the ``StaffOrder``. Success turns
+/// the order into an ordinary card sale.
 extension Reservation {
     /// Whether the order is unpaid and can still be paid by card. A card pays the whole price or nothing, so the order
     /// must have no offline payment and no cancelled ticket. Its guest must have an email address.
@@ -39,8 +40,8 @@ extension Reservation {
     /// Concludes the pending payment.
     ///
     /// - Parameter state: The posted state if the payment has succeeded, or else `voided`.
-    /// - Returns: Whether the money has paid for the order. The result is false if the payment failed or the order was
-    ///   cancelled meanwhile.
+    /// - Returns: Whether the money has paid for the order. The result is false if the payment failed or if the event
+    ///   or any of the order's tickets was cancelled meanwhile.
     func endPaymentOfUnpaid(
         _ payment: Payment,
         _ state: Ledger.Resolution,

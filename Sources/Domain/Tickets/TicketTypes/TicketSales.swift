@@ -10,8 +10,8 @@ import KVStore
 struct TicketSales: Record, Hashable {
     let event: EventID
     let currency: Currency
-    /// The event's status. A closed event accepts new reservations only from its organizers. A cancelled one accepts no
-    /// reservations and no payments.
+    /// The event's status. A closed event accepts no new holds from buyers, but its organizers can still issue
+    /// complimentary tickets and make staff orders. A cancelled one accepts no reservations and no payments.
     var status: Event.Status
     /// The event's capacity, or nil if unlimited.
     var capacity: Int64?
@@ -25,7 +25,8 @@ struct TicketSales: Record, Hashable {
     var publicKey: [UInt8]
     /// Whether the event has a waitlist. If so, returned places are set aside for it.
     var hasWaitlist = false
-    /// Whether the event is a draft or is hidden by an admin. Buyers then cannot reserve places or join the waitlist.
+    /// Whether the event is a draft or is hidden by an admin. Buyers then cannot reserve places or join the waitlist,
+    /// but they can still pay for a hold or get an offer.
     var isHidden: Bool
     /// The organizer's questions for each ticket. Belongs to feature level 3.
     var questions: TicketQuestions?
@@ -85,7 +86,7 @@ struct TicketSales: Record, Hashable {
 }
 
 extension DomainError {
-    /// The new size is less than the places already sold, held or blocked.
+    /// The new size is less than the places already sold, held, blocked or set aside for the waitlist.
     static let capacityBelowSold = DomainError(
         .conflict,
         "capacity-below-sold",

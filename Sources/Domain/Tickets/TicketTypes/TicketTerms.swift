@@ -71,7 +71,8 @@ extension TicketType {
     /// applied only between two later moves of the event.
     package func terms(of ticket: Ticket) -> TicketTerms { terms(since: ticket.termsRevision) }
 
-    /// Returns whether the buyer may still return a ticket. A free one has no deadline.
+    /// Returns whether the deadline still allows the buyer to return a ticket. A free one has no deadline. The caller
+    /// must check that the ticket is unused, is with its buyer and is not priced offline.
     package func allowsReturn(of ticket: Ticket, at now: Instant) -> Bool {
         ticket.price.amount == 0 || terms(of: ticket).isRefundable(at: now)
     }

@@ -83,10 +83,11 @@ public struct TicketTypeDetails: Record, Hashable {
     /// The maximum number of places (or of tables) that one user may hold or buy. Tickets that organizers issue do not
     /// count.
     public var placesPerUser: Int64 = 10
-    /// The deadline for buyers to return tickets, or nil if only organizers can refund. A free ticket can be returned
-    /// at any time.
+    /// The deadline for buyers to return tickets, or nil if only organizers can refund. The deadline does not apply to
+    /// a free ticket.
     public var refundableUntil: Instant?
-    /// Whether a ticket may be transferred to another user. The host of a table may hand out its places in any case.
+    /// Whether a ticket may be transferred to another user. The host of a table may hand out its places in any case,
+    /// and organizers may pass on a ticket that their organization keeps.
     public var isTransferable = true
     /// The value of what a ticket buys, such as a meal, in minor units. The remainder of its price is a gift. Needs
     /// feature level 4.

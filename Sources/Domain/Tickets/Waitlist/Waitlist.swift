@@ -24,8 +24,9 @@ extension FeatureLevel {
 ///
 /// That job goes through the queue in order. An entry gets its whole quantity or nothing, and an entry that does not
 /// fit keeps its position while later, smaller entries are served. One transaction writes an offer, takes its places
-/// and removes the entry from the queue, so an entry gets at most one offer. The job puts the places that no entry can
-/// use on sale, and closes the waitlist when the queue is empty.
+/// and removes the entry from the queue, so an entry gets at most one offer. The job ends an entry without an offer if
+/// its sale has ended, or if its user would exceed the limit per user. It puts the places that no entry can use on
+/// sale, and closes the waitlist when the queue is empty.
 public struct Waitlist: Sendable {
     private let context: TicketContext
     private let requests: Requests
