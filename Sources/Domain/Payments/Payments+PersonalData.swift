@@ -6,7 +6,7 @@ import KVStore
 
 /// The payment data in a user's export and erasure. The records belong to the books, so an erasure keeps them. It
 /// removes only the reasons of refunds, and the bank account of a personal event's or an associate's payout that has
-/// ended unpaid.
+/// ended unpaid. An open or paid payout keeps the user name of its erased requester.
 ///
 /// Each `begin` part runs before an erasure, and refuses it by throwing: while a payment or a refund is unfinished,
 /// while a personal event has money or a debt, or while ticket buyers still depend on the user.
@@ -33,7 +33,7 @@ extension PaymentsCapability: PersonalDataProvider {
         .export("disputes", under: Table.disputes.rows(of:)) { (dispute: Dispute) in
             ["id": .text(dispute.id), "paymentId": .init(dispute.payment), "lost": .init(dispute.isLost)]
         },
-        // Every card payment adds to this counter when it begins, so the read conflicts with a concurrent payment.
+        // A new top-up or card payment adds to this counter, so the read conflicts with a concurrent payment.
         .begin { user, _ in
             { txn in
                 guard try await txn.count(at: WalletKeys.unsettled(user)) == 0 else { throw DomainError.openPayment }

@@ -7,7 +7,8 @@ package struct TooManyDeclines: Error, Hashable {
 }
 
 /// Limits how fast stolen card numbers can be tried. A payer or a client address that has reached its limit of declines
-/// within ``window`` cannot begin a payment. In test mode, only limits that the operator has set apply.
+/// within ``window`` cannot begin a payment. Off-session charges of saved cards are neither checked nor counted. In
+/// test mode, only limits that the operator has set apply.
 ///
 /// Each decline is stored as a row under its payer, so all nodes share one count. A second row is stored under the
 /// client's network address, if addresses have a limit and ``DeclineAllowance`` does not excuse the decline. Rows are

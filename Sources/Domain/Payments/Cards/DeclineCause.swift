@@ -18,7 +18,8 @@ package enum DeclineCause: UInt64, Hashable, Sendable, CaseIterable {
     case timedOut = 7
     /// The payer did not finish on the gateway's or the bank's page in time.
     case expired = 8
-    /// The payer gave up, or the purchase is no longer available.
+    /// The charge was called off: for example, the payer gave up, the purchase is no longer available, or too many
+    /// cards were declined on the gateway's page.
     case cancelled = 9
 
     /// Returns nil for an error that may go away on a retry.

@@ -19,7 +19,8 @@ public struct Payment: Record, Hashable {
     public let payer: UserID
     public let money: Money
     public let purpose: Purpose
-    /// The gateway's token for the card (`tok_…`, `pm_…`), or `checkout` if the payer uses the gateway's hosted page.
+    /// The gateway's token for the card (`tok_…`, `pm_…`), `checkout` if the payer uses the gateway's hosted page, or
+    /// `rebuilt` if the payment was created afterwards for a charge that had none.
     public let source: String
     /// The URL to which the payer returns after confirming with their bank. If nil, they cannot be asked to confirm.
     public let returnURL: String?
@@ -39,7 +40,7 @@ public struct Payment: Record, Hashable {
     public internal(set) var intent: String?
     /// The URL at which the payer must confirm the payment or enter their card, or nil if no action is needed.
     public package(set) var nextAction: String?
-    /// The time at which the payer was first asked to confirm.
+    /// The time at which the payer was first sent to their bank or to the gateway's page.
     var actionSince: Instant?
     /// The gateway's fee in minor units, or nil until it is reported. A fee in another currency is stored as 0, and
     /// ``Reconciliation`` books it.
@@ -52,7 +53,8 @@ public struct Payment: Record, Hashable {
     public internal(set) var disputed: Int64 = 0
     /// The overlap between the payment's refunds and chargebacks.
     var repayment = Repayment()
-    /// The amount added to the payer's unsettled counter, or nil if the purpose counts it. See ``TopUpLimits``.
+    /// The amount added to the payer's unsettled counter, or nil for a top-up, which counts itself, and for a rebuilt
+    /// payment. See ``TopUpLimits``.
     var unsettledWeight: Int64?
     /// When the first ``PaymentJob`` is due.
     var firstPoll: Instant

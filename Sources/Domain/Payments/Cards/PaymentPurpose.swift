@@ -29,7 +29,8 @@ public protocol PaymentPurpose: Sendable {
     /// The kind of payment that this purpose handles.
     var kind: Payment.Purpose.Kind { get }
 
-    /// Called when the gateway has taken the money. The closure posts the held transfers and returns ``MoneyUse/kept``.
+    /// Called when the gateway has taken the money. The closure completes the purchase, posts any held transfers and
+    /// returns ``MoneyUse/kept``.
     ///
     /// If the payment was abandoned with ``Payments/abandon(_:of:at:in:)`` and the purchase is no longer available, the
     /// closure voids any remaining holds and returns ``MoneyUse/tooLate``. The payer is then refunded in full.
@@ -39,7 +40,8 @@ public protocol PaymentPurpose: Sendable {
     func declined(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void
 
     /// Returns the events that received a payment, each with its unrefunded share. A chargeback is taken from these
-    /// shares. The payer bears any further part of the payment, such as a part that was already refunded.
+    /// shares. The payer bears any further part of the payment, such as a part that was already refunded. A
+    /// `SellerPurpose` returns no events, and bears its chargebacks itself.
     func recipients(of payment: Payment) async throws -> [RefundOrder.Share]
 
     /// Called when a dispute over a successful payment changes state. The closure updates the purchase; the money is

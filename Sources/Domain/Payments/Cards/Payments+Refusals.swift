@@ -3,8 +3,8 @@ import KVStore
 
 /// Requests that fail although nothing is wrong with the card.
 extension Payment {
-    /// The error for a payment that the gateway refused because of the operator's account or because of the amount;
-    /// otherwise nil. Unlike a decline, this error is not stored as the request's outcome.
+    /// The error for a payment that the gateway refused because of the operator's account, a mix of test and live mode,
+    /// or the amount; otherwise nil. Unlike a decline, this error is not stored as the request's outcome.
     package var failure: (any Error)? {
         guard status == .declined else { return nil }
         switch cause {

@@ -2,7 +2,8 @@ import DomainCore
 import DomainLedger
 import KVStore
 
-/// Moves a payment's fees from its recipients to `gateway-fees`, or back if the gateway has returned a fee.
+/// Moves a payment's fees from its recipients to `gateway-fees`, or back if the gateway has returned a fee. An event
+/// that no longer has the money goes into debt.
 ///
 /// The commit that learns of a fee books it as the platform's expense, and reserves the amount in the events' funds.
 /// The reserved money therefore cannot be paid out before this job has run.

@@ -16,8 +16,9 @@ public struct PayoutID: HomedIdentifier {
 ///
 /// A payout is *open* while it is requested or approved. Its money is held in pending transfers from the time of the
 /// request, so it cannot be spent twice. `pay` posts the transfers, and every other ending voids them. The approver
-/// must differ from the requester. Gala itself cancels (*voids*) an open payout, even an approved one, if refunds,
-/// chargebacks or the event's cancellation leave it uncovered.
+/// must differ from the requester. Gala itself cancels (*voids*) an open payout, even an approved one, if a chargeback,
+/// an overdraft or the event's cancellation leaves it uncovered. The money of a payout that ends unpaid returns to the
+/// event or the associate.
 ///
 /// A ``GatewayPayout`` is a different thing: the gateway moves its balance to the platform's bank, nobody approves that
 /// in Gala, and no event's balance changes.
@@ -28,7 +29,7 @@ public struct Payout: Record, Hashable {
     /// The fund to debit.
     public let purse: Fund
     public let money: Money
-    /// The destination account, as entered by the organizer.
+    /// The destination account, as entered by the requester.
     public internal(set) var bankAccount: String
     public let requester: UserID
     /// The time of the request.
@@ -59,11 +60,11 @@ public struct Payout: Record, Hashable {
         case approved = 2
         /// Sent to the bank.
         case paid = 3
-        /// Rejected by an administrator. The money returns to the event.
+        /// Rejected by an administrator.
         case rejected = 4
-        /// Cancelled by a user, or voided because it was no longer covered. The money returns to the event.
+        /// Cancelled by a user, or voided because it was no longer covered.
         case cancelled = 5
-        /// Refused by the bank. The money returns to the event.
+        /// Refused by the bank.
         case failed = 6
 
         /// The name used in the API.
@@ -71,7 +72,7 @@ public struct Payout: Record, Hashable {
 
         /// Whether the money is held.
         package var isOpen: Bool { self == .requested || self == .approved }
-        /// Whether the money has returned to the event.
+        /// Whether the payout has ended unpaid.
         var isUndone: Bool { !isOpen && self != .paid }
     }
 

@@ -73,7 +73,8 @@ extension Payouts {
             .filter(\.status.isOpen)
     }
 
-    /// Returns why an event's sales cannot be paid out at a time, or nil if they can.
+    /// Returns why an event's sales cannot be paid out at a time, or nil if they can. An event without dates is never
+    /// over, so it must be closed first.
     static func refusal(ofSalesOf event: Event, at now: Instant) -> DomainError? {
         guard event.status != .cancelled else {
             return DomainError(

@@ -3,8 +3,8 @@ import DomainCore
 import DomainEvents
 import KVStore
 
-/// Logs the steps of a payout in their transactions. `recordSensitive` can refuse a step, for example if the caller's
-/// login is not recent enough. `event` is nil if an associate is paid.
+/// Logs the steps of a payout in their transactions. `recordSensitive` can refuse a step, for example if the site has
+/// strict staff logins and the caller's login is not recent enough. `event` is nil if an associate is paid.
 extension Payouts {
     func recordRequest(of payout: Payout, _ event: Event?, in txn: Transaction) async throws {
         try await services.recordSensitive(

@@ -24,9 +24,9 @@ import KVStore
 /// else is posted in the commit that writes the transaction's entry. A run can therefore stop at any point, be
 /// repeated, and overlap with runs on other nodes. It never moves money at the gateway.
 ///
-/// Reconciliation is not a job. Nodes call ``runIfDue()``, and a commit lets one of them claim each ``interval``. An
-/// administrator starts an extra run with ``run()``. The ledger's *mode* says whether it holds test money or live
-/// money, and must match the gateway's.
+/// Reconciliation is not a job. Nodes call ``runIfDue()``, and a commit lets one of them claim each ``interval``. A
+/// callback about a gateway payout makes the next run due at once, and an administrator starts an extra run with
+/// ``run()``. The ledger's *mode* says whether it holds test money or live money, and must match the gateway's.
 package final class Reconciliation: Sendable {
     package static let interval = Duration.minutes(5)
     /// How long a comparison without differences stays valid. Until then, a scheduled run that finds no new transaction
@@ -116,7 +116,8 @@ package final class Reconciliation: Sendable {
         }
     }
 
-    /// Starts a run if one is due and no other node has claimed it.
+    /// Starts a run if one is due and no other node has claimed it. No run is due while the ledger's mode differs from
+    /// the gateway's, or before the first payment unless the cluster has lost data.
     ///
     /// - Returns: The report, or nil if there was no run.
     package func runIfDue() async throws -> ReconciliationReport? {

@@ -2,14 +2,14 @@ public import DomainCore
 
 /// The record of money that is returned to a payer. ``Refunds`` creates and advances it.
 ///
-///     paid by wallet or cash   succeeded at once
-///     paid by card             processing ──▶ succeeded, to the card
+///     to a wallet or in cash   succeeded at once
+///     to a card                processing ──▶ succeeded, to the card
 ///                                   └─────────────┴──▶ succeeded, to the wallet; or withheld
 ///
-/// A refund never fails. If the card rejects the money, even after the gateway has reported success, the ``target``
-/// becomes the payer's wallet. A guest cannot spend from a wallet, so an admin pays the guest by bank transfer
-/// (``GuestLiabilities``). If the gateway refuses because a chargeback or another refund has already returned the
-/// money, the refund is *withheld*; see ``Repayment``.
+/// A refund from the gateway's dashboard starts as succeeded. A refund never fails. If the card rejects the money, even
+/// after the gateway has reported success, the ``target`` becomes the payer's wallet. A guest cannot spend from a
+/// wallet, so an admin pays the guest by bank transfer (``GuestLiabilities``). If the gateway refuses because a
+/// chargeback or another refund has already returned the money, the refund is *withheld*; see ``Repayment``.
 ///
 /// The ``shares`` say which accounts fund the refund. They are debited in the first commit, and their transfers stay
 /// pending while the refund is processing. The refunds of a card payment never exceed its amount.

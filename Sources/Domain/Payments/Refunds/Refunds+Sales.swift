@@ -5,8 +5,9 @@ package import KVStore
 /// A purpose whose money goes to accounts that belong to no event, and which books the reversals itself. The orders of
 /// associates' services are such a purpose, and tickets are not.
 ///
-/// The seller's share of a payment is the unrefunded amount. The seller's accounts may go below zero, so a reversal
-/// cannot fail for lack of funds.
+/// The seller's share of a payment is the unrefunded amount. The seller's accounts may go below zero, so a chargeback
+/// or a refund made at the gateway never fails for lack of funds. The capability may still refuse a refund that a user
+/// requests.
 package protocol SellerPurpose: PaymentPurpose {
     /// Records a refund that was made at the gateway.
     ///

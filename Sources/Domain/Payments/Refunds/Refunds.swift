@@ -23,7 +23,8 @@ public import KVStore
 ///
 /// The request waits a few seconds for the gateway's decision, and then ``RefundJob`` takes over. ``Withdrawal`` finds
 /// the money in the events' accounts before commit 1. An event that lacks the money refuses the refund, unless the
-/// payer has a right to it or only the event's fees are missing. The event then goes into debt.
+/// payer has a right to it (``RefundOrder/isOwed``) or only the event's fees are missing. In those two cases, the event
+/// goes into debt.
 ///
 /// A refund that staff make in the gateway's dashboard is an ``ExternalRefund``. A callback or ``Reconciliation`` books
 /// it afterwards.

@@ -93,7 +93,7 @@ package final class LedgerIdentity: Sendable {
         return try await store(gatewayMode).mode
     }
 
-    /// Returns whether a top-up or a card payment was ever begun.
+    /// Returns whether `gateway-clearing` has a posted or pending transfer. A declined payment leaves neither.
     package func hasReceivedMoney() async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         for home in try await snapshot.homesInUse() {

@@ -6,7 +6,7 @@ public struct TopUp: Record, Hashable {
     /// The owner of the wallet.
     public let user: UserID
     public let money: Money
-    /// The gateway's token for the card or account, or `checkout` if the payer uses the gateway's hosted page.
+    /// The gateway's token for the card or account, or `checkout` or `rebuilt` as in ``Payment/source``.
     public let source: String
     /// The creation time.
     public let begun: Instant

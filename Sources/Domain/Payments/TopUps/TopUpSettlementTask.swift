@@ -14,7 +14,7 @@ package struct TopUpSettlementTask: MaintenanceTask {
         var oldest: TransferID?
     }
 
-    /// The maximum number of steps per round. A step covers 100 top-ups.
+    /// The maximum number of steps per round. A step examines up to 100 pending transfers.
     private static let maxSteps = 10
     /// The number of incremental scans between full ones: about six hours.
     private static let fullScanInterval = 4_320
