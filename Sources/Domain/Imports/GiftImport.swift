@@ -5,14 +5,16 @@ import KVStore
 
 /// One uploaded file, and the progress of importing it. ``GiftImports`` describes the steps.
 ///
-/// The gifts go to one event (a *cause*), except in rows whose fund staff have assigned to another event.
+/// The gifts go to one event (a *cause*), unless staff choose another for a fund or for a statement's line. A row that
+/// pays an invoice or a promise goes to the event of that invoice or promise.
 ///
 ///     uploading ─▶ preview ─▶ running ─▶ done ─▶ undoing ─▶ undone
 ///         └───────────┴─▶ deleted after a day
 ///
 /// Staff's requests confirm a `preview` and undo an import that is `done`. ``ImportJob`` ends `running` and `undoing`,
-/// and ``ImportExpiry`` deletes an unconfirmed import. A confirmed import skips `running` if its file is a duplicate or
-/// has no usable row. This record remains after the file has been deleted.
+/// although the request that confirms a reconciled statement usually finishes it first. ``ImportExpiry`` deletes an
+/// unconfirmed import. A confirmed import skips `running` if its file is a duplicate or has no usable row. This record
+/// remains after the file has been deleted.
 package struct GiftImport: Record, Hashable {
     /// The raw values are persisted.
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -46,7 +48,7 @@ package struct GiftImport: Record, Hashable {
     /// The next row to book.
     var position = CSVRows.Position()
     /// The number of gifts that this import has booked and not undone, and their sum after refunds, in minor units.
-    /// Later corrections of the gifts do not change these figures.
+    /// Later corrections of the gifts do not change these figures, but deciding or reopening a reconciled line does.
     package internal(set) var booked = 0
     package internal(set) var bookedSum: Int64 = 0
     /// The number of rows that booked nothing because they were already imported, decided or recorded.
@@ -64,8 +66,9 @@ package struct GiftImport: Record, Hashable {
     var undoesInAllCauses = false
     /// The time of the confirmation. Only a planned import stores it.
     var confirmedAt: Instant?
-    /// The user in whose name payments are booked or reversed: who confirmed or undid the import. Nil if the import
-    /// makes no decisions. This member and those below need ``FeatureLevel/lineDecisions``.
+    /// The user in whose name payments are booked or reversed: who confirmed or undid the import, or is deciding one of
+    /// its lines. Nil if the import makes no decisions. This member and those below need
+    /// ``FeatureLevel/lineDecisions``.
     var actor: UserID?
     /// Whether any of its lines has a ``LineDecision``.
     package internal(set) var hasDecisions = false

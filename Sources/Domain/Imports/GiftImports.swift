@@ -14,8 +14,8 @@ package import KVStore
 ///   ``ImportComparison`` compares the rows with the books and stores its findings as an ``ImportPlan``.
 /// - **Booking.** Confirming schedules an ``ImportJob``. The job has ``BatchPlanner`` plan one ``ImportBatch`` at a
 ///   time, and commits the batch together with the import's position in the file. The last commit deletes the file.
-/// - **Undo.** The same job reverses the import's changes to earlier records (``ImportChange``), and then deletes the
-///   import's gifts and decisions. Money that something else relies on stays, and is listed as ``KeptMoney``.
+/// - **Undo.** The same job reverses a planned import's changes to earlier records (``ImportChange``), and then deletes
+///   the import's gifts and decisions. Money that something else relies on stays, and is listed as ``KeptMoney``.
 ///
 /// These rules hold:
 ///
@@ -35,7 +35,7 @@ package struct GiftImports: Sendable {
 
     var handlers: [JobHandler] { [ImportExpiry.handler, bookingHandler] }
 
-    /// Stores a file and reads it for the preview. It books nothing.
+    /// Stores a file and reads it for the preview. It books nothing. The event may be closed, but not cancelled.
     ///
     /// - Parameters:
     ///   - key: Its fingerprint is replaced by that of the file and the event.
@@ -262,7 +262,7 @@ package struct GiftImports: Sendable {
         return renewed.version
     }
 
-    /// Returns the largest offline total among the import's causes, which must still accept gifts.
+    /// Returns the largest offline total among the import's causes. Throws `event-closed` if one is cancelled.
     private func largestTotal(of upload: GiftImport, _ txn: Transaction) async throws -> Int64 {
         var largest: Int64 = 0
         for event in upload.causes {

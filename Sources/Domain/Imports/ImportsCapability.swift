@@ -10,8 +10,9 @@ import DomainDonors
 ///   describes the steps.
 /// - In a *reconciled* bank statement, staff decide what each line is. ``StatementRow`` describes the reconciliation.
 ///
-/// A line may be money that is already recorded or expected. ``MoneyMatcher`` finds that money, and a ``LineDecision``
-/// stores what staff decided, so that the same line in a later file is not booked again.
+/// A line may be money that is already recorded or expected. ``MoneyMatcher`` finds that money for a list of gifts, and
+/// ``BankBook`` for a reconciled statement. A ``LineDecision`` stores what staff decided, so that the same line in a
+/// later file is not booked again.
 ///
 /// Gifts and donor records belong to `DonorsCapability`, and an import writes them through `DonorBook`. Invoices,
 /// deposits and promises belong to higher capabilities, which take part as a ``MoneyProvider``, a ``BankAccountKeeper``

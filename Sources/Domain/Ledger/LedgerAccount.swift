@@ -4,7 +4,8 @@ public import DomainCore
 /// so that of an asset or an expense is normally negative.
 ///
 /// Users and events have their own accounts. A platform account would be a hot spot, so each is sharded into 64
-/// accounts, one per ``Home``, and its balance is their sum. A transfer uses the shard in the home of its own record.
+/// accounts, one per ``Home``, and its balance is their sum. A split home adds a shard for each slice in use. The
+/// caller that creates a transfer chooses the shard.
 public enum LedgerAccount: Hashable, Sendable {
     /// A user's spendable funds. A liability, below zero only if the user has a debt.
     case wallet(UserID)
@@ -25,7 +26,7 @@ public enum LedgerAccount: Hashable, Sendable {
         case suspense = 0x41
         /// Funds that gateways have collected but not yet paid out. An asset.
         case gatewayClearing = 0x42
-        /// Money at the bank. An asset.
+        /// Money at the platform's bank. An asset.
         case bank = 0x43
         /// The platform's earnings. Income.
         case commission = 0x44
@@ -33,7 +34,7 @@ public enum LedgerAccount: Hashable, Sendable {
         case gatewayFees = 0x45
         /// The cost of discounts. An expense.
         case promo = 0x46
-        /// The cost of lost disputes. An expense.
+        /// The cost of lost disputes and of debts that are written off. An expense.
         case disputeLoss = 0x47
 
         /// The name used in the journal, such as `gateway-clearing`.

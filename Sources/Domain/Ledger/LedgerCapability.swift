@@ -1,6 +1,7 @@
 package import DomainCore
 
-/// The double-entry ledger, which holds every balance of the site, and the queries for users' wallets.
+/// The double-entry ledger of the money that passes through the site, and the queries for users' wallets. Offline gifts
+/// and offline ticket sales are not in the ledger.
 ///
 /// - A ``LedgerAccount`` belongs to a user, an event or the platform, and has one balance for each currency. A *wallet*
 ///   is a user's account, and a *cause* is the account of an event's donations.

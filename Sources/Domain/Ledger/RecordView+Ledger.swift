@@ -8,7 +8,8 @@ extension RecordView {
         try await count(at: LedgerKeys.balance(of: account, currency))
     }
 
-    /// Returns the balances of an account other than a cause, sorted by currency. A negative amount is a debt.
+    /// Returns the balances of an account other than a cause, sorted by currency. In a wallet, a negative amount is a
+    /// debt.
     package func balances(of account: LedgerAccount) async throws(TransactionError) -> [Money] {
         var balances: [Money] = []
         for item in try await allEntries(under: LedgerKeys.balances(of: account)).collect() {

@@ -15,7 +15,8 @@ public struct Transfer: Record, Hashable {
     public let money: Money
     public let kind: Kind
     public internal(set) var state: State
-    /// The id of the operation that caused the transfer, such as a donation or top-up.
+    /// The id of the operation that caused the transfer, such as a donation or top-up. It is 0 if there is none, as for
+    /// a payout by the gateway.
     public let reference: UInt64
     /// Whether the donor's identity is hidden from everyone else.
     public let isAnonymous: Bool
@@ -23,8 +24,8 @@ public struct Transfer: Record, Hashable {
     public internal(set) var begun: Instant?
     /// The id of the transfer's entries, if it differs from the transfer's id.
     private var settledAs: EntryID?
-    /// The user who has paid, such as a donor or a ticket buyer, if the debit account is not their wallet. A refund
-    /// names the user who gets the money back.
+    /// The user who has paid by card for a donation or for tickets. A refund that begins as a pending transfer names
+    /// the user who gets the money back.
     package var giver: UserID?
     /// The home of the cause's side, or nil for the event's own home.
     package let causeHome: Home?
@@ -43,17 +44,19 @@ public struct Transfer: Record, Hashable {
         /// gateway-fees → gateway-clearing, and then cause or event-sales → gateway-fees if an event bears the fee. A
         /// refunded fee goes the other way.
         case gatewayFee = 16
-        /// Back to the source: gateway-clearing or a wallet.
+        /// Back to the payer: to gateway-clearing or a wallet, or to bank if an admin has repaid a guest.
         case refund = 17
-        /// gateway-clearing → suspense: money that matches nothing or arrived too late.
+        /// gateway-clearing → suspense: money that matches nothing or arrived too late. A loss that matches nothing,
+        /// and a correction, go the other way.
         case unmatched = 18
         /// cause, event-sales or associate → bank. The gateway's payouts have this kind too, with ``Label/settlement``.
         case payout = 19
         /// wallet → event-sales. Also any transfer that pays for an order or repays an associate's debt.
         case ticketSale = 20
         /// The recipient or dispute-loss → gateway-clearing: a chargeback by the payer's bank.
+        /// ``Label/writeOffReversal`` has this kind too.
         case dispute = 24
-        /// The reversal of a chargeback.
+        /// The reversal of a chargeback. ``Label/writeOff`` and ``Label/repayment`` have this kind too.
         case disputeWon = 25
 
         /// The name used in the API.
@@ -116,7 +119,7 @@ public struct Transfer: Record, Hashable {
         self.causeHome = causeHome
     }
 
-    /// The paying user, if there is one.
+    /// The owner of the debited wallet, or else ``giver``. Nil for a top-up, and for an order that is paid by card.
     public var payer: UserID? { if case .wallet(let user) = debit { user } else { giver } }
 
     /// The home in which the transfer is stored, if it differs from the home in its id. A donation is stored with the

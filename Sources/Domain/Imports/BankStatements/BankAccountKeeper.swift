@@ -3,7 +3,8 @@ package import DomainDonors
 package import DomainTickets
 package import KVStore
 
-/// The capability that keeps the account `bank`, and records the deposits, bounces, refunds and Gift Aid of lines.
+/// The capability that keeps the account `bank` in an organization's books, and records the deposits, bounces, refunds
+/// and Gift Aid of lines.
 package protocol BankAccountKeeper: MoneyProvider {
     /// Returns the money that may match a bank's lines, in addition to ``MoneyProvider/money(matching:in:)``.
     ///

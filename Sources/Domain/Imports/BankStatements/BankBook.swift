@@ -42,7 +42,8 @@ package struct BankEntry: Sendable {
     }
 }
 
-/// The movements of the account `bank` around some days, less what decided lines have explained.
+/// The movements of the account `bank` in an organization's books around some days, less what decided lines have
+/// explained.
 ///
 /// The book is derived from the payments and the decisions each time, so a correction of either shows at once.
 struct BankBook {

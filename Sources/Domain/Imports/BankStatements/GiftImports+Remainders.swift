@@ -3,7 +3,8 @@ package import DomainCore
 import DomainDonors
 import KVStore
 
-/// The differences between the statements and the books, each list oldest first.
+/// The differences between the statements and the books. Lines and movements are listed oldest first, and gaps and
+/// unreadable statements by currency and account.
 package struct BankRemainders: Sendable {
     /// The undecided lines.
     package fileprivate(set) var lines: [LineDecision] = []

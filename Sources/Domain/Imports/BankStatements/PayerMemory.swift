@@ -6,8 +6,9 @@ import KVStore
 /// The decisions that staff have asked to remember, each for one payer, purpose and amount.
 ///
 /// A memory is stored in a line: it is the latest line with the payer's digest for which staff have ticked a box. No
-/// other decision changes the memory, not even a new decision about that line. Below ``FeatureLevel/bankProof`` the
-/// digest has no amount, so such a memory applies only to the amount of its own line.
+/// other decision changes the memory, not even a new decision about that line. Below ``FeatureLevel/bankProof``,
+/// changing that line's decision ends the memory. The digest then also lacks the amount, so such a memory applies only
+/// to the amount of its own line.
 struct PayerMemory {
     private let key: LineKey?
 

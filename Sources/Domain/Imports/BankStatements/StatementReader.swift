@@ -1,8 +1,8 @@
 import DomainCore
 import DomainDonors
 
-/// Reads the rows of a bank statement. Unlike ``RowClassifier``, it does not judge what the money is. Each readable
-/// line gets the outcome `gift`, even if its money went out.
+/// Reads the rows of a reconciled bank statement. Unlike ``RowClassifier``, it does not judge what the money is. Each
+/// readable line gets the outcome `gift`, even if its money went out.
 struct StatementReader {
     private static let maxTextScalars = 500
     /// `Unpaid` and `Returned` are missing on purpose: such a line has moved money.

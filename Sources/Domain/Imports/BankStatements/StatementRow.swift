@@ -48,7 +48,8 @@ extension DonorChoice {
 ///
 /// Bank reconciliation ties each line that the bank reports to the money in the books. Its nouns are:
 ///
-/// - A *statement* is a ``GiftImport`` of a bank's file. Confirming a statement stores its new lines and books nothing.
+/// - A *statement* is a ``GiftImport`` of a bank's file. Confirming it on the pages stores its new lines and books
+///   nothing. A statement that is confirmed through the API is normally booked like a list of gifts.
 /// - A *line* is one movement in a statement. Its ``LineID`` stays the same in overlapping statements.
 /// - A *decision* (``LineDecision``) is the stored record of a line. Staff submit a ``LineAnswer``, which divides the
 ///   line into ``LinePart`` values: recorded money, a payment, a deposit, a bounce, a refund, a gift or an ignored sum.

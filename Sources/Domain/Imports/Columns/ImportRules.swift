@@ -13,7 +13,8 @@ package struct ImportRules: Record, Hashable {
     package static let maxExcludedLines = 2_000
 
     var filters: [ImportFilter] = []
-    /// Whether to include the rows with a value, by ``ImportValue/id``. Only answers and changed defaults are stored.
+    /// Whether to include the rows with a value, by ``ImportFilter/Value/id``. Only answers and changed defaults are
+    /// stored.
     var choices: [UInt64: Bool] = [:]
     /// The lines that staff have unticked, or that an earlier decision has left out.
     package internal(set) var excludedLines: Set<Int> = []

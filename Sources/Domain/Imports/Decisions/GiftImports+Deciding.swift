@@ -188,7 +188,7 @@ extension GiftImports {
     }
 
     /// Plans the removal of what a decision booked. Receipts, claims and promises adjust to the removal. A refund,
-    /// bounce, deposit or other line that relies on the same money prevents it.
+    /// bounce, deposit or other line that relies on the same money prevents it. So does a corrected or voided sale.
     private func planRemoval(
         of decision: LineDecision,
         _ batch: inout ImportBatch,

@@ -21,7 +21,7 @@ extension GiftImports {
 
     /// Returns a page of an import's decisions, in the file's order.
     ///
-    /// - Parameter search: The text to find in the bank's description or the amount.
+    /// - Parameter search: The text to find in the amount, or in the bank's description if the line still has one.
     package func decisions(
         of id: GiftImportID,
         matching search: TextSearch = TextSearch(""),

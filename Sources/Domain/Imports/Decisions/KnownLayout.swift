@@ -2,8 +2,8 @@ import DomainCore
 import DomainDonors
 
 /// What staff have answered about files with the same header row. For a file that is not from a bank, the record stores
-/// only that fact. Confirming an import stores the record, and the organization's next upload with those headers starts
-/// from it.
+/// only that fact. Confirming an import stores the record if staff have said whether the file is from their bank, and
+/// the organization's next upload with those headers starts from it.
 struct KnownLayout: Record {
     static let table = TableDeclaration(
         .importIndexes,

@@ -7,8 +7,8 @@ extension FeatureLevel {
     package static let lineDecisions: FeatureLevel = 6
 }
 
-/// The stored decision about what a line of a file means for the books. The same line in any later file gets the same
-/// decision.
+/// The stored decision about what a line of a file means for the books. The same line in a later file gets the same
+/// decision, unless staff tick an ignored line again or an undo has deleted the decision's gift.
 ///
 /// A decision is found without any donor record, so it survives a renaming, a bounce and an erasure. Outside bank
 /// statements, a line that became a gift needs no decision, because ``ImportedRow`` counts the line.
@@ -16,11 +16,11 @@ package struct LineDecision: Record, Hashable {
     /// The raw values are persisted.
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         case gift = 1
-        /// The line paid an invoice or a promise.
+        /// The line paid an invoice, a promise or a Gift Aid claim.
         case payment
-        /// The money was already in the books.
+        /// The money was already in the books, or a reconciled line has recorded a deposit, a bounce or a refund.
         case recorded
-        /// The line does not concern donors or guests.
+        /// Staff have left the line out, for example because it is an expense or repeats another line.
         case ignored
         /// Outgoing money that refunds a gift of the same file.
         case refund

@@ -5,7 +5,8 @@ import DomainDonors
 struct MoneyMatch {
     /// What else the line and the money have in common, the strongest first.
     enum Basis: Comparable {
-        /// A gateway's id, and an answer that was stored without a ``LineDecision``. Neither needs a question.
+        /// `id` is a gateway's id, or any equal id on the same day in a file with assigned funds. `alias` is an answer
+        /// that was stored without a ``LineDecision``. Neither needs a question.
         case id, alias
         case reference, name
         /// The money is a deposit and the line is not from a known donor, or the money is the payer's own bounced gift.

@@ -17,8 +17,8 @@ final class MoneyMatcher {
         case any
     }
 
-    /// The most days between a line and its match. A transfer takes days, but the limit is less than a week, so that a
-    /// weekly gift does not match the previous one.
+    /// The most days between a line and its match, apart from the exceptions in ``MoneyCatalog``. A transfer takes
+    /// days, but the limit is less than a week, so that a weekly gift does not match the previous one.
     static let maxDays = 5
     /// The most offline gifts that are scanned for one file.
     private static let maxScannedGifts = (statement: 20_000, other: 2_000)

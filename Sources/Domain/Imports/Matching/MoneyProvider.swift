@@ -5,7 +5,7 @@ package import KVStore
 
 /// A capability that records or expects money which may match an imported line, or that depends on imported gifts.
 package protocol MoneyProvider: Capability {
-    /// Returns at most ``MoneyQuery/limit`` items of each kind, preferring the latest.
+    /// Returns the recorded and expected money. It reads at most ``MoneyQuery/limit`` records from each of its lists.
     static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem]
 
     /// Returns the gifts and the donors of gifts that an undo must keep.
@@ -47,7 +47,7 @@ package struct MoneyQuery: Sendable {
     package static let limit = 2_000
 
     package let organization: OrganizationID
-    /// The organization's events, newest first.
+    /// The organization's newest events, at most ``limit``, newest first.
     package let events: [EventID]
     /// Money that was received earlier can be omitted.
     package let since: CalendarDate

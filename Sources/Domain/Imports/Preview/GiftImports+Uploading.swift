@@ -70,7 +70,7 @@ extension GiftImports {
                     }
                 }
                 // The storage stays charged after the file is deleted, to cover the booked gifts, until the import is
-                // undone.
+                // undone. It is released earlier if the import books nothing, and stays if the undo keeps money.
                 try await context.notifications.quotas.charge(upload.size, at: upload.key, to: user, in: txn)
                 if let old {
                     txn.check(upload.key.bytes, .exists)

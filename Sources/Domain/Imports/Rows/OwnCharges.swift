@@ -4,8 +4,9 @@ import DomainDonors
 import DomainPayments
 import KVStore
 
-/// Recognizes the rows of a Stripe export that are charges of this site. Those are in the books already, so an import
-/// never books them.
+/// Recognizes the rows of a Stripe export that are charges of this site. Those are in the books already, so the import
+/// leaves them out. Only a planned import makes this check, and a charge without a `pi_` id is recognized only once the
+/// gateway's reconciliation has seen it.
 ///
 /// It does not say which gift a charge is. The row has the payer's name, so that would reveal an anonymous donor.
 struct OwnCharges {

@@ -7,9 +7,9 @@ import KVStore
 /// Plans the undo of an import. The undo reverses the import's changes to other records, last first, and then deletes
 /// the import's gifts and decisions. ``ImportJob`` commits one planned batch at a time.
 ///
-/// A record that has ``ImportDependents`` stays. A gift that another import also contains passes to that import. A
-/// change to an earlier gift cannot stay in this way, so `checkReversible` refuses the whole undo before it starts if
-/// such a change can no longer be reversed.
+/// From ``FeatureLevel/lineDecisions`` on, a gift that something relies on stays: see ``ImportDependents``. A gift that
+/// another import also contains passes to that import. A change to an earlier gift cannot stay in this way, so
+/// `checkReversible` refuses the whole undo before it starts if such a change can no longer be reversed.
 extension GiftImports {
     /// The usual number of operations that delete a gift, its contact and their index entries.
     private static let operationsPerRemoval = 25

@@ -4,7 +4,8 @@ import DomainDonors
 /// What one row has changed in the records of earlier imports, or what one batch has changed in known donors. An undo
 /// reverses these changes, last first.
 ///
-/// A gift that the import adds needs no change record, because the gift names its import.
+/// A gift that the import adds needs no change record, because the gift names its import. An import that is not planned
+/// stores no such records, so its changes outlast its undo.
 struct ImportChange: Record, Hashable {
     /// A change to an ``ImportedRow``. The count is stored as a difference, because later imports also change it.
     struct Row: Record, Hashable {

@@ -1,7 +1,8 @@
 package import DomainCore
 import DomainDonors
 
-/// A gift or a payment for tickets that undoing its import has left in the books.
+/// Money that undoing its import has left in the books: a gift, a payment for tickets, or a line's deposit, bounce,
+/// refund or Gift Aid payment.
 package struct KeptMoney: Record, Hashable {
     /// What relies on the money. The raw values are persisted.
     package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
@@ -9,7 +10,7 @@ package struct KeptMoney: Record, Hashable {
         case deposit
         /// A receipt or statement that the donor has, or a Gift Aid claim.
         case document
-        /// A refund, bounce or correction that staff have recorded.
+        /// Staff have since refunded, bounced, voided or corrected the money, or excluded the gift from Gift Aid.
         case staff
         case promise
 
@@ -19,7 +20,7 @@ package struct KeptMoney: Record, Hashable {
     package static let maxListed = 100
 
     package let id: MoneyReference
-    /// In minor units of the import's currency.
+    /// In minor units of the import's currency. Negative for a bounce or a refund.
     package let amount: Int64
     package let date: CalendarDate
     package let reason: Reason

@@ -2,7 +2,8 @@ import DomainCore
 
 /// A date as a spreadsheet saves it: `2026-12-31`, `31.12.2026`, `12/31/26`, `31 Dec 2026` or `20261231`.
 ///
-/// A weekday before it and a time after it are ignored: the day is taken as it is written.
+/// A weekday before it and a time after it are ignored. ``ImportRowReader`` reads the time separately, and may then
+/// convert the day to the organization's time zone.
 package struct ImportDate {
     /// The raw values are persisted.
     package enum Order: UInt64, Hashable, Sendable, CaseIterable {
