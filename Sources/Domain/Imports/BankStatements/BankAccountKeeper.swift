@@ -3,8 +3,9 @@ package import DomainDonors
 package import DomainTickets
 package import KVStore
 
-/// The capability that keeps the account `bank` in an organization's books, and records the deposits, bounces, refunds
-/// and Gift Aid of lines.
+/// The capability that keeps the account `bank`, and records the deposits, bounces, refunds and Gift Aid of lines.
+///
+/// That account is in an organization's own books, and is not the platform's account in the ledger.
 package protocol BankAccountKeeper: MoneyProvider {
     /// Returns the money that may match a bank's lines, in addition to ``MoneyProvider/money(matching:in:)``.
     ///
