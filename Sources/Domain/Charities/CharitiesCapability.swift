@@ -80,7 +80,8 @@ package enum CharitiesCapability: NotificationProvider {
 }
 
 extension RequestSubject.Kind {
-    /// A change to an organization's team or mailings. A personal organization has no record.
+    /// A change to an organization's team, mailings, receipts, deposits or Gift Aid. A personal organization has no
+    /// record.
     static let organizationChange = RequestSubject.Kind(137, isPreexisting: true)
 }
 

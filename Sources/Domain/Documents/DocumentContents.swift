@@ -18,7 +18,7 @@ package import KVStore
 /// - ``Admission`` is one ticket with its code.
 ///
 /// A user may print the donations that they may view, and the tickets that they hold. Organizers can view their event's
-/// tickets, but cannot print them here.
+/// tickets, but can print only those that their organization keeps for guests without an email address.
 public struct DocumentContents: Sendable {
     let services: Services
     private let donations: Donations
@@ -49,7 +49,7 @@ public struct DocumentContents: Sendable {
         public let made: Instant
         /// The donor's name, or nil for an operator account.
         public let donor: String?
-        /// The donor's language.
+        /// The donor's language or, once the donor is erased, the reader's.
         public let language: Language
         /// The amount returned to the donor through refunds and chargebacks, in minor units. It includes returns in
         /// progress.
@@ -136,14 +136,14 @@ public struct DocumentContents: Sendable {
         public let type: String
         /// The name on the ticket or else the holder's, or nil if there is none.
         public let holder: String?
-        /// The holder's language.
+        /// The language of the user who prints the ticket.
         public let language: Language
         package let letterhead: Letterhead
         /// The ticket's own price, or its share of an order that is unpaid or was paid offline.
         package let price: Money
     }
 
-    /// Returns the content of a ticket for its holder.
+    /// Returns the content of a ticket for its holder or, if the organization keeps the ticket, for an organizer.
     ///
     /// - Throws: ``DomainError`` `not-found`, also for another user's ticket, or ``TransactionError``.
     public func ticket(_ id: TicketID, for user: UserID) async throws -> Admission {

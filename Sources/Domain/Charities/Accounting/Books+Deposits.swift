@@ -35,7 +35,8 @@ extension Books {
         return Page(items: gifts, places: found.places, next: found.next)
     }
 
-    /// Returns the cheques and cash among the last offline gifts before the first day of the books.
+    /// Returns the cheques and cash among the last 200 offline gifts before the first day of the books, if they were at
+    /// most 366 days old on that day.
     package func depositableHistory() async throws -> [ReceivedGift] {
         let snapshot = try await snapshot()
         guard let firstDay = try await snapshot.firstDayOfBooks(of: organization) else { return [] }

@@ -14,7 +14,8 @@ package import KVStore
 /// - A ``Deposit`` groups the cheques and cash that were paid in together, and moves them from `undeposited` to `bank`.
 ///   A payment is in at most one deposit that is not cancelled.
 /// - A ``ClosedMonth``, or *closing*, fixes all days up to the end of a month. It cannot be undone.
-/// - Offline gifts before the books' *first day* are *history*. Donors' records show them, but the books do not.
+/// - Offline gifts before the books' *first day* are *history*, unless they are in a deposit. Donors' records show
+///   them, but the books have only their refunds and bounces from that day on.
 ///
 /// The days of the books therefore fall into three parts:
 ///

@@ -109,7 +109,8 @@ extension GiftAid {
 
     /// Cancels a declaration and all other declarations of its donor. Idempotent.
     ///
-    /// - Parameter day: The first day without Gift Aid; today if nil.
+    /// - Parameter day: The first day without Gift Aid; today if nil. If it is at most 30 days after the written
+    ///   confirmation of an oral declaration, that declaration is undone from its start.
     package func cancel(_ id: GiftAidDeclarationID, from day: CalendarDate?) async throws -> GiftAidDeclaration {
         try await change(id, .declarationCancelled) { old, txn in
             try await txn.cancel(old, from: day, by: .staff, services.database.snapshot())

@@ -19,7 +19,7 @@ package struct GiftAidClaim: Hashable, Sendable {
     /// Box 1 of HMRC's schedule. Nil only in a preview without gifts.
     package let earliestDate: CalendarDate?
     package let amount: Int64
-    /// The sum of the gifts of earlier claims that no longer qualify.
+    /// The sum of the adjustments: amounts of gifts that earlier claims included, and that no longer qualify.
     package let adjusted: Int64
     /// Whether gifts or adjustments were left for the next claim.
     package let hasMore: Bool

@@ -34,12 +34,14 @@ struct GiftAidCoverage {
     /// Returns a declaration, or nil if it is void.
     subscript(id: GiftAidDeclarationID) -> GiftAidDeclaration? { byID[id] }
 
-    /// Returns whether a gift has a declaration of its own giver. Exclusions are not considered.
+    /// Returns whether a gift has a declaration of its own giver, or of a merged record with another last name.
+    /// Exclusions are not considered.
     func covers(_ gift: ReceivedGift, from donor: Donor?) -> Bool {
         declarations(covering: gift, on: gift.date, from: donor).contains { $0.giver(of: gift, from: donor) != .other }
     }
 
-    /// Returns the declarations that cover a gift, including those of other people who were merged with the giver.
+    /// Returns the declarations that cover a gift, including those of other people who were merged with the giver. None
+    /// covers a company's gift, a gift with something in return, or one that staff have marked as not deductible.
     ///
     /// The best comes first: the declaration that was made with the gift, then those of the giver's own record, and
     /// among equals the latest.

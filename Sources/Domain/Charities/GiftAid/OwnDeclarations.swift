@@ -21,7 +21,8 @@ package struct OwnDeclarations: Sendable {
         return try await snapshot.page(GiftAidDeclaration.byUser, under: lists, request).map(\.record)
     }
 
-    /// Ends Gift Aid for the declaration's charity from today. Idempotent.
+    /// Cancels a declaration from today, with its donor's other declarations to that charity. If an account's
+    /// declaration is unverified, only that account's others are cancelled. Idempotent.
     package func cancel(_ id: GiftAidDeclarationID) async throws -> GiftAidDeclaration {
         try await database.transact { txn in
             let snapshot = try await database.snapshot()

@@ -40,7 +40,8 @@ package struct SaleInvoice: Record, Hashable {
     /// The deadline of a staff order that was unpaid when the invoice was issued.
     package let payBy: Instant?
     package let replaces: UInt64?
-    /// The date of supply, which is the day of the event. It and ``note`` are nil below feature level 6.
+    /// The date of supply, which is the day on which the event starts or, for an event without a date, the day of the
+    /// sale's first invoice. It and ``note`` are nil below feature level 6.
     package let suppliedOn: CalendarDate?
     package let note: String?
     package internal(set) var cancelledAt: Instant?

@@ -13,7 +13,8 @@ package enum PaymentChange: Sendable {
 
     // The routes of gifts and of sales have these shorthands.
 
-    /// Records a bounce today if the payment is deposited, and otherwise removes the payment.
+    /// Records a bounce today if the payment is deposited. Otherwise it removes the payment or, if staff have recorded
+    /// a refund, records a bounce on the day of its arrival, so that the refund stays in the books.
     case void
     /// Refunds the whole remainder from the bank account.
     case refundRest(on: CalendarDate)

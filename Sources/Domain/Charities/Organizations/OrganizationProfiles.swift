@@ -36,7 +36,8 @@ package struct OrganizationProfiles: Sendable {
         return Details(identity: identity, texts: texts ?? OrganizationTexts())
     }
 
-    /// Throws `not-found` if the organization is suspended, except for its members and admins.
+    /// Throws `not-found` if the organization is hidden, or all of its managers and owners are blocked. Its members and
+    /// admins still see it.
     ///
     /// - Parameter actor: Nil for a visitor who has not signed in.
     package func requireVisible(_ id: OrganizationID, to actor: Actor?) async throws {
@@ -195,8 +196,8 @@ package struct OrganizationProfiles: Sendable {
         return try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record
     }
 
-    /// Saves or removes the bank account. All owners are notified of a new account, because it redirects the
-    /// organization's money.
+    /// Saves or removes the bank account. All owners are notified of a new account, because payout requests default to
+    /// it.
     package func setBankAccount(_ account: String?, of id: OrganizationID, _ actor: Actor) async throws {
         var faults = ValidationErrorCollector()
         if let account { faults.check("/bankAccount", account, characters: 1...100) }

@@ -4,7 +4,8 @@ import KVStore
 
 extension Services {
     /// Requires a role in an organization, and returns the caller's. An admin counts as an owner. Callers that give
-    /// admins no access pass an actor without roles. A user is the owner of their personal organization.
+    /// admins no access pass an actor without roles. A user is the owner of their personal organization. A member's
+    /// role is their ``EffectiveRole``, which a block or a missing second factor can withhold.
     ///
     /// - Throws: `not-found`, also for another user's personal organization; `forbidden`.
     @discardableResult

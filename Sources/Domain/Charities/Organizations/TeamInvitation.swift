@@ -11,8 +11,8 @@ package struct TeamInvitationID: Identifier {
 
 /// An offer to join an organization. It is deleted when it is accepted, is withdrawn or expires.
 ///
-/// Any account can accept it with the token, because people often sign up with a different address from the one that
-/// their colleagues know.
+/// Any registered user can accept it with the token, because people often sign up with a different address from the one
+/// that their colleagues know.
 package struct TeamInvitation: Record, Hashable {
     package let id: TeamInvitationID
     package let organization: OrganizationID
@@ -20,7 +20,8 @@ package struct TeamInvitation: Record, Hashable {
     package let role: OrganizationRole
     package let inviter: UserID
     package let expiresAt: Instant
-    /// Whether the inviter acted as an admin. If so, the invitation is valid while the inviter is an admin or an owner.
+    /// Whether the inviter acted as an admin. If so, the invitation is valid while the inviter is an admin or an owner,
+    /// and otherwise only while the inviter is an owner.
     let isByAdmin: Bool
     /// 16 random bytes.
     private let secret: [UInt8]

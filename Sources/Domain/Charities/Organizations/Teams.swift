@@ -20,7 +20,8 @@ package struct Teams: Sendable {
 
     package struct Member: Sendable {
         package let membership: Membership
-        /// Nil until the member has accepted. Otherwise anyone could add a user id to a team to learn the user's name.
+        /// Nil until the member has accepted. An owner could otherwise learn any user's name by adding their id to the
+        /// team.
         package let name: String?
     }
 
@@ -122,7 +123,7 @@ package struct Teams: Sendable {
         return try await valid(token, at: snapshot.timestamp.instant, operators, snapshot)
     }
 
-    /// Makes the caller a member, and ends the invitation.
+    /// Gives the caller the invitation's role, and ends the invitation. A member keeps a higher role.
     ///
     /// - Throws: `invitation-ended`, `too-many-members`, `forbidden` for an operator account or a guest, or a store
     ///   error.

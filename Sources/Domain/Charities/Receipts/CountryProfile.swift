@@ -14,7 +14,7 @@ package struct CountryProfile: Sendable, CaseIterable {
     /// Whether a company can get a tax receipt.
     package var coversCompanies = true
     package var needsSignature = false
-    /// Whether a gift by post counts from the day on which it was posted.
+    /// Whether forms ask for the day on which a gift was posted. A recorded postmark dates the receipt in any country.
     package var countsPostmark = false
     /// Whether an invoice without VAT must give the reason.
     package var needsInvoiceNote = false
@@ -23,7 +23,7 @@ package struct CountryProfile: Sendable, CaseIterable {
     /// The percentage of a gift that its donor may receive in return and still get a tax receipt, or nil for no limit.
     /// A receipt certifies the remainder.
     package var maxBenefitPercent: Int64? = 0
-    /// Nil if the country prescribes a form of its own, or has no tax receipts.
+    /// The wording of the country's tax receipts. Nil if the country prescribes a form of its own, or has none.
     package var form: Form?
     /// The wording for gifts up to `limit`, which is in minor units. See ``Receipt/smallGiftForm``.
     package var smallGifts: (limit: Int64, currency: String, form: Form)?

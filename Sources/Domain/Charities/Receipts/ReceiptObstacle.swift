@@ -2,9 +2,11 @@ import DomainCore
 
 /// Why a receipt does not certify its gift.
 package enum ReceiptObstacle: Hashable, Sendable, CaseIterable {
-    /// The organization has chosen no country profile. A statement never has one.
+    /// The document has no country profile: the organization had chosen none, the gift is from before ``SeriesStart``,
+    /// or the document is a statement.
     case noProfile
-    /// The payment is a sale, staff have ruled a tax receipt out, or the payer received too much in return.
+    /// The payment is a plain sale, the country certifies no tickets, staff have ruled a tax receipt out, or the payer
+    /// received too much in return.
     case notDeductible
     /// The gift is imported, and staff have not stated that its earlier platform issued no tax receipt.
     case certifiedElsewhere
@@ -21,8 +23,7 @@ package enum ReceiptObstacle: Hashable, Sendable, CaseIterable {
 }
 
 extension Receipt {
-    /// The first obstacle that applies to the document as it is stated. The obstacles that staff can remove are checked
-    /// last.
+    /// The first obstacle that applies to the document as it is stated. Missing details are checked last.
     package var obstacle: ReceiptObstacle? {
         guard kind != .statement, let settings, let profile = settings.country else { return .noProfile }
         let isGift = kind == .tickets ? profile.form?.benefitNote != nil : lines.allSatisfy(profile.acceptsBenefit)

@@ -70,7 +70,7 @@ extension Receipts {
         return found
     }
 
-    /// Returns the receipts of a split donation that belong to the user's organizations.
+    /// Returns the receipts of a split donation for the organizations in which the user is a manager or an owner.
     ///
     /// - Throws: `not-found` if there is none.
     package func managed(among receipts: [Receipt], by user: UserID) async throws -> [Receipt] {

@@ -140,8 +140,9 @@ struct StatementMailingStep: Job {
 
     // MARK: Sending
 
-    /// Queues the emails for a page of recipients. While the author is no longer a manager, or the organization may not
-    /// address the public, the recipients are deleted without an email.
+    /// Queues the emails for a page of recipients. While the author is no longer a manager, or the organization is
+    /// hidden, the recipients are deleted without an email. A mailing without an author does the same while the
+    /// organization is hidden, or all of its managers and owners are blocked.
     private static func send(
         _ mailing: inout StatementMailing,
         _ notifier: Notifier,

@@ -23,7 +23,8 @@ extension FeatureLevel {
 /// effect twice. Documents are issued before that, in idempotent transactions of their own.
 ///
 /// The web pages read only this record and its rows, so they show what the last task found. The rows and counts omit
-/// anonymous donors, whose statements a ``StatementMailing`` sends afterwards.
+/// anonymous donors. If the task `issue` may send email, it ends by starting a ``StatementMailing`` for them, at most
+/// once a day.
 package struct YearEnd: Record, Hashable {
     /// The raw values are persisted.
     package enum Task: UInt64, Hashable, Sendable, CaseIterable {
@@ -90,7 +91,8 @@ package struct YearEnd: Record, Hashable {
     /// The manager who started the task. Its steps use this user's permission and email quota.
     var author: UserID
     package internal(set) var updatedAt: Instant
-    /// The start of a mailing from the time before statements recorded their delivery.
+    /// The start of the year's last ``StatementMailing`` before its first task. A statement that is too old to record
+    /// its delivery counts as emailed by that mailing.
     var earlierMailing: Instant?
     var counts = [UInt64](repeating: 0, count: Count.allCases.count)
     /// The totals of each currency.
@@ -99,7 +101,7 @@ package struct YearEnd: Record, Hashable {
 
     package var isFinished: Bool { phase == .finished }
 
-    /// Returns whether the task has made no step for ten minutes. Staff may then start another task.
+    /// Returns whether the task has made no step for ten minutes. Staff may then start `check` or `issue`.
     package func isStalled(at now: Instant) -> Bool { now >= updatedAt.advanced(by: .minutes(10)) }
 
     package internal(set) subscript(count: Count) -> Int {

@@ -4,7 +4,8 @@ import DomainDonations
 import DomainDonors
 package import KVStore
 
-/// The gifts that one user paid to one organization in one of its tax years, including anonymous gifts.
+/// The gifts that one user paid to one organization in one of its tax years, including anonymous gifts and those made
+/// as a guest with the user's confirmed email address.
 ///
 /// This statement does not depend on donor records, so a merge of donors never shows a user another person's gifts.
 package struct YearlyStatement: Sendable {

@@ -12,8 +12,8 @@ import KVStore
 /// - The statement of a donor record is a ``Receipt`` in the register. It includes offline gifts and merged records.
 /// - A ``YearlyStatement`` has only the gifts that one user paid, and is not stored. Anonymous gifts appear only here.
 ///
-/// A ``StatementMailing`` emails the year's statement to every donor with an address, at most once a day. A ``YearEnd``
-/// sends each donor only what that donor lacks, including tax receipts, by email or by post.
+/// A ``StatementMailing`` emails the year's statement to every donor with an email address, at most once a day. A
+/// ``YearEnd`` sends each donor only what that donor lacks, including tax receipts, by email or by post.
 ///
 /// The transaction of a request stores the record of the mailing or year end, and schedules its first step. Jobs do the
 /// rest. No count that staff see reveals the number of anonymous donors.
@@ -46,8 +46,8 @@ package struct YearlyStatements: Sendable {
 
     /// Starts a mailing. Requires a manager or an admin, and an organization that is approved and not hidden.
     ///
-    /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-not-approved`, `no-mail-server`,
-    ///   `mailed-recently`, `upgrade-not-finished`, or a store error.
+    /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-hidden`, `organization-not-approved`,
+    ///   `no-mail-server`, `mailed-recently`, `upgrade-not-finished`, or a store error.
     package func mail(
         year: Int,
         of id: OrganizationID,
