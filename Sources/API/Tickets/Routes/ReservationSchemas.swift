@@ -132,7 +132,7 @@ package enum ReservationSchemas {
 
     // MARK: Bodies
 
-    private static let holdSeconds: ClosedRange<Int64> = 1...86_400
+    private static let holdSeconds: ClosedRange<Int64> = 1...Int64.secondsPerDay
     private static let quantities = 1...ReservationDraft.placesLimit
 
     /// A request to reserve or give away places.

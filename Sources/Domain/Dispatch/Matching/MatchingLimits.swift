@@ -9,10 +9,10 @@ package enum MatchingLimits {
     package static let noteCharacters = 1...2_000
     /// The upper bound is more than half of the earth's circumference.
     package static let meters = 1...20_100_000
-    package static let searchSeconds = 1...86_400
+    package static let searchSeconds = 1...Int.secondsPerDay
     package static let offerSeconds = 5...60
     /// For `freeCancelSeconds`, `noShowSeconds` and `paymentSeconds`.
-    package static let graceSeconds = 0...86_400
+    package static let graceSeconds = 0...Int.secondsPerDay
     package static let daysAhead = 366
     /// The most scheduled and searching requests of one user. Concurrent requests may exceed it slightly.
     package static let openRequests = 200

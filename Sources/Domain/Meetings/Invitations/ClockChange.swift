@@ -42,7 +42,7 @@ extension NamedTimeZone {
     func isRepeated(_ instant: Instant) -> Bool {
         let second = Int(instant.milliseconds / 1_000)
         let own = offset(atSecond: second)
-        return [-86_400, 86_400].map { offset(atSecond: second + $0) }.contains { other in
+        return [-Int.secondsPerDay, .secondsPerDay].map { offset(atSecond: second + $0) }.contains { other in
             other != own && offset(atSecond: second + own - other) == other
         }
     }

@@ -125,7 +125,7 @@ struct ReservationPages: SimplePageGroup {
             title: view.headline,
             form: form,
             // Reload just after the hold expires, to show the expiry.
-            refreshSeconds: Int(max(1, min(seconds + 2, 86_400)))
+            refreshSeconds: Int(max(1, min(seconds + 2, .secondsPerDay)))
         )
     }
 
