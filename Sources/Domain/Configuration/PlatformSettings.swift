@@ -7,7 +7,10 @@ extension Setting where Value == String {
         "effects",
         default: "run",
         choices: ["run", "hold"],
-        summary: "Whether mail, messages and webhook requests leave the cluster. While held, they are queued."
+        summary: """
+            Whether jobs send email, messages and webhook requests, and call the payment gateway. While held, these \
+            jobs are queued, and so are imports and reports.
+            """
     )
     package static let logLevel = Setting(
         "log.level",
@@ -52,7 +55,7 @@ extension Setting where Value == Int {
     package static let tokenSeconds = Setting(
         "security.tokenSeconds",
         default: 900,
-        in: 60...86_400,
+        in: 60...Int.secondsPerDay,
         summary: "The lifetime of new access tokens, in seconds."
     )
     package static let declinesPerUser = Setting(
@@ -112,18 +115,18 @@ extension Setting where Value == Int {
     package static let ticketHoldSeconds = Setting(
         "tickets.holdSeconds",
         default: 600,
-        in: 1...86_400,
+        in: 1...Int.secondsPerDay,
         summary: "Seconds for which new reservations hold unpaid places."
     )
     package static let ticketPaymentSeconds = Setting(
         "tickets.paymentSeconds",
         default: 900,
-        in: 1...86_400,
+        in: 1...Int.secondsPerDay,
         summary: "Seconds by which a hold is extended while its card payment is pending."
     )
     package static let ticketOfferSeconds = Setting(
         "tickets.offerSeconds",
-        default: 86_400,
+        default: .secondsPerDay,
         in: 1...2_592_000,
         summary: "Seconds for which places offered to the waiting list are held."
     )

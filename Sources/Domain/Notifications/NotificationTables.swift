@@ -81,7 +81,7 @@ extension NotificationsCapability {
             "mailbox-statuses",
             key: "fingerprint of an address",
             value: .record(MailboxStatus.self),
-            personalData: .retained("opt-outs and bounces under a hash, of addresses that belong to no account")
+            personalData: .retained("opt-outs, complaints and bounces, under a hash of the address")
         ),
         TableDeclaration(
             .mailStatuses,

@@ -1,8 +1,8 @@
 import APIPageFramework
 import APISiteServices
 
-/// The row above a cause's latest gifts that names recent donors who asked for it. They agreed to show their name, not
-/// their amount, so the names are not next to the gifts.
+/// The row above a cause's latest gifts that thanks recent donors who chose to show their name. It has each name once,
+/// in alphabetical order, and no amounts.
 struct DonorThanks: Sendable {
     static let giftsRead = 12
 
