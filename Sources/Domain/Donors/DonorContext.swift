@@ -40,7 +40,8 @@ package final class DonorContext: Sendable {
 
     /// Checks that the user is a manager or an owner of the organization. The admin role does not count.
     ///
-    /// - Throws: `forbidden` for door staff, and `not-found` for everybody else.
+    /// - Throws: `forbidden` for door staff and for a manager or an owner who lacks a required second factor, and
+    ///   `not-found` for everybody else.
     package func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
         if try await organizers.mayOrganize(user, for: organization, in: view) { return }
         let isMember = try await organizers.isMember(user, of: organization, in: view)

@@ -76,6 +76,7 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
     /// The kind of ``MailDocument`` for the receipt of an offline gift.
     package static let receiptDocument = "offline-gift-receipt"
 
+    /// Completes an email when it is sent. Nil drops the email, as for a void gift or a stopped message.
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
         guard let organization = mail.text("organization").flatMap({ OrganizationID($0) }) else { return nil }
         var content = MailContent()

@@ -41,6 +41,7 @@ package struct ReceivedGift: Sendable {
     package let createdAt: Instant
     /// One of ``methods``. It is `card` for every payment through the gateway; see ``exactMethod``.
     package let method: String
+    /// Whether an online donor hid their name, or an offline gift names no donor record.
     package let isAnonymous: Bool
     /// The donor's message, or the note of an offline gift.
     package let message: String?
@@ -53,7 +54,8 @@ package struct ReceivedGift: Sendable {
     var absorbed: Int64 = 0
     /// Oldest first.
     package internal(set) var returns: [GiftReturn] = []
-    /// The gift's share of the gateway's fee, whoever bears the fee. Nil until the gateway has reported the fee.
+    /// The gift's share of the gateway's fee, whoever bears the fee. Nil until the gateway has reported the fee, and
+    /// zero for a wallet gift or an offline gift.
     package internal(set) var fee: Int64?
     package internal(set) var gatewayID: String?
     /// The whole card charge. It may include money for other organizations, so only receipts state it.
@@ -83,7 +85,7 @@ package struct ReceivedGift: Sendable {
     package var gatewayMethod: GatewayMethod? { online?.gatewayMethod }
     package var exactMethod: String { gatewayMethod?.name ?? method }
     package var fulfillsPledge: Bool { online?.options.fulfillsPledge ?? false }
-    /// Whether the gift pays promises from a paddle raise.
+    /// Whether the gift is an online one that pays promises from a paddle raise. False if it is anonymous.
     package var paysCommitments: Bool { namedDonation?.options.party != nil }
     package var donation: DonationID? { namedDonation?.id }
     package var payment: PaymentID? { namedDonation?.payment }

@@ -86,7 +86,8 @@ extension ReceivedGift {
         stated?.giftAid.flatMap { $0.event == event && recurringGift == nil ? $0.scope : nil }
     }
 
-    /// Whether the gift can count as a person's own money, given for nothing in return, as Gift Aid requires.
+    /// Whether the gift can count as a person's own money, given for nothing in return, as Gift Aid requires. The
+    /// caller must also check that the donor's record is not a company's.
     package var isOutrightGift: Bool { terms.isPlain && stated?.company == nil }
 
     private var stated: TaxDetails? { online?.options.taxDetails }

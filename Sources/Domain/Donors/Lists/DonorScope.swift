@@ -7,8 +7,8 @@ import KVStore
 
 /// The events of an organization in one snapshot, from which its lists are read.
 ///
-/// There is no index of donations by organization. The lists merge the ledger histories of the causes, so they include
-/// the gifts that any release has stored, and add no write to a donation.
+/// No index lists all of an organization's donations. The lists merge the ledger histories of the causes, so they
+/// include the gifts that any release has stored, and add no write to a donation.
 struct DonorScope: Sendable {
     let snapshot: Snapshot
     let organization: OrganizationID

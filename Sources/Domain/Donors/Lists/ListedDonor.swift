@@ -15,7 +15,8 @@ package struct ListedDonor: Hashable, Sendable {
     package let name: String?
     package let email: String?
     package let address: String?
-    /// Whether they have agreed to messages, and have not unsubscribed since.
+    /// Whether they have agreed to messages. ``DonorLists`` and ``DonorDirectory`` clear it if the address has
+    /// unsubscribed, even if the consent is newer.
     package internal(set) var allowsContact: Bool
     /// Distinguishes an operator account from an erased user. It is set only for the donor of a gift.
     package internal(set) var isOperator = false

@@ -9,7 +9,7 @@ import KVStore
 /// Queues the emails of a message for one page of its audience, and schedules the next page.
 ///
 /// The commit that queues an email also writes a marker for its address, so that an address gets the message once,
-/// however many gifts they have made. The last steps delete the markers.
+/// however many gifts or tickets lead to it. The last steps delete the markers.
 struct OrganizerMessageJob: Job {
     static let kind = JobKind(186, "organizer-message")
     let message: OrganizerMessageID

@@ -35,7 +35,8 @@ package struct OrganizerMessages: Sendable {
         )
     }
 
-    /// Starts sending. Recipients beyond the daily limit get the message on the following days.
+    /// Starts sending. Recipients beyond the daily limit get the message on the following days, but a new message is
+    /// refused while that limit is used up.
     ///
     /// - Throws: ``DomainError`` `invalid`, `organization-not-approved`, `no-mail-server` or `daily-limit-reached`.
     package func send(

@@ -14,10 +14,10 @@ package struct OfflineGiftID: Identifier {
 /// ``DonorRecord``. ``DonorBook`` updates all three in the transaction that changes the gift.
 ///
 /// - A *refund* records money that the organization has paid back. It reduces ``net``, and leaves ``money`` as it was.
-/// - A *void* gift has bounced, or staff have removed it. It stays stored, and its ``net`` amount is zero. Only undoing
-///   the gift's import deletes the record.
-/// - A gift is *history* if it is older than the first day of the organization's books. It counts for its donor and its
-///   cause, but not as income.
+/// - A *void* gift has bounced, or staff or a later import have removed it. It stays stored, and its ``net`` amount is
+///   zero. Only an imported gift is ever deleted, when its import or the decision on its line is undone.
+/// - A gift is *history* if it is older than the first day of the organization's books, unless a bank deposit keeps it
+///   in them. It counts for its donor and its cause, but not as income.
 ///
 /// ``payment`` presents the gift as an `OfflinePayment`, which has the rules for refunds, bounces and corrections.
 package struct OfflineGift: Record, Hashable {

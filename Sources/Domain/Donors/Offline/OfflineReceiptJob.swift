@@ -68,7 +68,7 @@ struct OfflineReceiptJob: Job {
 }
 
 extension Snapshot {
-    /// Returns nil for a gift whose import was undone.
+    /// Returns nil for an unknown id, such as that of a gift whose import was undone.
     package func offlineGifts(
         withIDs ids: [OfflineGiftID],
         of organization: OrganizationID

@@ -3,8 +3,8 @@ package import DomainCore
 import KVStore
 
 /// Decides which records are the same donor without asking staff. Records match if they have the same name and email
-/// address. Without an email address, nothing is merged, but a gift goes to a contact with the same name if their
-/// postal addresses do not differ.
+/// address. Without an email address, nothing is merged, but an offline gift goes to a contact with the same name and
+/// no email address, if their postal addresses do not differ.
 extension DonorBook {
     /// The maximum number of records that are read for one identity.
     private static let maxCandidates = 16
@@ -45,8 +45,8 @@ extension DonorBook {
         candidates[identity, default: []].append(id)
     }
 
-    /// Returns the contact that has these details, or nil if there is none or several could be meant. Call
-    /// ``loadCandidates(for:)`` first.
+    /// Returns a contact with this name and email address. Without an email address, the postal address decides, and
+    /// the result is nil if several donors could be meant. Call ``loadCandidates(for:)`` first.
     func contact(matching details: ContactDetails) -> DonorID? {
         let known = (candidates[details.identity] ?? []).compactMap { self[$0] }.filter { $0.kind == .contact }
         guard storesRecords, details.email == nil else { return known.first?.id }

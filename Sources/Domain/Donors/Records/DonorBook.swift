@@ -99,7 +99,8 @@ package final class DonorBook {
     /// Makes ``save()`` store a record as the reader has derived or updated it.
     func keep(_ id: DonorID) { changed.insert(id) }
 
-    /// Writes the changes, and reports them to the observers. The book must not be used afterwards.
+    /// Writes the changes, and reports changed gifts and ``regroupedDonors`` to the observers. The book must not be
+    /// used afterwards.
     package func save() async throws {
         let records = changed.sorted().filter { self[$0] != reader.stored[$0] }
         let gifts = offlineGifts.sorted { $0.key < $1.key }.map(\.value).filter { $0.old != $0.new }

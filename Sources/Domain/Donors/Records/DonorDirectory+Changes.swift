@@ -72,8 +72,8 @@ extension DonorDirectory {
         }
     }
 
-    /// Marks a record as a different person from this donor. This undoes the record's merge, if any, and the record is
-    /// no longer suggested as a duplicate.
+    /// Marks a record as a different person from this donor. If the record is merged into this donor, that merge is
+    /// undone. The two are no longer suggested as duplicates, or merged automatically.
     package func separate(
         _ otherID: DonorID,
         from id: DonorID,

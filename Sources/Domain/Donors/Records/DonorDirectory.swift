@@ -12,7 +12,7 @@ package struct DonorProfile: Sendable {
     /// Whether an email to the delivery address has bounced.
     package let isBounced: Bool
     package let duplicates: [DonorDuplicate]
-    /// The recurring gifts that have not ended.
+    /// The recurring gifts that have not ended and are not anonymous.
     package let recurringGifts: [Series]
 
     /// A recurring gift, without its shares for other organizations.
@@ -68,7 +68,8 @@ package struct DonorDirectory: Sendable {
         try await DonorReader(of: organization, in: context.snapshot(for: user, of: organization)).duplicates(page)
     }
 
-    /// Ends the organization's shares of a donor's recurring gift, and notifies the donor. Idempotent.
+    /// Ends the organization's shares of a donor's recurring gift, and notifies the donor. The whole gift ends if the
+    /// other shares are too small for a card payment. Idempotent.
     package func stop(
         _ id: RecurringGiftID,
         from donor: DonorID,

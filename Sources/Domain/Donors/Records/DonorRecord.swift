@@ -41,7 +41,7 @@ package struct DonorRecord: Record, Hashable {
     /// The sums of those gifts, less refunds.
     package internal(set) var given = DonorSums()
     /// The import that created the record. Nil once staff have corrected the record. Undoing that import deletes the
-    /// record, unless it has other gifts or an address from a form.
+    /// record, unless it has other gifts or an address from a form, or another capability relies on it.
     package var importID: GiftImportID?
     /// The details that later imports have replaced, oldest first, so that the imports can be undone.
     var revisions: [DonorRevision] = []

@@ -13,8 +13,9 @@ extension Snapshot {
         try await noticePreferences(of: user)?.language ?? .english
     }
 
-    /// Returns the first language that is known: the one that staff have recorded for the donor, the one in which the
-    /// donor gives online, the organization's, or that of the organization's first owner.
+    /// Returns the language that staff have recorded for the donor. Without one, a donor with an account or a guest
+    /// user gets that user's language, which defaults to English. Other donors get the organization's language, or else
+    /// that of its longest-serving owner.
     package func language(of donor: Donor?, in organization: OrganizationID) async throws -> Language {
         if let recorded = donor?.details.language { return recorded }
         if let user = donor?.recipient ?? donor?.records.compactMap(\.user).first {
