@@ -50,7 +50,7 @@ struct UnboundAttachments: Record {
     func write(to writer: inout RecordWriter) { writer.numbers(1, files.map(\.rawValue)) }
 }
 
-/// Deletes a file that is still in the given state.
+/// Deletes a file whose state has not changed since the job was scheduled.
 struct AttachmentExpiry: Job {
     static let kind = JobKind(165, "attachment-expiry")
 

@@ -28,7 +28,7 @@ extension Setting where Value == String {
         "events.listing",
         default: "all",
         choices: ["all", "approved"],
-        summary: "Which organizers' events appear on the start page and in its search."
+        summary: "Which organizers' events appear on the start page and in its search, and whose services are offered."
     )
 }
 
@@ -77,13 +77,16 @@ extension Setting where Value == Int {
         "notifications.unconfirmedPerDay",
         default: 10,
         in: 0...1_000_000,
-        summary: "Messages per day to an address or phone number that has not been confirmed."
+        summary: """
+            Messages per day to an unconfirmed address or phone number. Messages about payments, and emails that count \
+            against an account's quota, are exempt.
+            """
     )
     package static let firstRetrySeconds = Setting(
         "notifications.firstRetrySeconds",
         default: 5,
         in: 1...3_600,
-        summary: "Seconds before the first retry of a failed delivery. The delay doubles with each attempt."
+        summary: "Seconds before the first retry of a failed delivery. The delay then doubles, up to about six hours."
     )
     package static let textsPerUser = Setting(
         "twilio.perUserPerDay",

@@ -82,7 +82,7 @@ extension Event: TableRecord {
             "events",
             key: "event",
             value: .record(Event.self),
-            personalData: .erased("public; a personal event is closed and loses its texts")
+            personalData: .erased("public; a personal event is closed, and keeps its name but not its description")
         ),
         indexes: [newestFirst, bySlug, byOrganization, openLists, byWord]
     ) { EventKeys.event($0.id) }

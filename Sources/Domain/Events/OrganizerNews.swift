@@ -1,7 +1,7 @@
 package import DomainCore
 import KVStore
 
-/// Gifts and ticket orders that an organization's team has not been notified of.
+/// Adds new gifts and ticket orders to the digests that an organization's team has yet to receive.
 ///
 ///     receipt jobs in all homes ──▶ one job per batch, in the organization's home ──▶ digest ──▶ notifications
 ///

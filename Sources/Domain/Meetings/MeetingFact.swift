@@ -1,8 +1,7 @@
 package import DomainCalendar
 package import DomainCore
 
-/// Something that happened to a meeting. It is written in the commit of the change, and its job notifies the people
-/// concerned.
+/// Notifies the people concerned of something that happened to a meeting. It is written in the commit of the change.
 package struct MeetingFact: Job, Hashable {
     package static let kind = JobKind(135, "meeting-fact")
 

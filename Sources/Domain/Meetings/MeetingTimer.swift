@@ -3,8 +3,8 @@ import DomainConfiguration
 import DomainCore
 import KVStore
 
-/// The one timer of a meeting. It is due at the next of its reminders, its requests for feedback, its end
-/// and its archiving.
+/// Sends a meeting's reminders and requests for feedback, ends the meeting, and archives it. A meeting has one timer,
+/// which is due at the next of these steps.
 struct MeetingTimer: Job {
     static let kind = JobKind(136, "meeting-timer")
 

@@ -23,18 +23,17 @@ struct DiskReport: Sendable {
     }
 
     var metrics: [MetricFamily] {
-        let levels = DiskLevel.allCases.map { "\($0.rawValue) \($0)" }.joined(separator: ", ")
-        return [
+        [
             MetricFamily(
                 "gala_disk_full",
                 .gauge,
-                help: "1 while this node rejects writes for lack of disk space.",
+                help: "1 while this node rejects all new data for lack of disk space (level 3 or higher).",
                 value: level >= .reserve ? 1 : 0
             ),
             MetricFamily(
                 "gala_disk_level",
                 .gauge,
-                help: "The level of this node's free disk space: \(levels).",
+                help: "This node's free disk space: 0 ample, 1 low, 2 tight, 3 reserve, 4 collecting, 5 spent, 6 full.",
                 value: Double(level.rawValue)
             ),
             MetricFamily(

@@ -115,7 +115,7 @@ package struct TestModeRoutes: PlatformRouteGroup {
             MetricFamily(
                 "gala_event_card_declines_total",
                 .counter,
-                help: "Declined cards by event, for the \(DeclineCounts.eventLimit) events with the latest declines.",
+                help: "Declined cards by event, only for the events with the latest declines.",
                 samples: byEvent
             ),
         ]

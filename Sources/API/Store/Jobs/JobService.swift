@@ -79,7 +79,7 @@ extension JobHealth {
             MetricFamily(
                 "gala_jobs_overdue_seconds",
                 .gauge,
-                help: "How long this node's oldest running job has been due, excluding outbound calls.",
+                help: "How long this node's oldest job has been due, excluding outbound calls, imports and reports.",
                 value: Double(overdue.components.seconds)
             ),
             MetricFamily(

@@ -17,7 +17,7 @@ extension NamespaceRoutes {
             MetricFamily(
                 "gala_namespace_outcome_bytes",
                 .gauge,
-                help: "Bytes of the outcomes of a namespace's transactions. They have a second quota of the same size.",
+                help: "Bytes of the outcomes of a namespace's transactions. They have a quota of their own.",
                 samples: samples { namespace, _ in namespace.usage.outcomeBytes }
             ),
             MetricFamily(

@@ -62,7 +62,7 @@ extension Services {
     }
 }
 
-/// Emails a ``SensitiveAction/Announcement``.
+/// Emails the announcement of a ``SensitiveAction``.
 package struct SecurityChange: Job {
     package static let kind = JobKind(101, "security-change")
     package let announcement: String

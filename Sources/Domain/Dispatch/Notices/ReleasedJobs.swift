@@ -18,8 +18,8 @@ enum ReleasedJobs {
         ]
     }
 
-    /// A dispatch event for an organization's managers, up to feature level 6.
     struct ForManagers: Job {
+        /// Notifies an organization's managers of a dispatch event, up to feature level 6.
         static let kind = JobKind(192, "dispatch-manager-alert")
         private static let numbers: [DispatchEvent.Kind: UInt64] = [
             .booked: 1, .unserved: 2, .late: 3, .overrun: 4, .cashContested: 5,
@@ -55,8 +55,8 @@ enum ReleasedJobs {
         }
     }
 
-    /// A dispatch event for a requester or for the associate of an offer, up to feature level 6.
     struct ForParty: Job {
+        /// Notifies a requester, or the associate of an offer, of a dispatch event, up to feature level 6.
         static let kind = JobKind(212, "matching-notification")
         private static let numbers: [DispatchEvent.Kind: UInt64] = [.offered: 1, .searchResumed: 2, .unserved: 3]
 
@@ -94,8 +94,8 @@ enum ReleasedJobs {
         }
     }
 
-    /// A dispatch event for a user whom an organization has engaged, up to feature level 6.
     struct ForEngaged: Job {
+        /// Notifies a user that an organization has engaged them, up to feature level 6.
         static let kind = JobKind(213, "engagement-notification")
 
         private(set) var event: DispatchEvent

@@ -2,8 +2,8 @@ package import DomainCore
 import DomainNotifications
 import KVStore
 
-/// A change of an order, committed with it. Its job passes it to the ``DispatchNotifier`` and, if the status has
-/// changed, to the organization's webhooks. The facts of one order run in sequence.
+/// Reports a change of an order to the ``DispatchNotifier`` and, if the status has changed, to the organization's
+/// webhooks. It is committed with the change. The facts of one order run in sequence.
 struct OrderFact: Job {
     static let kind = JobKind(218, "order-fact")
 

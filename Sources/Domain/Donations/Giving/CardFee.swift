@@ -71,7 +71,8 @@ extension Setting where Value == String {
         choices: ["platform", "recipient"],
         summary:
             "Who bears the gateway's fees for gifts and tickets. With recipient, they are deducted from the events' "
-            + "balances. A change applies to payments that begin afterwards."
+            + "balances, as they always are if site.organization is set. A change applies to payments that begin "
+            + "afterwards."
     )
 }
 

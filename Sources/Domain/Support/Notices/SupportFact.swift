@@ -1,6 +1,6 @@
 import DomainCore
 
-/// A change of a case, committed with it. Its job notifies each recipient once: see ``SupportNotifier``.
+/// Notifies each recipient once of a change of a case. It is committed with the change. See ``SupportNotifier``.
 struct SupportFact: Job {
     static let kind = JobKind(151, "support-news")
 
