@@ -33,7 +33,7 @@ import Testing
                 for isRunning in TestTier.choose(short: [alternating], long: [true, false]) {
                     // Two consecutive seeds have every combination.
                     let isEncrypted = target.needsKey || (seed + UInt64(number / 2)).isMultiple(of: 2) == isRunning
-                    let scene = try DamageScene(target, way, seed: seed, isEncrypted: isEncrypted)
+                    let scene = try DamageRun(target, way, seed: seed, isEncrypted: isEncrypted)
                     do {
                         try await scene.play(isRunning: isRunning)
                     } catch {
@@ -45,7 +45,7 @@ import Testing
     }
 }
 
-private struct DamageScene {
+private struct DamageRun {
     /// One to notice, one to report and to make a full backup, and two until a later checkpoint is reported.
     private static let repairSteps = 4
 

@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    private final class Fixture {
+    private final class BackupFixture {
         let root = FileManager.default.temporaryDirectory.path + "/gala-backup-\(UUID().uuidString)"
         let source = Source()
         var random = Generator(state: 1)
@@ -115,7 +115,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func eachBackupOfAChainHoldsTheKeysOfItsTimestamp(isEncrypted: Bool) async throws {
-        let fixture = Fixture(isEncrypted: isEncrypted)
+        let fixture = BackupFixture(isEncrypted: isEncrypted)
         var expected: [[BackupRow]] = []
         for (number, changes) in [0, 10, 0, 100, 3].enumerated() {
             fixture.source.change(changes, &fixture.random)
@@ -133,7 +133,7 @@ import Testing
 
     @Test(arguments: [nil, "base"])
     func anInterruptedBackupContinuesAtItsTimestamp(base: String?) async throws {
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         try await fixture.create("base")
         fixture.source.change(40, &fixture.random)
         let expected = fixture.source.sorted
@@ -148,7 +148,7 @@ import Testing
     }
 
     @Test func anInterruptedBackupRenewsItsPinWhileItIsReadBack() async throws {
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         var writer = BackupWriter(source: fixture.source, storage: fixture.storage("a"), base: nil, key: nil)
         writer.limits = FileCutter.Limits(bytes: 150, keys: 1)
         fixture.source.pagesUntilFailure = 3
@@ -164,7 +164,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func aBackupStartsAgainIfItsTimestampIsGone(isClusterNew: Bool) async throws {
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         fixture.source.pagesUntilFailure = 5
         await expectThrows(CancellationError.self) { try await fixture.create("a") }
         fixture.source.snapshots = isClusterNew ? fixture.source.snapshots.mapValues { _ in [] } : [:]
@@ -188,7 +188,7 @@ import Testing
                 try inner.write(name.hasSuffix(".lz4") ? bytes.dropLast() : bytes, to: name)
             }
         }
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         let storage = LosingStorage(inner: fixture.storage("a"))
         let writer = BackupWriter(source: fixture.source, storage: storage, base: nil, key: nil)
         await expectThrows(Failure.self) { try await writer.run() }
@@ -199,7 +199,7 @@ import Testing
     }
 
     @Test func aFolderWithABackupAndTheBaseOfAnotherClusterAreRefused() async throws {
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         let manifest = try await fixture.create("a")
         await expectThrows(Failure.self) { try await fixture.create("a") }
         try expectEqual(fixture.chain("a").manifest, manifest)
@@ -209,7 +209,7 @@ import Testing
     }
 
     @Test func verifyNamesEveryChangedCutAndMissingFileOfABase() async throws {
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         let names = try await fixture.create("a").files.map(\.name)
         try await fixture.create("b", base: "a")
         try fixture.edit("a", names[0]) { $0[$0.count / 2] ^= 1 }
@@ -225,7 +225,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func noChangeOfTheManifestGoesUnnoticed(isEncrypted: Bool) async throws {
-        let fixture = Fixture(isEncrypted: isEncrypted)
+        let fixture = BackupFixture(isEncrypted: isEncrypted)
         let manifest = try await fixture.create("a")
         let original = try require(try fixture.storage("a").read("manifest.json", limit: .max))
         for _ in 0..<60 {
@@ -239,7 +239,7 @@ import Testing
     }
 
     @Test func aManifestWithAGapIsInvalidDespiteItsChecksum() async throws {
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         let complete = try await fixture.create("a")
         for index in [0, 1, complete.files.count - 1] {
             var manifest = complete
@@ -250,7 +250,7 @@ import Testing
     }
 
     @Test func aBaseIsFoundAfterAMoveButNeverConfusedWithAnother() async throws {
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         try await fixture.create("here/a")
         try await fixture.create("here/b", base: "here/a")
         try FileManager.default.moveItem(atPath: fixture.root + "/here", toPath: fixture.root + "/there")
@@ -261,7 +261,7 @@ import Testing
     }
 
     @Test func anEncryptedBackupShowsNoKeysAndNeedsItsOwnKey() async throws {
-        let fixture = Fixture(isEncrypted: true)
+        let fixture = BackupFixture(isEncrypted: true)
         try await fixture.create("a")
         for name in try fixture.files("a") {
             let text = String(decoding: try fixture.storage("a").read(name, limit: .max) ?? [], as: UTF8.self)
@@ -277,7 +277,7 @@ import Testing
     }
 
     @Test func damagedRowsAndFramesAreRejectedWithoutACrash() throws {
-        let fixture = Fixture()
+        let fixture = BackupFixture()
         var content: [UInt8] = []
         for row in fixture.source.sorted { row.encode(into: &content) }
         let frame = try LZ4Frame.compress(content)

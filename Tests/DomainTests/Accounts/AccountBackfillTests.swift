@@ -9,18 +9,14 @@ import Testing
 
 /// Users who signed up at feature level 1 have no rows in the indexes of addresses and agents.
 @Suite struct AccountBackfillTests {
-    private let jobs = TestJobs()
+    private let jobs = TestDomain()
 
     private var database: Database { jobs.services.database }
 
     init() { jobs.model.level = 1 }
 
     private func signUp(_ name: String, as roles: Roles = .donor) async throws -> UserID {
-        let profile = Profile(name: name, email: "\(name)@example.org")
-        let username = try require(Username(name))
-        return try await jobs.accounts.signUp(
-            .init(username: username, passwordHash: "hash", profile: profile, roles: roles)
-        ).record.id
+        try await jobs.user(name, roles: roles).record.id
     }
 
     private func backfill() async throws {
@@ -33,7 +29,7 @@ import Testing
     }
 
     private func resets(of user: UserID) async throws -> Int {
-        try await jobs.drain(for: .seconds(20))
+        try await jobs.runJobsNowAndAfter(.seconds(20))
         return try await database.snapshot().allEntries(under: PasswordReset.keys(of: user)).collect().count
     }
 
@@ -47,7 +43,7 @@ import Testing
         try await expectEqual(agents(), [agent, admin])
         try await jobs.accounts.askForReset(byAddress: FoldedAddress("ADA@example.org"))
         try await expectEqual(resets(of: donor), 1)
-        expect(try await Verification(database).run().breaches.isEmpty)
+        try await jobs.verify()
     }
 
     @Test func withManyUsersAgentsAreListedAtOnceAndAResetWaitsForTheBackfill() async throws {

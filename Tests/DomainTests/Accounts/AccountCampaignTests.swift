@@ -7,7 +7,7 @@ import Testing
 
 /// One user's client. It retries after every unknown outcome and every rejection.
 private struct Client {
-    let fixture: Fixture
+    let fixture: TestDomain
     let name: String
     var generator: SeededGenerator
 
@@ -68,7 +68,7 @@ private struct Client {
 /// A client that retries keeps its session despite lost responses, and the store stays consistent.
 @Test(arguments: 1...4 as ClosedRange<UInt64>)
 func retryingClientsKeepTheirSessions(_ seed: UInt64) async throws {
-    let fixture = Fixture(seed: seed, failures: .each(perMille: 40))
+    let fixture = TestDomain(ModelBackend(seed: seed, failures: .each(perMille: 40)))
     let prolonged = try await withThrowingTaskGroup(of: Int.self) { group in
         for number in 0..<6 as Range<UInt64> {
             group.addTask {
@@ -80,8 +80,8 @@ func retryingClientsKeepTheirSessions(_ seed: UInt64) async throws {
         return try await group.reduce(0, +)
     }
     expectComparison(prolonged, >, 80)
-    fixture.backend.failures = .none
-    fixture.backend.settle()
+    fixture.model.failures = .none
+    fixture.model.settle()
     let admin = Actor(user: UserID(1), roles: .admin)
     let users = try await fixture.accounts.users(PageRequest(), admin).items
     expectEqual(Set(users.map(\.record.username.description)), Set((0..<6).map { "user\($0)" }))

@@ -11,7 +11,7 @@ import Testing
         let allowance = Allowance(key: key, limit: 10)
         let start = Instant(milliseconds: 5)
         let end = Instant(milliseconds: 86_400_005)
-        _ = try await Fixture().services.database.transact { txn async throws in
+        _ = try await TestDomain().services.database.transact { txn async throws in
             expect(try await allowance.take(7, at: start, txn))
             expect(try await !allowance.take(4, at: start, txn))
             let remaining = try await allowance.remaining(at: start, txn)

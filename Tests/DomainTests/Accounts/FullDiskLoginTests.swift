@@ -8,11 +8,11 @@ import Testing
 
 @Suite struct FullDiskLoginTests {
     @Test func onlyStaffLogInButAccessCanBeTakenAway() async throws {
-        let fixture = Fixture()
+        let fixture = TestDomain()
         let admin = try await fixture.user("amelie", roles: .admin).record.id
         let donor = try await fixture.user("berta").record.id
         let earlier = try await fixture.session("berta")
-        var backend = InterruptedBackend(fixture.backend, before: { _ in false }, {})
+        var backend = InterruptedBackend(fixture.model, before: { _ in false }, {})
         backend.isFull = true
         let services = Services(database: Database(backend), ids: fixture.services.ids)
         let accounts = Accounts(services, secrets: fixture.secrets)

@@ -4,7 +4,7 @@ import TestAssertions
 import Testing
 
 @Suite struct OrganizationTests {
-    private let fixture = Fixture()
+    private let fixture = TestDomain()
     private var organizations: Organizations { fixture.organizations }
 
     private func expect(_ code: String, _ body: () async throws -> Void) async {

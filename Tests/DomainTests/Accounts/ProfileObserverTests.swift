@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func observersSeeNewNamesAndAddressesAndUndoneChanges() async throws {
-        let fixture = Fixture()
+        let fixture = TestDomain()
         let database = fixture.services.database
         let accounts = Accounts(fixture.services, secrets: fixture.secrets, capabilities: [Recorder.self])
         var user = try await fixture.user("ada")

@@ -12,7 +12,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
 }
 
 @Suite struct SessionTests {
-    private let fixture = Fixture()
+    private let fixture = TestDomain()
     private var accounts: Accounts { fixture.accounts }
 
     /// The view of a node that has just read the revocation log.
@@ -43,7 +43,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         _ = try await fixture.user("amelie")
         let first = try await fixture.session("amelie")
         let answer = try await accounts.refresh(first.refreshToken)
-        fixture.backend.advance(by: .seconds(9))
+        fixture.model.advance(by: .seconds(9))
         try await expectEqual(accounts.refresh(first.refreshToken).refreshToken, answer.refreshToken)
         _ = try await accounts.refresh(answer.refreshToken)
     }
@@ -53,7 +53,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         let first = try await fixture.session("amelie")
         let other = try await fixture.session("amelie")
         let second = try await accounts.refresh(first.refreshToken)
-        fixture.backend.advance(by: .seconds(11))
+        fixture.model.advance(by: .seconds(11))
         await expectOver(first.refreshToken)
         await expectOver(second.refreshToken)
         expect(try await !holds(second, view()))
@@ -104,9 +104,9 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
     @Test func aSessionExpiresWithoutRefreshes() async throws {
         _ = try await fixture.user("amelie")
         let grant = try await fixture.session("amelie")
-        fixture.backend.advance(by: .seconds(29 * 86_400))
+        fixture.model.advance(by: .seconds(29 * 86_400))
         let next = try await accounts.refresh(grant.refreshToken)
-        fixture.backend.advance(by: .seconds(31 * 86_400))
+        fixture.model.advance(by: .seconds(31 * 86_400))
         await expectOver(next.refreshToken)
     }
 
@@ -125,11 +125,11 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         _ = try await fixture.user("amelie")
         let stranger = try await fixture.user("berta").record.id
         let grant = try await fixture.session("amelie")
-        let before = fixture.backend.contents
+        let before = fixture.model.contents
         let revocation = try await accounts.endSession(grant.session, of: stranger)
-        expectEqual(fixture.backend.contents, before)
+        expectEqual(fixture.model.contents, before)
         var local = RevocationView()
-        local.note(revocation, at: fixture.backend.estimatedNow.instant)
+        local.note(revocation, at: fixture.model.estimatedNow.instant)
         expect(!local.isRevoked(user: grant.user, session: grant.session, epoch: grant.epoch))
     }
 
@@ -203,7 +203,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
     @Test func onlyAdminsEndOthersSessions() async throws {
         let user = try await fixture.user("amelie").record.id
         let session = try await fixture.session("amelie")
-        let before = fixture.backend.contents
+        let before = fixture.model.contents
         for actor in [user, UserID(5)] {
             await expectThrows(DomainError.forbidden) {
                 try await accounts.endSessions(of: user, Actor(user: actor, roles: [.donor, .agent, .organizer]))
@@ -212,7 +212,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         await expectThrows(DomainError.notFound) {
             try await accounts.endSessions(of: UserID(5), Actor(user: UserID(1), roles: .admin))
         }
-        expectEqual(fixture.backend.contents, before)
+        expectEqual(fixture.model.contents, before)
         expect(try await holds(session, view()))
     }
 
@@ -232,13 +232,13 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
     @Test func theSessionLimitEvictsTheLeastRecentlyUsed() async throws {
         _ = try await fixture.user("amelie")
         let first = try await fixture.session("amelie")
-        fixture.backend.advance(by: .seconds(1))
+        fixture.model.advance(by: .seconds(1))
         let second = try await fixture.session("amelie")
         for _ in 2..<Accounts.sessionLimit {
-            fixture.backend.advance(by: .seconds(1))
+            fixture.model.advance(by: .seconds(1))
             _ = try await fixture.session("amelie")
         }
-        fixture.backend.advance(by: .seconds(1))
+        fixture.model.advance(by: .seconds(1))
         // The first was used most recently, so the second is evicted.
         let refreshed = try await accounts.refresh(first.refreshToken)
         _ = try await fixture.session("amelie")
@@ -255,7 +255,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         var view = RevocationView()
         _ = try await fixture.services.database.transact(patience: TransactionLimits.longestPatience) { transaction in
             try await RevocationLog.append(.session(grant.session, of: grant.user), transaction)
-            fixture.backend.advance(by: .seconds(55))
+            fixture.model.advance(by: .seconds(55))
             let early = try await log.entries(since: view.nextRead)
             view.take(early.revocations, upTo: early.upTo)
         }
@@ -274,7 +274,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             let grant = try await fixture.session("amelie")
             try await accounts.endSession(grant.session, of: grant.user)
             ended.append(grant)
-            fixture.backend.advance(by: .seconds(30))
+            fixture.model.advance(by: .seconds(30))
             let read = try await log.entries(since: view.nextRead)
             view.take(read.revocations, upTo: read.upTo)
         }
@@ -311,7 +311,7 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
             _ = try await fixture.services.database.transact { txn in
                 for id in ids { try await RevocationLog.append(.session(SessionID(id), of: user), txn) }
             }
-            fixture.backend.advance(by: .seconds(30))
+            fixture.model.advance(by: .seconds(30))
             let (noted, upTo) = try await log.entries(since: nil)
             expectEqual(noted.count, count)
             while try await log.sweep(before: upTo) {}

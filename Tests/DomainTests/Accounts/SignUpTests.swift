@@ -5,7 +5,7 @@ import TestAssertions
 import Testing
 
 @Suite struct SignUpTests {
-    private let fixture = Fixture()
+    private let fixture = TestDomain()
 
     @Test func aNewUserIsFoundByNameAndByID() async throws {
         let new = try await fixture.user("Amelie")
@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test func aSignUpRecognizesItsOwnUnknownCommit() async throws {
-        fixture.backend.failures = FailureOdds(unknownWithEffect: 1_000)
+        fixture.model.failures = FailureOdds(unknownWithEffect: 1_000)
         let user = try await fixture.user("amelie")
         try await expectEqual(fixture.find("amelie")?.record, user.record)
     }
@@ -45,14 +45,14 @@ import Testing
     /// Despite lost responses, at most one sign-up is acknowledged, and that user has the name.
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
     func lostResponsesNeverAssignAUsernameTwice(_ seed: UInt64) async throws {
-        let fixture = Fixture(seed: seed, failures: .each(perMille: 100))
+        let fixture = TestDomain(ModelBackend(seed: seed, failures: .each(perMille: 100)))
         var told: [UserID] = []
         for _ in 0..<20 {
             do { told.append(try await fixture.user("amelie").record.id) } catch is TransactionError {
             } catch let error as DomainError { expectEqual(error.code, "username-taken") }
         }
-        fixture.backend.failures = .none
-        fixture.backend.settle()
+        fixture.model.failures = .none
+        fixture.model.settle()
         let holder = try require(try await fixture.find("amelie"))
         expectComparison(told.count, <=, 1)
         if let winner = told.first { expectEqual(holder.record.id, winner) }
@@ -60,7 +60,7 @@ import Testing
 
     @Test(arguments: 1...300 as ClosedRange<UInt64>)
     func aRejectedSignUpHasNoEffect(_ seed: UInt64) async throws {
-        let fixture = Fixture(seed: seed, failures: .each(perMille: 400))
+        let fixture = TestDomain(ModelBackend(seed: seed, failures: .each(perMille: 400)))
         var isInDoubt = false
         do {
             _ = try await fixture.user("amelie")
@@ -68,8 +68,8 @@ import Testing
         } catch TransactionError.unknown {
             isInDoubt = true
         } catch {}
-        fixture.backend.failures = .none
-        fixture.backend.settle()
+        fixture.model.failures = .none
+        fixture.model.settle()
         if try await fixture.find("amelie") != nil { expect(isInDoubt) }
     }
 
@@ -99,7 +99,7 @@ import Testing
             expectEqual(error.faults.map(\.pointer), ["/name", "/email", "/location", "/dateOfBirth"])
             expectEqual(error.faults.map(\.code), ["blank-at-end", "no-address", "control-character", "out-of-range"])
         }
-        expectEmpty(fixture.backend.contents)
+        expectEmpty(fixture.model.contents)
     }
 
     @Test(arguments: [
@@ -135,18 +135,18 @@ import Testing
     }
 
     @Test func anEmptyStoreListsNoUsers() async throws {
-        let page = try await Fixture().accounts.users(PageRequest(), Actor(user: UserID(1), roles: .admin))
+        let page = try await TestDomain().accounts.users(PageRequest(), Actor(user: UserID(1), roles: .admin))
         expectEmpty(page.items)
         expectNil(page.next)
     }
 }
 
 @Suite struct ProfileTests {
-    private let fixture = Fixture()
+    private let fixture = TestDomain()
 
     @Test func anUpdateRequiresTheCurrentVersion() async throws {
         let first = try await fixture.user("amelie")
-        fixture.backend.advance(by: .seconds(1))
+        fixture.model.advance(by: .seconds(1))
         let second = try await fixture.accounts.update(first.record.id, ifVersion: first.version) {
             $0.location = "Reno"
         }

@@ -8,11 +8,11 @@ import Testing
 @testable import DomainTickets
 
 @Suite struct DailyCounterTests {
-    private let organizer = TestPlatform.organizer
+    private let organizer = TestDomain.organizer
     private let day = Duration.seconds(86_400)
 
     private func analytics(_ services: Services) -> Analytics {
-        let organizers = TestPlatform.OneOrganizer()
+        let organizers = TestDomain.OneOrganizer()
         let events = Events(services, organizers: organizers)
         return Analytics(services, organizers: organizers, events: events, settings: ClusterSettings())
     }
@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test func refundsAreDeductedOnTheirDayAndPayoutsNever() async throws {
-        let cards = CardPlatform()
+        let cards = CardFixture()
         let platform = cards.money
         let services = cards.services
         let event = try await platform.cause()
@@ -41,11 +41,11 @@ import Testing
         // No worker runs, so the refund stays pending.
         try await cards.refund(byCard, [(event, 200)], key: "r")
         let order = PayoutOrder(from: .gifts, of: event, 100, to: "DE00 1234", by: organizer)
-        _ = try await Payouts(services, organizers: TestPlatform.OneOrganizer())
-            .request(order, once: TestPlatform.key("p", organizer)) { _ in RecordedResponse(status: 201, content: []) }
+        _ = try await Payouts(services, organizers: TestDomain.OneOrganizer())
+            .request(order, once: TestDomain.key("p", organizer)) { _ in RecordedResponse(status: 201, content: []) }
         let expected: [[Int64]] = [[2, 800, 0, 0], [0, -200, 0, 0]]
         try await expectEqual(days(event, services), expected)
-        try await cards.pass(3)
+        try await cards.runJobsEachSecond(for: 3)
         try await analytics(services).storeCounters(of: event)
         try await expectEqual(days(event, services), expected)
         try await expectEqual(cards.raised(by: event), 600)
@@ -53,17 +53,17 @@ import Testing
     }
 
     @Test func aLateCommitIsFoundBehindManyCountedEntries() async throws {
-        let platform = TestPlatform()
+        let platform = TestDomain()
         let event = try await platform.cause()
         let services = platform.services
         try await platform.take(1_000, key: "t")
         let gift = Gift(
-            donor: TestPlatform.donor,
+            donor: TestDomain.donor,
             allocations: [.init(event: event, amount: 7)],
-            currency: TestPlatform.usd
+            currency: TestDomain.usd
         )
         let late = try require(
-            platform.donations.begin(gift, once: TestPlatform.key("late")) { _ in
+            platform.donations.begin(gift, once: TestDomain.key("late")) { _ in
                 RecordedResponse(status: 201, content: [])
             }
         )
@@ -75,17 +75,17 @@ import Testing
     }
 
     @Test func aQuietAccountCostsOneEntryAndALateCommitIsStillFound() async throws {
-        let platform = TestPlatform()
+        let platform = TestDomain()
         let event = try await platform.cause()
         let services = platform.services
         try await platform.take(1_000, key: "t")
         let gift = Gift(
-            donor: TestPlatform.donor,
+            donor: TestDomain.donor,
             allocations: [.init(event: event, amount: 7)],
-            currency: TestPlatform.usd
+            currency: TestDomain.usd
         )
         let late = try require(
-            platform.donations.begin(gift, once: TestPlatform.key("late")) { _ in
+            platform.donations.begin(gift, once: TestDomain.key("late")) { _ in
                 RecordedResponse(status: 201, content: [])
             }
         )
@@ -106,7 +106,7 @@ import Testing
     }
 
     @Test func daysFollowTheEventsTimeZone() async throws {
-        let platform = TestPlatform()
+        let platform = TestDomain()
         let event = try await platform.cause()
         let services = platform.services
         try await platform.take(1_000, key: "t")
@@ -128,7 +128,7 @@ import Testing
     }
 
     @Test func theBackfillOfLevel2DataChangesNoResult() async throws {
-        let platform = TicketPlatform()
+        let platform = TicketFixture()
         let services = platform.services
         let model = platform.model
         let analytics = analytics(services)
@@ -138,9 +138,9 @@ import Testing
         try await platform.fund()
         let old = try await platform.buy([(type, 4)], at: event, key: "old")
         let tickets = try await platform.tickets.reservations
-            .reservation(ReservationID(old.ids[0]), for: TicketPlatform.buyer).reservation.tickets
+            .reservation(ReservationID(old.ids[0]), for: TicketFixture.buyer).reservation.tickets
         func refund(_ index: Int) async throws {
-            let key = TestPlatform.key("\(index)", organizer)
+            let key = TestDomain.key("\(index)", organizer)
             let draft = RefundDraft(tickets: [tickets[index]])
             _ = try await platform.tickets.reservations.refund(ReservationID(old.ids[0]), draft, once: key) { _ in
                 RecordedResponse(status: 201, content: [])

@@ -7,7 +7,7 @@ import Testing
 @testable import DomainEvents
 
 @Suite struct EventIndexTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
     private let organization = OrganizationID(5)
 
     private var backfills: Backfills { Backfills(platform.services.database, capabilities: [EventsCapability.self]) }
@@ -21,7 +21,7 @@ import Testing
 
     private func move(_ event: EventID, to start: UInt64?) async throws {
         let version = try await platform.events.event(event).version
-        _ = try await platform.events.change(event, seen: version, by: TestPlatform.organizer) { event in
+        _ = try await platform.events.change(event, seen: version, by: TestDomain.organizer) { event in
             var details = event.details
             details.starts = start.map { Instant(milliseconds: $0) }
             return details
@@ -71,7 +71,7 @@ import Testing
         }
         _ = try await platform.cause(by: UserID(91))
         var filter = Events.Filter()
-        filter.organizations = [organization, .personal(TestPlatform.organizer)]
+        filter.organizations = [organization, .personal(TestDomain.organizer)]
         let first = try await platform.events.list(PageRequest(limit: 1), filter)
         try await backfills.complete()
         let rest = try await platform.events.list(PageRequest(after: first.next), filter)

@@ -7,7 +7,7 @@ import Testing
 @testable import DomainEvents
 
 @Suite struct EventSearchTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
     private static let hour: Int64 = 3_600
 
     @discardableResult
@@ -16,7 +16,7 @@ import Testing
         _ description: String? = nil,
         startsIn starts: Int64? = nil,
         endsIn ends: Int64? = nil,
-        by owner: UserID = TestPlatform.organizer
+        by owner: UserID = TestDomain.organizer
     ) async throws -> EventID {
         var details = EventDetails(name: name)
         details.description = description
@@ -24,7 +24,7 @@ import Testing
         details.starts = starts.map { now.advanced(by: .seconds($0)) }
         details.ends = ends.map { now.advanced(by: .seconds($0)) }
         var id: EventID?
-        let draft = Events.Draft(owner: owner, currency: TestPlatform.usd, details: details)
+        let draft = Events.Draft(owner: owner, currency: TestDomain.usd, details: details)
         _ = try await platform.events.make(draft, once: nil) { event in
             id = event.id
             return RecordedResponse(status: 201, content: [])
@@ -34,7 +34,7 @@ import Testing
 
     private func describe(_ id: EventID, as description: String) async throws {
         let version = try await platform.events.event(id).version
-        _ = try await platform.events.change(id, seen: version, by: TestPlatform.organizer) { event in
+        _ = try await platform.events.change(id, seen: version, by: TestDomain.organizer) { event in
             var details = event.details
             details.description = description
             return details
@@ -151,7 +151,7 @@ import Testing
         try await make("Over", startsIn: -25 * Self.hour)
         if isIndexed { try await completeIndex() }
         let closed = try await make("Closed", startsIn: Self.hour)
-        _ = try await platform.events.bring(closed, to: .closed, by: TestPlatform.organizer, once: nil) { _ in
+        _ = try await platform.events.bring(closed, to: .closed, by: TestDomain.organizer, once: nil) { _ in
             RecordedResponse(status: 200, content: [])
         }
         var later: [EventID] = []

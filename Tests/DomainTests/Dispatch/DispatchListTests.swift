@@ -8,7 +8,7 @@ import Testing
 /// Lists that are longer than one page.
 @Suite struct DispatchListTests {
     @Test func associateSeesAllEngagementsAndRefusals() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let associates = world.associates
             let rita = world.rita
             var organizations: [OrganizationID] = []
@@ -24,8 +24,8 @@ import Testing
     }
 
     @Test func serviceIsFoundAfterFiveThousandOthersInItsCell() async throws {
-        let world = try await DispatchWorld()
-        let details = try await world.services.service(world.service(), in: world.organization).record.details
+        let world = try await DispatchFixture()
+        let details = try await world.dispatchServices.service(world.service(), in: world.organization).record.details
         let ids = (0..<5_200).map { DispatchServiceID(1 << 62 + $0) }
         for start in stride(from: 0, to: ids.count, by: 200) {
             _ = try await world.database.transact { txn in
@@ -35,12 +35,12 @@ import Testing
             }
         }
         let last = PageRequest(after: withUnsafeBytes(of: ids[5_198].rawValue.bigEndian) { Array($0) })
-        let page = try await world.services.nearby(DispatchWorld.point(), minutes: nil, for: world.rita, last)
+        let page = try await world.dispatchServices.nearby(DispatchFixture.point(), minutes: nil, for: world.rita, last)
         expectEqual(page.items.map(\.service.id), [ids[5_199]])
     }
 
     @Test func managerOfAThousandOrganizationsSeesTheRequestsOfTheLast() async throws {
-        let world = try await DispatchWorld()
+        let world = try await DispatchFixture()
         let organizations = Organizations(world.registry.services)
         let mia = Actor(user: world.mia, roles: .donor)
         var last = world.organization
@@ -50,9 +50,9 @@ import Testing
             }
             last = made.id
         }
-        let details = try await world.services.service(world.service(), in: world.organization).record.details
+        let details = try await world.dispatchServices.service(world.service(), in: world.organization).record.details
         let service: DispatchService = try await world.result {
-            try await world.services.create(details, in: last, by: world.mia, once: nil, answer: $0)
+            try await world.dispatchServices.create(details, in: last, by: world.mia, once: nil, answer: $0)
         }
         let request = try await world.request(service.id)
         let page = try await world.requests.list(.readable, for: world.mia, PageRequest())
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test func openRequestsAreListedNewestFirstWithoutThoseThatEnded() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let scheduled = try await world.request(service) { $0.startsAt = world.now.advanced(by: .seconds(86_400)) }
             try await world.cancel(world.request(service))

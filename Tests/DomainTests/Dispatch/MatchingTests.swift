@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct MatchingTests {
     /// Declines offers until none is left, and returns their recipients.
-    private func declineAll(_ request: DispatchRequestID, _ world: DispatchWorld) async throws -> [UserID] {
+    private func declineAll(_ request: DispatchRequestID, _ world: DispatchFixture) async throws -> [UserID] {
         var asked: [UserID] = []
         while let user = try await world.asked(request) {
             asked.append(user)
@@ -18,7 +18,7 @@ import Testing
         return asked
     }
 
-    private func waitingJobs(_ world: DispatchWorld) throws -> [UInt8] {
+    private func waitingJobs(_ world: DispatchFixture) throws -> [UInt8] {
         try world.model.contents.compactMap { item in
             guard var key = try? KeyReader(item.key), key.table == .jobs else { return nil }
             _ = try key.number()
@@ -29,7 +29,7 @@ import Testing
     // MARK: Ranking
 
     @Test func associatesAreAskedByBandThenRatingThenIdleTimeThenID() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let recent = try await world.associate("recent", at: 10)
             let earlier = try await world.request(service)
@@ -57,14 +57,14 @@ import Testing
     }
 
     @Test func onlyFreeAndQualifiedAssociatesAreAsked() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service {
                 $0.skills = ["Singing"]
                 $0.terms.searchMeters = 1_000
             }
             let all = ["singing", "piano"]
             _ = try await world.associate("unreachable", skills: all)
-            try await world.pass(seconds: 121)
+            try await world.runJobs(after: .seconds(121))
             _ = try await world.associate("unskilled", skills: ["singing"])
             _ = try await world.associate("elsewhere", skills: all, zones: ["Suburbs"])
             _ = try await world.associate("distant", at: 1_010, skills: all)
@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test func aDebtAboveTheLimitStopsOffers() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let alan = try await world.associate("alan")
             let balance = LedgerKeys.balance(of: .associate(alan), try require(Currency("EUR"))).bytes
@@ -88,7 +88,7 @@ import Testing
             let request = try await world.request(service)
             try await expectNil(world.asked(request))
             world.model.damage(balance, .counter(-10_000))
-            try await world.pass(seconds: 1)
+            try await world.runJobs(after: .seconds(1))
             try await expectEqual(world.asked(request), alan)
             world.model.damage(balance, nil)
         }
@@ -96,7 +96,7 @@ import Testing
 
     /// More users than one batch are nearer than the associates, and the band of those lies across two batches.
     @Test(arguments: [31, 100]) func aCrowdDoesNotHideAssociates(crowd: Int) async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             for index in 0..<crowd { try world.move(UserID(9_000_000 + UInt64(index)), to: index) }
             let service = try await world.service()
             let farther = try await world.associate("farther", at: 700)
@@ -108,7 +108,7 @@ import Testing
 
     /// They are 2 m apart, so the first band has 125 of them.
     @Test func choosingAmongTenThousandReadsOnlyTheNearest() async throws {
-        let world = try await DispatchWorld()
+        let world = try await DispatchFixture()
         let service = try await world.service { $0.terms.searchMeters = 30_000 }
         let request = try await world.read(world.request(service))
         let search = try require(AssociateSearch(request))
@@ -134,7 +134,7 @@ import Testing
     }
 
     @Test func theOldestWaitingRequestGetsTheNextAssociate() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let alan = try await world.associate("alan", at: 15_000)
             let first = try await world.request(service)
@@ -152,35 +152,35 @@ import Testing
     }
 
     @Test func anAssociateOfTwoOrganizationsHasOneOfferOrOrder() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let alan = try await world.associate("alan")
             let olga = try await world.user("olga")
             _ = try await world.associates.engage(alan, in: .personal(olga), skills: [], zones: nil, by: olga)
-            let details = try await world.services.service(service, in: world.organization).record.details
+            let details = try await world.dispatchServices.service(service, in: world.organization).record.details
             let other: DispatchService = try await world.result {
-                try await world.services.create(details, in: .personal(olga), by: olga, once: nil, answer: $0)
+                try await world.dispatchServices.create(details, in: .personal(olga), by: olga, once: nil, answer: $0)
             }
             let first = try await world.request(service)
             let second = try await world.request(other.id)
             try await world.accept(alan)
-            try await world.pass(seconds: 1)
+            try await world.runJobs(after: .seconds(1))
             try await expectEqual(world.requests.request(second, for: olga).request.offers, 0)
             try await world.cancel(first)
-            try await world.pass(seconds: 1)
+            try await world.runJobs(after: .seconds(1))
             try await expectEqual(world.associates.status(of: alan).offer?.request, second)
         }
     }
 
     @Test func concurrentRequestsShareTheAssociates() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             for name in ["alan", "berta", "carl"] { _ = try await world.associate(name) }
             let requests = try await withThrowingTaskGroup(of: DispatchRequestID.self) { group in
                 for _ in 0..<6 { group.addTask { try await world.request(service) } }
                 return try await group.reduce(into: []) { $0.append($1) }
             }
-            try await world.pass(seconds: 1)
+            try await world.runJobs(after: .seconds(1))
             var asked: [UserID] = []
             for request in requests { if let user = try await world.asked(request) { asked.append(user) } }
             expectEqual(asked.count, 3)
@@ -189,7 +189,7 @@ import Testing
     }
 
     @Test func aUserHasALimitedNumberOfOpenRequests() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let first = try await world.request(service)
             for _ in 1..<MatchingLimits.openRequests { _ = try await world.request(service) }
@@ -202,14 +202,14 @@ import Testing
     // MARK: Time
 
     @Test func threeExpiriesInARowEndTheShift() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service { $0.terms.offerSeconds = 5 }
             let alan = try await world.associate("alan")
             let berta = try await world.associate("berta", at: 900)
             for (round, answers) in [false, false, true, false, false, false].enumerated() {
                 expect(try await world.associates.status(of: alan).isOnline, "round \(round)")
                 let request = try await world.request(service)
-                if answers { try await world.decline(alan) } else { try await world.pass(seconds: 6) }
+                if answers { try await world.decline(alan) } else { try await world.runJobs(after: .seconds(6)) }
                 try await expectEqual(world.asked(request), berta)
                 try await world.cancel(request)
             }
@@ -219,7 +219,7 @@ import Testing
 
     @Test(arguments: [3, 4] as [FeatureLevel])
     func missedOffersGoRoundAgainAfterEverybodyElse(level: FeatureLevel) async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             world.model.level = level
             let service = try await world.service { $0.terms.offerSeconds = 5 }
             let alan = try await world.associate("alan")
@@ -229,43 +229,43 @@ import Testing
             var asked: [UserID] = []
             while let user = try await world.asked(request) {
                 asked.append(user)
-                if user == carl { try await world.decline(user) } else { try await world.pass(seconds: 6) }
+                if user == carl { try await world.decline(user) } else { try await world.runJobs(after: .seconds(6)) }
             }
             expectEqual(asked, [alan, berta, carl] + (level == 3 ? [] : [alan, berta, alan, berta]))
         }
     }
 
     @Test func aSearchEndsOnlyWithoutAnOpenOfferAndThenNothingRuns() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service { $0.terms.searchSeconds = 10 }
             let alan = try await world.associate("alan")
             _ = try await world.associate("berta", at: 900)
             let unserved = try await world.request(service) { $0.skills = ["juggling"] }
             let late = try await world.request(service)
-            for _ in 0..<3 { try await world.pass(seconds: 1) }
+            for _ in 0..<3 { try await world.runJobs(after: .seconds(1)) }
             try expectEqual(waitingJobs(world).count { $0 == MatchingPass.kind.rawValue }, 1)
-            try await world.pass(seconds: 8)
+            try await world.runJobs(after: .seconds(8))
             try await expectEqual(world.read(unserved).status, .noAssociate)
             try await expectEqual(world.asked(late), alan)
             try await world.decline(alan)
             try await expectEqual(world.read(late).status, .noAssociate)
             try await expectEqual(world.refusal { try await world.cancel(late) }, "illegal-transition")
-            try await world.pass(seconds: 2)
+            try await world.runJobs(after: .seconds(2))
             expect(try waitingJobs(world).allSatisfy { !(210...212).contains($0) })
         }
     }
 
     @Test func aScheduledRequestSearchesThirtyMinutesBeforeItsStart() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let alan = try await world.associate("alan")
             let request = try await world.request(service) { $0.startsAt = world.now.advanced(by: .seconds(7_200)) }
             // This moves the start of the queue's scans forward.
-            try await world.pass(seconds: 5_390)
+            try await world.runJobs(after: .seconds(5_390))
             try world.move(alan, to: 100)
             try await world.cancel(world.request(service))
             try await expectEqual(world.read(request).status, .scheduled)
-            try await world.pass(seconds: 11)
+            try await world.runJobs(after: .seconds(11))
             try await expectEqual(world.asked(request), alan)
             let past = world.now.advanced(by: .seconds(-3_600))
             try await expectEqual(world.refusal { try await world.request(service) { $0.startsAt = past } }, "invalid")
@@ -276,7 +276,7 @@ import Testing
 
     @Test(arguments: ["expiry", "cancel", "offline", "dismissal", "decline"])
     func anOfferThatHasEndedCannotBeAccepted(end: String) async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let alan = try await world.associate("alan")
             let request = try await world.request(service)
@@ -297,7 +297,7 @@ import Testing
     }
 
     @Test func anAcceptanceThatIsRepeatedReturnsItsOrderAndACancellationEndsIt() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let alan = try await world.associate("alan")
             let request = try await world.request(service)
@@ -316,17 +316,17 @@ import Testing
     }
 
     @Test func aNewSearchIncludesAssociatesAfterADeclineButNotACancellation() async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let service = try await world.service()
             let alan = try await world.associate("alan")
             let berta = try await world.associate("berta", at: 900)
             let request = try await world.request(service)
             try await world.decline(alan)
             let order = try await world.accept(berta)
-            try await world.pass(seconds: 700)
+            try await world.runJobs(after: .seconds(700))
             for user in [alan, berta] { try world.move(user, to: user == berta ? 0 : 900) }
             try await world.take(.cancel, on: order.id, by: berta)
-            try await world.pass(seconds: 1)
+            try await world.runJobs(after: .seconds(1))
             try await expectEqual(world.asked(request), alan)
             let second = try await world.accept(alan)
             try await world.take(.arrive(code: second.code), on: second.id, by: alan)
@@ -339,7 +339,7 @@ import Testing
     // MARK: Verification
 
     @Test func verificationFindsASecondOfferAndALostOrder() async throws {
-        let world = try await DispatchWorld()
+        let world = try await DispatchFixture()
         let service = try await world.service()
         let alan = try await world.associate("alan")
         var free = Associate(alan)
@@ -364,16 +364,16 @@ import Testing
         ] as [(Double, Double, Double, Double, Int)]
     )
     func aServiceIsFoundFromTheEdgeOfItsZone(zone: (Double, Double, Double, Double, Int)) async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             let center = try require(GeoPoint(latitude: zone.0, longitude: zone.1))
             let place = try require(GeoPoint(latitude: zone.2, longitude: zone.3))
             let id = try await world.service()
             func found(radius: Int) async throws -> [DispatchServiceID] {
-                let version = try await world.services.service(id, in: world.organization).version
-                _ = try await world.services.change(id, in: world.organization, seen: version, by: world.mia) {
+                let version = try await world.dispatchServices.service(id, in: world.organization).version
+                _ = try await world.dispatchServices.change(id, in: world.organization, seen: version, by: world.mia) {
                     $0.zones = [ServiceZone(name: "Zone", center: center, radiusMeters: radius)]
                 }
-                let page = try await world.services.nearby(place, minutes: nil, for: world.rita, PageRequest())
+                let page = try await world.dispatchServices.nearby(place, minutes: nil, for: world.rita, PageRequest())
                 return page.items.map(\.service.id)
             }
             try await expectEqual(found(radius: zone.4), [id])

@@ -20,18 +20,11 @@ struct OrderMaker: Sendable {
         self.registry = registry
         self.model = model
         self.manager = manager
-        associate = try await Self.signUp("helper\(manager)", registry)
+        associate = try await registry.signUp("helper\(manager)")
         registry[ClusterSettings.self].set(.dispatchDebtLimit, to: Int(Money.greatestAmount))
         let associates = registry[Associates.self]
         _ = try await associates.engage(associate, in: .personal(manager), skills: [], zones: nil, by: manager)
         _ = try await associates.setShift(online: true, of: associate)
-    }
-
-    static func signUp(_ name: String, _ registry: ServiceRegistry) async throws -> UserID {
-        let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
-        let username = try require(Username(name))
-        let request = Accounts.SignUp(username: username, passwordHash: "none", profile: profile, roles: .donor)
-        return try await Accounts(registry.services, secrets: SeededSecrets()).signUp(request).record.id
     }
 
     static func actor(_ user: UserID) -> Actor { Actor(user: user, roles: .donor) }
@@ -41,7 +34,7 @@ struct OrderMaker: Sendable {
             number += 1
             return number
         }
-        return TestPlatform.key("o\(manager)-\(number)", user)
+        return TestDomain.key("o\(manager)-\(number)", user)
     }
 
     /// Returns the value that an operation responds with, or throws its refusal.
@@ -62,7 +55,7 @@ struct OrderMaker: Sendable {
     /// By default 10.00 USD and 0.50 a minute, with 10 % tax.
     func service(
         _ name: String = "Cheer",
-        in currency: Currency = TestPlatform.usd,
+        in currency: Currency = TestDomain.usd,
         surcharge: Int64 = 0,
         _ change: (inout ServiceTerms) -> Void = { _ in }
     ) async throws -> DispatchServiceID {
@@ -75,7 +68,7 @@ struct OrderMaker: Sendable {
         change(&terms)
         let zone = ServiceZone(
             name: "City",
-            center: try DispatchWorld.point(),
+            center: try DispatchFixture.point(),
             radiusMeters: 20_000,
             surcharge: surcharge
         )
@@ -98,7 +91,7 @@ struct OrderMaker: Sendable {
         promo: String? = nil,
         event: EventID? = nil
     ) async throws -> Order {
-        let place = try DispatchWorld.point()
+        let place = try DispatchFixture.point()
         try registry[Positions.self].report(place, accuracyMeters: 5, at: registry.services.now, of: associate)
         var details = RequestDetails(place: place)
         details.promoCode = promo

@@ -19,7 +19,7 @@ import Testing
     @Test func theLargestBillFitsIntoOneTransfer() {
         let fee = BillPrices.fees.upperBound
         let prices = BillPrices(
-            currency: TestPlatform.usd,
+            currency: TestDomain.usd,
             baseFee: fee,
             minuteFee: fee,
             cancelFee: fee,
@@ -42,48 +42,54 @@ import Testing
     // MARK: Paying
 
     @Test func aCardIsNotChargedForABillThatWasJustLowered() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let order = try await world.unpaid()
             let maker = world.maker
             world.ids.beforeNextHomedID {
                 try await maker.take(.correct(.init(price: 1_000, reason: "Slow")), on: order.id, by: maker.manager)
             }
-            try await expectEqual(world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) }, "bill-changed")
+            try await expectEqual(
+                world.refusal { try await maker.pay(order, BillingFixture.card(.ok)) },
+                "bill-changed"
+            )
             try await expectEqual(world.books(), Self.empty)
-            try await maker.pay(order, BillingWorld.card(.ok))
+            try await maker.pay(order, BillingFixture.card(.ok))
             try await expectEqual(world.books(), [850, 100, 150, 0])
         }
     }
 
     @Test func aDeclineLeavesTheOrderToBePaidAnew() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let order = try await world.unpaid()
             let maker = world.maker
             try await expectEqual(world.refusal { try await maker.pay(order, .wallet) }, "insufficient-funds")
             try await expectEqual(
-                world.refusal { try await maker.pay(order, BillingWorld.card(.declined), tip: 99) },
+                world.refusal { try await maker.pay(order, BillingFixture.card(.declined), tip: 99) },
                 "payment-declined"
             )
-            try await expectEqual(maker.pay(order, BillingWorld.card(.lateDeclined), tip: 99).status, .processing)
+            try await expectEqual(maker.pay(order, BillingFixture.card(.lateDeclined), tip: 99).status, .processing)
             try await expectEqual(world.refusal { try await maker.confirmCash(order.id) }, "payment-in-progress")
             try await expectEqual(world.refusal { try await maker.pay(order, .wallet) }, "payment-in-progress")
-            try await world.pass(seconds: 10)
+            try await world.runJobs(after: .seconds(10))
             let declined = try await maker.read(order.id)
             expectEqual(declined.status, .unpaid)
             expectEqual(declined.bill.tip, 0)
             expectEqual(declined.billing.payment?.status, .declined)
             try await expectEqual(world.books(), Self.empty)
             try await expectEqual(maker.confirmCash(order.id).status, .closed)
-            try await expectEqual(world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) }, "already-paid")
+            try await expectEqual(
+                world.refusal { try await maker.pay(order, BillingFixture.card(.ok)) },
+                "already-paid"
+            )
             try await expectEqual(world.books(), [-375, 150, 225, 0])
         }
     }
 
     @Test func aLostGatewayResponseChargesOnce() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let order = try await world.unpaid()
-            try await expectEqual(world.maker.pay(order, BillingWorld.card(.timeout)).status, .processing)
-            try await world.pass(seconds: 10)
+            try await expectEqual(world.maker.pay(order, BillingFixture.card(.timeout)).status, .processing)
+            try await world.runJobs(after: .seconds(10))
             try await expectEqual(world.maker.read(order.id).status, .closed)
             expectEqual(world.sandbox.charges(at: world.now).map(\.amount), [1_650])
             try await expectEqual(world.books(), Self.paid)
@@ -92,11 +98,11 @@ import Testing
 
     @Test(arguments: 1...4 as ClosedRange<Int>)
     func aPaymentWithUnknownCommitsIsBookedOnce(variant: Int) async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             try await world.topUp(5_000)
             let order = try await world.unpaid()
             let key = world.maker.key(world.rita)
-            let source = variant.isMultiple(of: 2) ? OrderPaymentSource.wallet : BillingWorld.card(.ok)
+            let source = variant.isMultiple(of: 2) ? OrderPaymentSource.wallet : BillingFixture.card(.ok)
             var odds = FailureOdds()
             odds.unknownWithEffect = 100 * variant
             odds.unknownWithoutEffect = 200
@@ -115,7 +121,7 @@ import Testing
             }
             world.model.failures = .none
             world.model.settle()
-            try await world.pass(seconds: 30)
+            try await world.runJobs(after: .seconds(30))
             try await expectEqual(world.books(), Self.paid)
             try await expectEqual(world.wallet(), source == .wallet ? 3_350 : 5_000)
             try await expectEqual(world.invoices().count, 1)
@@ -123,22 +129,22 @@ import Testing
     }
 
     @Test func announcedCashExcludesOtherPaymentsForAWhile() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let order = try await world.unpaid()
             let maker = world.maker
             try await maker.pay(order, .cash, tip: 50)
             try await expectEqual(
-                world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) },
+                world.refusal { try await maker.pay(order, BillingFixture.card(.ok)) },
                 "payment-in-progress"
             )
-            try await world.pass(seconds: 86_400)
-            try await expectEqual(maker.pay(order, BillingWorld.card(.ok)).bill.total, 1_650)
+            try await world.runJobs(after: .seconds(86_400))
+            try await expectEqual(maker.pay(order, BillingFixture.card(.ok)).bill.total, 1_650)
             try await expectEqual(world.refusal { try await maker.confirmCash(order.id) }, "already-paid")
         }
     }
 
     @Test func aManagerCannotConfirmTheirOwnCashAndACardPageSettlesNoDebt() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let maker = world.maker
             let mia = world.manager
             let service = try await maker.service { $0.paymentSeconds = 0 }
@@ -153,11 +159,11 @@ import Testing
     }
 
     @Test func ofConcurrentPaymentsOneSucceeds() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             try await world.topUp(5_000)
             let order = try await world.unpaid()
             let maker = world.maker
-            async let card = world.refusal { try await maker.pay(order, BillingWorld.card(.ok)) }
+            async let card = world.refusal { try await maker.pay(order, BillingFixture.card(.ok)) }
             async let wallet = world.refusal { try await maker.pay(order, .wallet) }
             async let cash = world.refusal { try await maker.confirmCash(order.id) }
             let refusals = try await [card, wallet, cash].compactMap(\.self)
@@ -170,14 +176,14 @@ import Testing
     // MARK: Invoices
 
     @Test func concurrentClosesLeaveNoGaps() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let maker = world.maker
             let service = try await maker.service { $0.paymentSeconds = 0 }
             var orders: [Order] = []
             for number in 0..<12 {
-                let requester = try await OrderMaker.signUp("user\(number)", world.registry)
+                let requester = try await world.registry.signUp("user\(number)")
                 orders.append(try await maker.finished(service, for: requester, minutes: 1))
-                try await world.pass(seconds: 1)
+                try await world.runJobs(after: .seconds(1))
             }
             world.model.failures.conflict = 200
             try await withThrowingDiscardingTaskGroup { group in
@@ -202,7 +208,7 @@ import Testing
 
     @Test func numbersBeginAnewEachYear() async throws {
         // 2026-12-31 23:45 UTC.
-        try await BillingWorld.run(start: 1_798_760_700_000) { world in
+        try await BillingFixture.run(start: 1_798_760_700_000) { world in
             for _ in 0..<2 { try await world.maker.confirmCash(world.unpaid().id) }
             try await world.maker.refund(require(try await world.invoices().first).order)
             let invoices = try await world.invoices()
@@ -214,7 +220,7 @@ import Testing
     // MARK: Promo codes
 
     @Test func aBudgetKeepsOnlyWhatBillsUse() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             func budget() async throws -> [Int64] {
                 let promo = try await world.services.database.snapshot().record(
                     DispatchPromo.self,
@@ -237,7 +243,7 @@ import Testing
     }
 
     @Test func aTotalOfZeroClosesAtOnce() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             try await world.promo("FREE", .amount(9_000), max: 9_000, budget: 9_000)
             let order = try await world.unpaid(promo: "free")
             expectEqual(order.status, .closed)
@@ -251,13 +257,13 @@ import Testing
     // MARK: Refunds and chargebacks
 
     @Test func aRefundThatTheCardRefusesGoesToTheWallet() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let unpaid = try await world.unpaid()
             try await expectEqual(world.refusal { try await world.maker.refund(unpaid.id) }, "not-paid")
-            let order = try await world.maker.pay(unpaid, BillingWorld.card(.refundFails))
+            let order = try await world.maker.pay(unpaid, BillingFixture.card(.refundFails))
             try await expectEqual(world.refusal { try await world.maker.refund(order.id, 1_651) }, "refund-too-large")
             try await expectEqual(world.maker.refund(order.id).refund.target, .card)
-            try await world.pass(seconds: 10)
+            try await world.runJobs(after: .seconds(10))
             _ = try await world.registry[Reconciliation.self].run()
             try await expectEqual(world.wallet(), 1_650)
             try await expectEqual(world.books(), Self.empty)
@@ -265,12 +271,12 @@ import Testing
     }
 
     @Test func aLateRefundHoldsItsMoneyUntilTheGatewayDecides() async throws {
-        try await BillingWorld.run { world in
-            let order = try await world.maker.pay(world.unpaid(), BillingWorld.card(.refundLate))
+        try await BillingFixture.run { world in
+            let order = try await world.maker.pay(world.unpaid(), BillingFixture.card(.refundLate))
             try await expectEqual(world.maker.refund(order.id).refund.status, .processing)
             try await expectEqual(world.books(), Self.empty)
             try await expectEqual(world.breaches(), [])
-            try await world.pass(seconds: 10)
+            try await world.runJobs(after: .seconds(10))
             let listed = try await world.registry[OrderRefunds.self].list(
                 of: order.id,
                 for: OrderMaker.actor(world.rita)
@@ -280,8 +286,8 @@ import Testing
     }
 
     @Test func reconciliationBooksADashboardRefundWithItsCreditNote() async throws {
-        try await BillingWorld.run { world in
-            let order = try await world.maker.pay(world.unpaid(), BillingWorld.card(.ok))
+        try await BillingFixture.run { world in
+            let order = try await world.maker.pay(world.unpaid(), BillingFixture.card(.ok))
             world.sandbox.refundInDashboard(try await world.intent(of: order), amount: 550, at: world.now)
             for _ in 0..<2 { expect(try await world.registry[Reconciliation.self].run().differences.isEmpty) }
             try await expectEqual(world.books(), [850, 100, 150, 0])
@@ -290,13 +296,13 @@ import Testing
     }
 
     @Test func aChargebackThatIsBookedBeforeAnEarlierRefundPassesToTheRequester() async throws {
-        try await BillingWorld.run { world in
-            let order = try await world.maker.pay(world.unpaid(), BillingWorld.card(.ok))
+        try await BillingFixture.run { world in
+            let order = try await world.maker.pay(world.unpaid(), BillingFixture.card(.ok))
             let intent = try await world.intent(of: order)
             let refund = try require(world.sandbox.refundInDashboard(intent, amount: 551, at: world.now))
             let dispute = try await world.chargeBack(order, 1_650)
             try await world.registry[Refunds.self].heard(ofRefund: refund)
-            try await world.pass()
+            try await world.runJobs()
             try await expectEqual(world.books(), Self.empty)
             try await expectEqual(world.wallet(), -551)
             try await world.decide(dispute, isWon: true)
@@ -307,13 +313,13 @@ import Testing
 
     @Test(arguments: [false, true])
     func aChargebackVoidsThePayoutThatItUncovers(isWon: Bool) async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let maker = world.maker
             let actor = OrderMaker.actor(world.associate)
-            let order = try await maker.pay(world.unpaid(), BillingWorld.card(.ok))
+            let order = try await maker.pay(world.unpaid(), BillingFixture.card(.ok))
             let payout: Payout = try await maker.result {
                 try await world.registry[AssociateMoney.self].requestPayout(
-                    Money(1_275, TestPlatform.usd),
+                    Money(1_275, TestDomain.usd),
                     bankAccount: "DE02",
                     by: actor,
                     once: maker.key(actor.user),
@@ -333,11 +339,11 @@ import Testing
     }
 
     @Test func aWonDisputeReversesTheWriteOffOfItsDebt() async throws {
-        try await BillingWorld.run { world in
-            let order = try await world.maker.pay(world.unpaid(), BillingWorld.card(.ok))
+        try await BillingFixture.run { world in
+            let order = try await world.maker.pay(world.unpaid(), BillingFixture.card(.ok))
             try await world.maker.confirmCash(world.unpaid().id)
             let dispute = try await world.chargeBack(order)
-            let writeOff = DebtSettlement.Order(.writeOff, currency: TestPlatform.usd, reason: "Lost", by: UserID(1))
+            let writeOff = DebtSettlement.Order(.writeOff, currency: TestDomain.usd, reason: "Lost", by: UserID(1))
             let settled: DebtSettlement = try await world.maker.result {
                 try await Debts(world.services).settle(.associate(world.associate), writeOff, once: nil, answer: $0)
             }
@@ -350,7 +356,7 @@ import Testing
 
     @Test(arguments: [("İZMİR", "izmir"), ("φιλος", "ΦΙΛΟΣ"), ("straße", "STRASSE")])
     func aPromoCodeMatchesHoweverItIsTyped(stored: String, typed: String) async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let promo = try await world.promo(stored, .amount(100), max: 100, budget: 500)
             try await expectEqual(world.unpaid(promo: typed).billing.promo, promo.terms)
             let refusal = try await world.refusal { try await world.promo(typed, .amount(1), max: 1, budget: 1) }
@@ -359,14 +365,14 @@ import Testing
     }
 
     @Test func theChargebackOfATopUpFlagsTheAssociateWhomItPaid() async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             let maker = world.maker
             let actor = OrderMaker.actor(world.associate)
             try await world.topUp(1_650)
             try await maker.pay(world.unpaid(), .wallet)
             let payout: Payout = try await maker.result {
                 try await world.registry[AssociateMoney.self].requestPayout(
-                    Money(1_275, TestPlatform.usd),
+                    Money(1_275, TestDomain.usd),
                     bankAccount: "DE02",
                     by: actor,
                     once: maker.key(actor.user),
@@ -392,7 +398,7 @@ import Testing
     // MARK: Verification
 
     @Test func verificationFindsDamage() async throws {
-        let world = try await BillingWorld(start: 1_780_000_000_000)
+        let world = try await BillingFixture(start: 1_780_000_000_000)
         try await world.promo("TEN", .percent(10), max: 500, budget: 5_000)
         for _ in 0..<2 { try await world.maker.confirmCash(world.unpaid(promo: "ten").id) }
         let invoice = try require(try await world.invoices().first)

@@ -8,8 +8,8 @@ import Testing
 @testable import DomainDispatch
 
 /// An accepted order of Rita's, whose associate Alan is 100 m from the place.
-private struct OrderScene {
-    let world: DispatchWorld
+private struct OrderFixture {
+    let world: DispatchFixture
     let alan: UserID
     let accepted: Order
 
@@ -17,14 +17,14 @@ private struct OrderScene {
         terms: (inout ServiceTerms) -> Void = { _ in },
         startsIn seconds: Int? = nil,
         level: FeatureLevel = .newest,
-        _ script: (OrderScene) async throws -> Void
+        _ script: (OrderFixture) async throws -> Void
     ) async throws {
-        try await DispatchWorld.run { world in
+        try await DispatchFixture.run { world in
             world.model.level = level
             let alan = try await world.associate("alan")
             let service = try await world.service { terms(&$0.terms) }
             _ = try await world.request(service) { $0.startsAt = seconds.map { world.now.advanced(by: .seconds($0)) } }
-            try await script(OrderScene(world: world, alan: alan, accepted: try await world.accept(alan)))
+            try await script(OrderFixture(world: world, alan: alan, accepted: try await world.accept(alan)))
         }
     }
 
@@ -44,7 +44,7 @@ private struct OrderScene {
 
     /// Advances the clock, and returns the order after its timers have run.
     func after(_ seconds: Int) async throws -> Order {
-        try await world.pass(seconds: seconds)
+        try await world.runJobs(after: .seconds(seconds))
         return try await read()
     }
 
@@ -59,7 +59,7 @@ private struct OrderScene {
 
 @Suite struct OrderTests {
     @Test func onlyTheNextStepsAreLegalAndTheLastOneCanBeRepeated() async throws {
-        try await OrderScene.run { scene async throws in
+        try await OrderFixture.run { scene async throws in
             let code = scene.accepted.code
             let mia = scene.world.mia
             let all: [OrderStep] = [
@@ -98,8 +98,8 @@ private struct OrderScene {
     }
 
     @Test func arrivalNeedsACurrentPositionNearThePlaceOrTheCode() async throws {
-        try await OrderScene.run { scene async throws in
-            try await scene.world.pass(seconds: 121)
+        try await OrderFixture.run { scene async throws in
+            try await scene.world.runJobs(after: .seconds(121))
             try await expectEqual(scene.refusal(.arrive(code: nil)), "too-far")
             try scene.world.move(scene.alan, to: 201)
             try await expectEqual(scene.refusal(.arrive(code: nil)), "too-far")
@@ -109,27 +109,27 @@ private struct OrderScene {
     }
 
     @Test func afterFiveWrongCodesOneTryAMinuteIsAllowed() async throws {
-        try await OrderScene.run { scene async throws in
+        try await OrderFixture.run { scene async throws in
             let right = OrderStep.start(code: scene.accepted.code)
             let wrong = OrderStep.start(code: "x")
             for _ in 0..<2 { try await expectEqual(scene.refusal(.arrive(code: "x")), "wrong-code") }
             try await scene.take(.arrive(code: nil))
             for _ in 0..<3 { try await expectEqual(scene.refusal(wrong), "wrong-code") }
             await expectThrows(TooManyOrderCodes.self) { try await scene.take(right) }
-            try await scene.world.pass(seconds: 60)
+            try await scene.world.runJobs(after: .seconds(60))
             try await expectEqual(scene.refusal(wrong), "wrong-code")
-            try await scene.world.pass(seconds: 55)
+            try await scene.world.runJobs(after: .seconds(55))
             await expectThrows(TooManyOrderCodes.self) { try await scene.take(right) }
-            try await scene.world.pass(seconds: 5)
+            try await scene.world.runJobs(after: .seconds(5))
             try await expectEqual(scene.take(right).status, .started)
         }
     }
 
     @Test(arguments: [(115, false, 0), (121, false, 500), (1_795, false, 500), (1_801, false, 0), (0, true, 500)])
     func aRequestersCancellationMayCostTheFee(seconds: Int, hasArrived: Bool, fee: Int64) async throws {
-        try await OrderScene.run { scene async throws in
+        try await OrderFixture.run { scene async throws in
             if hasArrived { try await scene.take(.arrive(code: nil)) }
-            try await scene.world.pass(seconds: seconds)
+            try await scene.world.runJobs(after: .seconds(seconds))
             try await scene.world.cancel(scene.accepted.request)
             let order = try await scene.read()
             expectEqual(order.status, fee == 0 ? .cancelled : .unpaid)
@@ -142,7 +142,7 @@ private struct OrderScene {
     }
 
     @Test func aManagersCancellationIsFree() async throws {
-        try await OrderScene.run { scene async throws in
+        try await OrderFixture.run { scene async throws in
             try await scene.take(.arrive(code: nil))
             try await scene.world.cancel(scene.accepted.request, by: scene.world.mia)
             try await expectEqual(scene.read().status, .cancelled)
@@ -150,7 +150,7 @@ private struct OrderScene {
     }
 
     @Test func anAssociateWhoDoesNotComeLosesTheOrderAtLevelSeven() async throws {
-        try await OrderScene.run(level: 7) { scene async throws in
+        try await OrderFixture.run(level: 7) { scene async throws in
             try await expectEqual(scene.after(5_395).status, .accepted)
             try await expectEqual(scene.after(5).status, .cancelled)
             try await expectEqual(scene.world.read(scene.accepted.request).status, .searching)
@@ -160,12 +160,12 @@ private struct OrderScene {
 
     @Test(arguments: [true, false])
     func aNoShowWaitsForTheArrivalAndTheStart(isReported: Bool) async throws {
-        try await OrderScene.run(startsIn: 600, level: isReported ? .newest : 7) { scene async throws in
+        try await OrderFixture.run(startsIn: 600, level: isReported ? .newest : 7) { scene async throws in
             try await scene.take(.arrive(code: nil))
-            try await scene.world.pass(seconds: 890)
+            try await scene.world.runJobs(after: .seconds(890))
             try await expectEqual(scene.refusal(.noShow), "too-early")
             if isReported {
-                try await scene.world.pass(seconds: 10)
+                try await scene.world.runJobs(after: .seconds(10))
                 try scene.world.move(scene.alan, to: 100)
                 try await scene.take(.noShow)
             } else {
@@ -181,14 +181,14 @@ private struct OrderScene {
     }
 
     @Test func anArrivalAndAFeeNeedAnAccuratePositionAtThePlace() async throws {
-        try await OrderScene.run { scene async throws in
+        try await OrderFixture.run { scene async throws in
             let world = scene.world
-            let place = try DispatchWorld.point()
-            try await world.pass(seconds: 1)
+            let place = try DispatchFixture.point()
+            try await world.runJobs(after: .seconds(1))
             try world.registry[Positions.self].report(place, accuracyMeters: 5_000, at: world.now, of: scene.alan)
             try await expectEqual(scene.refusal(.arrive(code: nil)), "too-far")
             try await scene.take(.arrive(code: scene.accepted.code))
-            try await world.pass(seconds: 301)
+            try await world.runJobs(after: .seconds(301))
             let reported = try await scene.take(.noShow)
             expectEqual(reported.status, .cancelled)
             expectEqual(reported.bill.total, 0)
@@ -198,7 +198,7 @@ private struct OrderScene {
 
     @Test func aLateStopBillsTheMaximumAndTimersReleaseAndArchive() async throws {
         let terms: (inout ServiceTerms) -> Void = { $0.maximumMinutes = 10 }
-        try await OrderScene.run(terms: terms) { scene async throws in
+        try await OrderFixture.run(terms: terms) { scene async throws in
             func isOverdue() async throws -> Bool {
                 try await scene.world.database.snapshot().hasOverdueOrder(of: scene.world.rita, at: scene.world.now)
             }
@@ -230,7 +230,7 @@ private struct OrderScene {
             $0.maximumMinutes = 1
             $0.paymentSeconds = 0
         }
-        try await OrderScene.run(terms: terms, level: 7) { scene async throws in
+        try await OrderFixture.run(terms: terms, level: 7) { scene async throws in
             try await scene.start()
             let order = try await scene.after(61)
             expectEqual(order.status, .unpaid)
@@ -243,7 +243,7 @@ private struct OrderScene {
             $0.baseFee = 0
             $0.minuteFee = 0
         }
-        try await OrderScene.run(terms: terms) { scene async throws in
+        try await OrderFixture.run(terms: terms) { scene async throws in
             try await scene.start()
             let closed = try await scene.take(.stop, by: scene.world.rita)
             expectEqual(closed.status, .closed)
@@ -258,7 +258,7 @@ private struct OrderScene {
     }
 
     @Test func verificationFindsAnOrderThatContradictsItself() async throws {
-        try await OrderScene.run { scene async throws in
+        try await OrderFixture.run { scene async throws in
             try await scene.start()
             try await scene.take(.stop)
             let closed = try await scene.take(.waive(reason: "Charity"), by: scene.world.mia)

@@ -115,7 +115,7 @@ import Testing
 
     @Test(arguments: 1...10 as ClosedRange<UInt64>)
     func aHundredBillsEqualTheirTransfers(seed: UInt64) async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             var dice = Dice(generator: SeededGenerator(seed: seed))
             var expected = Expected()
             let currencies = ["USD", "JPY", "KWD"].compactMap { Currency($0) }
@@ -136,7 +136,8 @@ import Testing
         }
     }
 
-    private static func offer(_ prices: Prices, code: String, _ world: BillingWorld) async throws -> DispatchServiceID {
+    private static func offer(_ prices: Prices, code: String, _ world: BillingFixture) async throws -> DispatchServiceID
+    {
         world.registry[ClusterSettings.self].set(.dispatchCommission, to: Int(prices.commission))
         let reduction: PromoTerms.Reduction = prices.percentOff.map { .percent($0) } ?? .amount(prices.amountOff)
         try await world.promo(
@@ -163,7 +164,7 @@ import Testing
         code: String,
         _ dice: inout Dice,
         _ expected: inout Expected,
-        _ world: BillingWorld
+        _ world: BillingFixture
     ) async throws {
         let maker = world.maker
         let promo = dice.below(2) == 0 ? code : nil
@@ -185,7 +186,7 @@ import Testing
             tip += (step - (Int64(sums.total) + tip) % step) % step
             sums.tip = Int128(tip)
             if let source {
-                order = try await maker.pay(order, source == "wallets" ? .wallet : BillingWorld.card(.ok), tip: tip)
+                order = try await maker.pay(order, source == "wallets" ? .wallet : BillingFixture.card(.ok), tip: tip)
             } else {
                 order = try await maker.confirmCash(order.id, tip: tip)
             }
@@ -205,7 +206,7 @@ import Testing
         step: Int64,
         _ dice: inout Dice,
         _ expected: inout Expected,
-        _ world: BillingWorld
+        _ world: BillingFixture
     ) async throws {
         func part(of total: Int128) -> Int64 {
             dice.below(4) == 0 ? Int64(total) : step * (1 + dice.below(Int64(total) / step))
@@ -230,7 +231,7 @@ import Testing
     /// Sums the ledger's transfers by order and account. The gateway's fees are not part of a bill.
     private static func transfers(
         by expected: Expected,
-        _ world: BillingWorld
+        _ world: BillingFixture
     ) async throws -> [OrderID: [String: Int128]] {
         func name(_ account: LedgerAccount) -> String {
             switch account {

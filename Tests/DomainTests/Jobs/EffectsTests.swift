@@ -24,17 +24,17 @@ import Testing
         }
     }
 
-    private static func set(_ mode: Effects.Mode, _ jobs: TestJobs, cluster: String = "one") async throws {
+    private static func set(_ mode: Effects.Mode, _ jobs: TestDomain, cluster: String = "one") async throws {
         let effects = Effects(jobs.services, cluster: cluster)
         _ = try await effects.set(mode, nil, ifVersion: effects.setting().version, by: nil)
     }
 
     @Test func holdingEffectsDelaysMailButNotOtherJobs() async throws {
         let model = ModelBackend()
-        let jobs = TestJobs(model, cluster: "one")
+        let jobs = TestDomain(model, cluster: "one")
         try await Self.set(.hold, jobs)
         let user = try await jobs.user("amelie")
-        try await jobs.drain(for: .seconds(3 * 86_400), steps: 3)
+        try await jobs.runJobsNowAndAfter(.seconds(3 * 86_400), steps: 3)
         expect(await jobs.outside.mails.isEmpty)
         let notices = try await jobs.notifications.inbox.list(of: user.record.id, PageRequest())
         expectEqual(notices.items.count, 1)
@@ -42,17 +42,17 @@ import Testing
             .list(.waiting, PageRequest())
         expectEqual(waiting.items.map(\.isHeld), [true])
         // The hold also applies to a node that starts later.
-        let restarted = TestJobs(model, cluster: "one")
-        try await restarted.drain()
+        let restarted = TestDomain(model, cluster: "one")
+        try await restarted.runJobs()
         expect(await restarted.outside.mails.isEmpty)
         try await Self.set(.run, jobs)
-        try await restarted.drain(for: .seconds(5), steps: 2)
+        try await restarted.runJobsNowAndAfter(.seconds(5), steps: 2)
         await expectEqual(restarted.outside.mails.count, 1)
     }
 
     @Test func survivorStoresARecoveryForNodesThatJoinLater() async throws {
         let model = ModelBackend()
-        let jobs = TestJobs(model, cluster: "one")
+        let jobs = TestDomain(model, cluster: "one")
         let database = jobs.services.database
         let recovery = try await database.snapshot().timestamp
         model.recoveredAt = recovery
@@ -66,7 +66,7 @@ import Testing
     @Test func staleValueAllowsNoCallWhileTheSwitchIsUnreadable() async throws {
         let model = ModelBackend()
         let node = CrashableNode(model)
-        let jobs = TestJobs(model, at: node, cluster: "one")
+        let jobs = TestDomain(model, at: node, cluster: "one")
         let gate = EffectsGate(Effects(jobs.services, cluster: "one"), mustHold: false)
         let start = jobs.services.now
         expect(await gate.isOpen(start))
@@ -77,7 +77,7 @@ import Testing
     }
 
     @Test func concurrentCallersSeeAHoldAfterAnIdlePeriod() async throws {
-        let jobs = TestJobs(cluster: "one")
+        let jobs = TestDomain(cluster: "one")
         let gate = EffectsGate(Effects(jobs.services, cluster: "one"), mustHold: false)
         let start = jobs.services.now
         expect(await gate.isOpen(start))
@@ -91,39 +91,39 @@ import Testing
 
     @Test func aCopyUnderAnotherClusterNameSendsNothing() async throws {
         let model = ModelBackend()
-        let first = TestJobs(model, cluster: "one")
+        let first = TestDomain(model, cluster: "one")
         _ = try await first.user("amelie")
-        try await first.drain()
+        try await first.runJobs()
         await expectEqual(first.outside.mails.count, 1)
         _ = try await first.user("berta")
-        let copy = TestJobs(model, cluster: "two")
-        try await copy.drain(for: .seconds(10), steps: 5)
+        let copy = TestDomain(model, cluster: "two")
+        try await copy.runJobsNowAndAfter(.seconds(10), steps: 5)
         expect(await copy.outside.mails.isEmpty)
         let setting = try await Effects(copy.services, cluster: "two").setting().record
         expectEqual(setting.mode, .hold)
         expectEqual(setting.comment?.contains("one"), true)
         try await Self.set(.run, copy, cluster: "two")
-        try await copy.drain(for: .seconds(10), steps: 5)
+        try await copy.runJobsNowAndAfter(.seconds(10), steps: 5)
         await expectEqual(copy.outside.mails.count, 1)
     }
 
     @Test func theStartupOptionHoldsEffectsBeforeAnyJobRuns() async throws {
         let model = ModelBackend()
-        let jobs = TestJobs(model, cluster: "one")
+        let jobs = TestDomain(model, cluster: "one")
         _ = try await jobs.user("amelie")
-        let copy = TestJobs(model, cluster: "one", holdsEffects: true)
-        try await copy.drain()
-        try await jobs.drain()
+        let copy = TestDomain(model, cluster: "one", holdsEffects: true)
+        try await copy.runJobs()
+        try await jobs.runJobs()
         expect(await copy.outside.mails.isEmpty)
         expect(await jobs.outside.mails.isEmpty)
         // An operator's later change overrides the option.
         try await Self.set(.run, jobs)
-        try await copy.drain(for: .seconds(5), steps: 2)
+        try await copy.runJobsNowAndAfter(.seconds(5), steps: 2)
         await expectEqual(copy.outside.mails.count, 1)
     }
 
     @Test func thousandsOfHeldJobsBlockNoTimer() async throws {
-        let jobs = TestJobs(more: [ExternalCall.handler, JobTests.Count.handler], cluster: "one")
+        let jobs = TestDomain(more: [ExternalCall.handler, JobTests.Count.handler], cluster: "one")
         try await Self.set(.hold, jobs)
         let due = jobs.services.now
         for part in stride(from: 0, to: 2_000, by: 500) {
@@ -136,15 +136,15 @@ import Testing
         _ = try await jobs.services.database.transact { txn in
             try txn.schedule(JobTests.Count(1), at: Home(1), due: due.advanced(by: .seconds(5)))
         }
-        try await jobs.drain(for: .seconds(10))
+        try await jobs.runJobsNowAndAfter(.seconds(10))
         await expectEqual(jobs.workers.counts.done, 1)
         try await Self.set(.run, jobs)
-        try await jobs.drain(for: .seconds(10))
+        try await jobs.runJobsNowAndAfter(.seconds(10))
         await expectEqual(jobs.workers.counts.done, 2_001)
     }
 
     @Test func aChangeRequiresTheCurrentVersion() async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         let effects = Effects(jobs.services, cluster: "one")
         let first = try await effects.set(.hold, "Why", ifVersion: .zero, by: UserID(7))
         expectEqual(first.record.comment, "Why")

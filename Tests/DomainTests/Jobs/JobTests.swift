@@ -62,13 +62,13 @@ import Testing
         func write(to writer: inout RecordWriter) { writer.number(1, subject) }
     }
 
-    private static func count(_ jobs: TestJobs) async throws -> Int64 {
+    private static func count(_ jobs: TestDomain) async throws -> Int64 {
         let found = try await jobs.services.database.snapshot().get(Count.key)
         guard case .counter(let value) = found?.content else { return 0 }
         return value
     }
 
-    private static func schedule(_ jobs: TestJobs, _ work: [Count], after delay: Duration = .zero) async throws {
+    private static func schedule(_ jobs: TestDomain, _ work: [Count], after delay: Duration = .zero) async throws {
         let due = jobs.services.now.advanced(by: delay)
         for part in stride(from: 0, to: work.count, by: 500) {
             _ = try await jobs.services.database.transact { txn in
@@ -80,12 +80,12 @@ import Testing
     }
 
     @Test func eachJobTakesEffectOnceAndManyShareACommit() async throws {
-        let jobs = TestJobs(more: [Count.handler])
+        let jobs = TestDomain(more: [Count.handler])
         let work = (0..<1_000).filter { $0 != 13 }.map { Count(UInt64($0)) }
         try await Self.schedule(jobs, work)
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 999)
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 999)
         let counts = await jobs.workers.counts
         expectEqual(counts.done, 999)
@@ -93,10 +93,10 @@ import Testing
     }
 
     @Test func oneFailingJobDoesNotPreventBatching() async throws {
-        let jobs = TestJobs(more: [Count.handler])
+        let jobs = TestDomain(more: [Count.handler])
         let others = (1...39 as ClosedRange<UInt64>).map { Count(77, revision: $0) }
         try await Self.schedule(jobs, [Count(13)] + others)
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 39)
         let counts = await jobs.workers.counts
         expectEqual(counts.done, 39)
@@ -110,10 +110,10 @@ import Testing
             await recorder.add(job.revision)
             return { txn in try txn.add(1, to: Count.key) }
         }
-        let jobs = TestJobs(more: [count])
+        let jobs = TestDomain(more: [count])
         try await Self.schedule(jobs, (1...40 as ClosedRange<UInt64>).map { Count(9, revision: $0) })
         jobs.model.failures = FailureOdds(unknownWithEffect: 1_000)
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 40)
         await expectEqual(recorder.all.count, 40)
     }
@@ -131,10 +131,10 @@ import Testing
                 }
             }
         }
-        let jobs = TestJobs(more: [count])
+        let jobs = TestDomain(more: [count])
         let others = (1...180 as ClosedRange<UInt64>).map { Count(77, revision: $0) }
         try await Self.schedule(jobs, others + [Count(13)])
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 180)
         let counts = await jobs.workers.counts
         expectEqual(counts.done, 180)
@@ -152,9 +152,9 @@ import Testing
                 for row in 0..<12 * UInt64(jobs.count) { txn.put([1], at: rows.appending(row).bytes) }
             }
         }
-        let jobs = TestJobs(more: [count])
+        let jobs = TestDomain(more: [count])
         try await Self.schedule(jobs, (1...1_400 as ClosedRange<UInt64>).map { Count(77, revision: $0) })
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 1_400)
         // Bisecting every batch would plan each job twice.
         await expectComparison(planned.all.reduce(0, +), <, 1_400 * 3 / 2)
@@ -177,9 +177,9 @@ import Testing
             await recorder.add(UInt64(jobs.count))
             throw TransactionError.noLeader
         }
-        let jobs = TestJobs(more: [count])
+        let jobs = TestDomain(more: [count])
         try await Self.schedule(jobs, (1...40 as ClosedRange<UInt64>).map { Count(9, revision: $0) })
-        try await jobs.drain()
+        try await jobs.runJobs()
         await expectEqual(recorder.all.count, 1)
     }
 
@@ -190,7 +190,7 @@ import Testing
             return { txn in try txn.add(Int64(jobs.count), to: Count.key) }
         }
         let other = JobHandler.commit(Other.self) { _, _ in { txn in try txn.add(1, to: Count.key) } }
-        let jobs = TestJobs(more: [count, other])
+        let jobs = TestDomain(more: [count, other])
         for number in 1...5 as ClosedRange<UInt64> {
             let due = jobs.services.now.advanced(by: .milliseconds(Int(number)))
             _ = try await jobs.services.database.transact { txn in
@@ -199,7 +199,7 @@ import Testing
             }
         }
         jobs.model.advance(by: .seconds(1))
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 10)
         await expectEqual(recorder.all.count, 1)
     }
@@ -207,17 +207,17 @@ import Testing
     @Test func storeFailuresNeitherLoseNorDuplicateJobs() async throws {
         for seed in 1...40 as ClosedRange<UInt64> {
             let model = ModelBackend(seed: seed)
-            let jobs = TestJobs(model, more: [Count.handler])
+            let jobs = TestDomain(model, more: [Count.handler])
             try await Self.schedule(jobs, (100..<300).map { Count($0) })
             model.failures = FailureOdds.each(perMille: 20)
             for _ in 0..<30 {
-                try? await jobs.drain()
+                try? await jobs.runJobs()
                 model.advance(by: .seconds(2))
             }
             model.failures = .none
             model.settle()
             for _ in 0..<3 {
-                try await jobs.drain()
+                try await jobs.runJobs()
                 model.advance(by: .seconds(5_000))
             }
             try await expectEqual(Self.count(jobs), 200, "seed \(seed)")
@@ -225,23 +225,23 @@ import Testing
     }
 
     @Test func aTimerWaitsUntilDueAndCanBeCancelled() async throws {
-        let jobs = TestJobs(more: [Count.handler])
+        let jobs = TestDomain(more: [Count.handler])
         try await Self.schedule(jobs, [Count(1)], after: .seconds(60))
         let due = jobs.services.now.advanced(by: .seconds(60))
         _ = try await jobs.services.database.transact { txn in try txn.schedule(Count(2), at: Home(2), due: due) }
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 0)
         _ = try await jobs.services.database.transact { txn in txn.cancel(Count(2), at: Home(2), due: due) }
-        try await jobs.drain(for: .seconds(120), steps: 2)
+        try await jobs.runJobsNowAndAfter(.seconds(120), steps: 2)
         try await expectEqual(Self.count(jobs), 1)
     }
 
     @Test func aFailingJobIsDeadLetteredWhileOthersRun() async throws {
-        let jobs = TestJobs(more: [Count.handler])
+        let jobs = TestDomain(more: [Count.handler])
         try await Self.schedule(jobs, [Count(13), Count(77)])
-        try await jobs.drain()
+        try await jobs.runJobs()
         try await expectEqual(Self.count(jobs), 1)
-        for _ in 0..<20 { try await jobs.drain(for: .seconds(6 * 3_600 + 4_400)) }
+        for _ in 0..<20 { try await jobs.runJobsNowAndAfter(.seconds(6 * 3_600 + 4_400)) }
         let operators = Jobs(jobs.services, jobs.handlers)
         let dead = try await operators.list(.dead, PageRequest())
         let job = try require(dead.items.first)
@@ -265,13 +265,13 @@ import Testing
         } conclude: { _, result, _, _ in
             result == .done ? .over : .again(after: .seconds(5))
         }
-        let jobs = TestJobs(more: [ring])
+        let jobs = TestDomain(more: [ring])
         for subject in [4, 9, 2, 8] as [UInt64] {
             _ = try await jobs.services.database.transact { txn in
                 try await txn.schedule(ExternalCall(subject), inLine: 1, at: Home(5), due: jobs.services.now)
             }
         }
-        try await jobs.drain(for: .seconds(60), steps: 10)
+        try await jobs.runJobsNowAndAfter(.seconds(60), steps: 10)
         await expectEqual(recorder.all, [4, 4, 9, 2, 2, 8, 8])
         let range = JobKeys.line(1, at: Home(5)).range
         expect(try await jobs.services.database.snapshot().scan(range, limit: 10).entries.isEmpty)
@@ -289,7 +289,7 @@ import Testing
         } conclude: { _, _, _, _ in
             .over
         }
-        let jobs = TestJobs(more: [ring])
+        let jobs = TestDomain(more: [ring])
         // The record that a node leaves if it crashes after its claim.
         var record = JobRecord(ExternalCall(5))
         record.isClaimed = true
@@ -300,9 +300,9 @@ import Testing
         _ = try await jobs.services.database.transact { txn in
             try txn.insert(left, at: place.key(due: due, at: Home(1)))
         }
-        try await jobs.drain()
+        try await jobs.runJobs()
         expect(await recorder.all.isEmpty)
-        try await jobs.drain(for: .seconds(61))
+        try await jobs.runJobsNowAndAfter(.seconds(61))
         await expectEqual(recorder.all, [5])
     }
 

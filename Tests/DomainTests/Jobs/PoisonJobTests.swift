@@ -40,7 +40,7 @@ import Testing
                 let node = CrashableNode(model)
                 let worker = PartitionWorker(
                     [PoisonJobTests.home],
-                    TestJobs(model, at: node, more: [handler(node)]).workers,
+                    TestDomain(model, at: node, more: [handler(node)]).workers,
                     isTakingOver: !crashes.isEmpty
                 )
                 while !node.isDead, model.estimatedNow.instant < end {
@@ -54,14 +54,14 @@ import Testing
         }
 
         func schedule(_ subjects: [UInt64]) async throws {
-            let services = TestJobs(model).services
+            let services = TestDomain(model).services
             _ = try await services.database.transact { txn in
                 for subject in subjects { try txn.schedule(Work(subject), at: PoisonJobTests.home, due: services.now) }
             }
         }
 
         func dead(_ handler: JobHandler) async throws -> [Jobs.Item] {
-            let jobs = TestJobs(model, more: [handler])
+            let jobs = TestDomain(model, more: [handler])
             return try await Jobs(jobs.services, jobs.handlers).list(.dead, PageRequest()).items
         }
 
@@ -84,7 +84,7 @@ import Testing
         expectEqual(leaders.crashes.count, 3)
         // A supervisor has time to restart the node before the next one crashes.
         expectAll(leaders.pauses) { $0 >= Takeover.pause }
-        let snapshot = try await TestJobs(leaders.model).services.database.snapshot()
+        let snapshot = try await TestDomain(leaders.model).services.database.snapshot()
         for subject in others {
             let found = try await snapshot.get(DomainKey(Table(0xF0), in: Bucket(1)).appending(subject).bytes)
             expectEqual(found?.content, .counter(1), "\(subject)")
@@ -97,9 +97,9 @@ import Testing
         expectEqual(dead.map(\.subject), [Self.poison])
         expectEqual(dead.first?.lastError?.contains("node has ended"), true)
         // A replay succeeds with a fixed handler.
-        let jobs = TestJobs(leaders.model, more: [mended])
+        let jobs = TestDomain(leaders.model, more: [mended])
         try await Jobs(jobs.services, jobs.handlers).replay(try require(dead.first).id)
-        try await jobs.drain()
+        try await jobs.runJobs()
         expectEqual(completions.all, [Self.poison])
     }
 
@@ -131,7 +131,7 @@ import Testing
             if isUnavailable.withLockedValue({ $0 }) { throw TransactionError.noLeader }
             return { _ in }
         }
-        let jobs = TestJobs(model, more: [work])
+        let jobs = TestDomain(model, more: [work])
         _ = try await jobs.services.database.transact { txn in
             try txn.schedule(Work(5), at: Self.home, due: jobs.services.now)
         }
@@ -155,7 +155,7 @@ import Testing
             completions.add(job.subject)
             return .over
         }
-        let jobs = TestJobs(model, more: [work])
+        let jobs = TestDomain(model, more: [work])
         _ = try await jobs.services.database.transact { txn in
             var record = JobRecord(Work(5))
             // Its node has crashed twice, for unrelated reasons.
@@ -163,7 +163,7 @@ import Testing
             record.lostClaims = 1
             try txn.insert(record, at: JobIdentity(of: Work(5)).key(due: jobs.services.now, at: Self.home))
         }
-        try await jobs.drain()
+        try await jobs.runJobs()
         expectEqual(completions.all, [5])
     }
 }

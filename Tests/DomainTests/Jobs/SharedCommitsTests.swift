@@ -87,7 +87,7 @@ import Testing
 
     @Test func theReceiptsOfABusyPartitionShareCommits() throws {
         time.model.divide(into: 1)
-        let platform = TestPlatform(time.model)
+        let platform = TestDomain(time.model)
         let outside = TestTransport()
         let node = MoneyNode(time.model, platform.services.ids, outside: outside, pacer: time.pacer {}) {
             try await time.sleep($0)

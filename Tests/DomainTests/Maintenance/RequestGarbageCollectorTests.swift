@@ -9,7 +9,7 @@ import Testing
 
 /// Garbage collection removes expired request records and nothing else.
 @Suite struct RequestGarbageCollectorTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
     /// Runs one full pass.
     @discardableResult
@@ -74,30 +74,18 @@ import Testing
         expectEqual(records, 0)
     }
 
-    /// Leaves the charge undecided, and makes the store unavailable before the result is recorded.
-    private struct StoreFailingGateway: BuiltInGateway {
-        let model: ModelBackend
-        let sources = "tok_ok"
-
-        func accepts(_ source: String) -> Bool { true }
-
-        func charge(_ charge: Charge) async -> ChargeResult {
-            model.failures = FailureOdds(noLeader: 1_000)
-            return .processing
-        }
-
-        func status(of charge: Charge, age: Duration) async -> ChargeResult { .processing }
-    }
-
     @Test func anUnfinishedRequestKeepsItsRecord() async throws {
-        let silent = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
+        let silent = TestDomain(
+            platform.model,
+            gateway: StoreFailingGateway(model: platform.model, result: .processing)
+        )
         await expectThrows(TransactionError.unknown) { try await silent.take(500, key: "a") }
         platform.model.failures = .none
         platform.model.advance(by: RequestGarbageCollector.kept + RequestGarbageCollector.kept)
         try await expectEqual(collect().removed, 0)
         // The retry finds the original charge.
         try await expectEqual(platform.take(500, key: "a").status, 201)
-        try await expectEqual(platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items.count, 1)
+        try await expectEqual(platform.wallets.entries(of: TestDomain.donor, PageRequest()).items.count, 1)
     }
 
     @Test func concurrentCollectorsKeepUnexpiredRecordsDespiteFailures() async throws {
@@ -121,7 +109,7 @@ import Testing
     }
 
     @Test func unreadableRecordsAreKept() async throws {
-        platform.model.damage(TestPlatform.key("odd").place.bytes, .bytes([9]))
+        platform.model.damage(TestDomain.key("odd").place.bytes, .bytes([9]))
         platform.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
         try await expectEqual(collect().removed, 0)
     }

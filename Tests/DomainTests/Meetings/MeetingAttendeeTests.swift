@@ -8,10 +8,8 @@ import Testing
 
 /// Invitations, answers, feedback, and what becomes of them when a user is erased.
 @Suite struct MeetingAttendeeTests {
-    private typealias World = MeetingWorld
-
     @Test func invitingAgainChangesNothing() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create()
             let ids = try await world.invite(["berta", "Gus@Example.org", "BERTA"], to: id)
             try await world.answer(.accepted, id, as: world.berta)
@@ -27,7 +25,7 @@ import Testing
     }
 
     @Test func aLongListTakesSeveralCommitsAndCountsAgainstTheDailyLimit() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             world.registry[ClusterSettings.self].set(.meetingGuestsPerDay, to: 102)
             let id = try await world.create()
             let guests = (1...103).map { "guest\($0)@example.org" }
@@ -44,7 +42,7 @@ import Testing
     }
 
     @Test func onlyAcceptedAnswersTakePlaces() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create { $0.capacity = 2 }
             let guests = try await world.invite((1...6).map { "guest\($0)@example.org" }, to: id)
             let version = try await world.view(id).version
@@ -87,12 +85,12 @@ import Testing
     }
 
     @Test func aNewTimeKeepsAnswersAndMarksThemAsOutdated() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create { $0.capacity = 1 }
             try await world.invite(["berta", "carl"], to: id)
             try await world.change(id) { $0.name = "Council" }
             try await world.answer(.accepted, id, as: world.berta, sequence: 0)
-            let moved = try await world.change(id) { $0.start = World.local("2027-03-10T10:00") }
+            let moved = try await world.change(id) { $0.start = MeetingFixture.local("2027-03-10T10:00") }
             try await expectEqual(world.attendees(of: id).map { $0.isOutdated(in: moved) }, [true, false])
             try await expectEqual(world.refusal { try await world.answer(.accepted, id, as: world.carl) }, "full")
             try await expectEqual(
@@ -106,7 +104,7 @@ import Testing
     }
 
     @Test func feedbackRequiresAnAcceptedOccurrenceThatHasBegun() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let first = "2027-03-09T10:00"
             let second = "2027-03-16T10:00"
             let id = try await world.create(first, "FREQ=WEEKLY")
@@ -133,7 +131,12 @@ import Testing
             expectEqual(all.count, 3)
             expectEqual(all.averageHundredths, 367)
             expectEqual(all.page.items.map(\.rating), [5, 4, 2])
-            let one = try await world.meetings.feedback(on: World.local(second), of: id, for: world.ada, PageRequest())
+            let one = try await world.meetings.feedback(
+                on: MeetingFixture.local(second),
+                of: id,
+                for: world.ada,
+                PageRequest()
+            )
             expectEqual(one.count, 2)
             expectEqual(one.averageHundredths, 300)
 
@@ -150,7 +153,7 @@ import Testing
     }
 
     @Test func theEndOfARoleHandsOverItsMeetings() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let organizations = world.registry[Organizations.self]
             let owner = Actor(user: world.berta, roles: .donor)
             var club = OrganizationID(1)
@@ -171,7 +174,7 @@ import Testing
     }
 
     @Test func erasureRejectsComingMeetingsAndRemovesTexts() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let past = try await world.create("2027-03-02T10:00")
             let coming = try await world.create("2027-04-06T10:00") {
                 $0.capacity = 1
@@ -219,7 +222,7 @@ import Testing
     }
 
     @Test func aLocaleNeedsLevelSevenAndIsErased() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             world.model.level = 6
             let id = try await world.create("2027-03-09T10:00")
             try await world.invite(["berta"], to: id)
@@ -240,7 +243,7 @@ import Testing
     }
 
     @Test func guestsAreErasedOnceNoOrganizerCanSeeThem() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let addresses = ["earlier", "removed", "returning", "archived", "staying"].map { $0 + "@example.org" }
             func stored() -> [String] {
                 addresses.filter { address in
@@ -278,7 +281,7 @@ import Testing
     }
 
     @Test func verificationFindsDamage() async throws {
-        let world = try await World()
+        let world = try await MeetingFixture()
         let id = try await world.create { $0.capacity = 1 }
         try await world.invite(["berta", "carl"], to: id)
         try await world.answer(.accepted, id, as: world.berta)

@@ -8,13 +8,12 @@ import Testing
 
 /// A date of a series has its own answers, texts and files. 2 March 2027 is a Tuesday.
 @Suite struct MeetingDateTests {
-    private typealias World = MeetingWorld
     private let first = "2027-03-02T18:00"
     private let second = "2027-03-09T18:00"
     private let third = "2027-03-16T18:00"
 
     @Test func answersAreCountedAndListedByDate() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create(first, "FREQ=WEEKLY")
             try await world.invite(["berta", "carl"], to: id)
             func names(_ filter: AttendeeFilter) async throws -> [String] {
@@ -25,10 +24,10 @@ import Testing
             try await expectEqual(names(AttendeeFilter(words: "name of")), [])
             for user in [world.berta, world.carl] { try await world.answer(.accepted, id, as: user) }
             try await world.answer(.rejected, id, as: world.carl, on: second)
-            let tally = try await world.meetings.tally(of: world.view(id), on: World.local(second))
+            let tally = try await world.meetings.tally(of: world.view(id), on: MeetingFixture.local(second))
             expectEqual(tally, MeetingTally(invited: 0, accepted: 1, rejected: 1, maybe: 0))
             try await expectEqual(
-                names(AttendeeFilter(answer: .rejected, occurrence: World.local(second))),
+                names(AttendeeFilter(answer: .rejected, occurrence: MeetingFixture.local(second))),
                 ["Name of carl"]
             )
             try await expectEqual(names(AttendeeFilter(words: "BERTA")), ["Name of berta"])
@@ -36,11 +35,11 @@ import Testing
     }
 
     @Test func aMovedDateAsksAgain() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
             try await world.invite(["berta"], to: id)
             try await world.answer(.accepted, id, as: world.berta)
-            try await world.change(second, of: id) { $0.start = World.local("2027-03-11T18:00") }
+            try await world.change(second, of: id) { $0.start = MeetingFixture.local("2027-03-11T18:00") }
             try await world.change(third, of: id) { $0.location = "Hall" }
             try await expectEqual(world.answers(of: world.berta, in: id), [.accepted, .invited, .accepted])
             let late = try await world.refusal {
@@ -57,7 +56,7 @@ import Testing
     }
 
     @Test func heldDatesKeepTheirAnswers() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
             try await world.invite(["berta"], to: id)
             try await world.answer(.accepted, id, as: world.berta)
@@ -68,12 +67,12 @@ import Testing
             try await world.answer(.maybe, id, as: world.berta)
             try await expectEqual(world.answers(of: world.berta, in: id), [.accepted, .rejected, .maybe])
             try await world.invite(["carl"], to: id)
-            try await expectEqual(world.meetings.tally(of: world.view(id), on: World.local(first))?.total, 1)
+            try await expectEqual(world.meetings.tally(of: world.view(id), on: MeetingFixture.local(first))?.total, 1)
         }
     }
 
     @Test func heldDatesKeepTheirTextsAndPlace() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
             // The second date is under way at the second edit.
             for (now, text) in [("03T00:00", "Draft"), ("09T17:30", "Roof"), ("10T00:00", "Budget")] {
@@ -95,16 +94,18 @@ import Testing
     }
 
     @Test func notesAndFilesFollowANewWeekdayAndASplit() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
             let file = try await world.upload()
             try await world.change(third, of: id) {
                 $0.agenda = "Budget"
                 $0.attachments = [file]
             }
-            try await world.change(id) { $0.start = World.local("2027-03-03T18:00") }
+            try await world.change(id) { $0.start = MeetingFixture.local("2027-03-03T18:00") }
             try await expectEqual(world.dates(of: id).map(\.agenda), [nil, nil, "Budget"])
-            let later = try await world.split(id, at: "2027-03-10T18:00") { $0.start = World.local("2027-03-08T18:00") }
+            let later = try await world.split(id, at: "2027-03-10T18:00") {
+                $0.start = MeetingFixture.local("2027-03-08T18:00")
+            }
             try await expectEqual(world.dates(of: later).map(\.attachments), [[], [file]])
             try await expectEqual(
                 world.registry[Attachments.self].files([file]).map(\.owner),
@@ -144,23 +145,27 @@ import Testing
             Move(start: "03-02", rule: "FREQ=WEEKLY;COUNT=1", ifCancelled: ["03-02T17:00"], ifMoved: ["03-02T17:00"]),
             Move(start: "03-02", rule: nil, ifCancelled: ["03-02T17:00"], ifMoved: ["03-02T17:00"]),
         ]
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             for move in moves {
                 for (date, expected) in [(third, move.ifCancelled), (second, move.ifMoved)] {
                     let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
                     try await world.change(date, of: id) {
-                        if date == third { $0.isCancelled = true } else { $0.start = World.local("2027-03-13T10:00") }
+                        if date == third {
+                            $0.isCancelled = true
+                        } else {
+                            $0.start = MeetingFixture.local("2027-03-13T10:00")
+                        }
                     }
                     let rule = try move.rule.map { try RecurrenceRule(parsing: $0) }
                     do {
                         try await world.change(id) {
-                            $0.start = World.local("2027-\(move.start)T18:00")
+                            $0.start = MeetingFixture.local("2027-\(move.start)T18:00")
                             $0.recurrence = rule
                         }
                         try await expectEqual(world.starts(of: id), expected, "\(move)")
                     } catch let error as DomainError {
                         expectNil(expected, "\(move)")
-                        expectPrefix(error.detail, World.local(date).date.inWords, "\(error)")
+                        expectPrefix(error.detail, MeetingFixture.local(date).date.inWords, "\(error)")
                     }
                 }
             }
@@ -168,11 +173,14 @@ import Testing
     }
 
     @Test func aDroppedDateKeepsItsNotes() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create(first, "FREQ=WEEKLY;COUNT=3")
             try await world.change(third, of: id) { $0.agenda = "Budget" }
-            _ = try await world.meetings.cancel(from: World.local(second), of: id, seen: nil, by: world.ada)
-            try await expectEqual(world.facts().last, .shortened(from: World.local(second), isContinued: false))
+            _ = try await world.meetings.cancel(from: MeetingFixture.local(second), of: id, seen: nil, by: world.ada)
+            try await expectEqual(
+                world.facts().last,
+                .shortened(from: MeetingFixture.local(second), isContinued: false)
+            )
             try await expectEqual(world.starts(of: id), ["03-02T17:00", "03-16T17:00x"])
             try await expectEqual(world.breaches(), [])
             let refusals = [
@@ -187,7 +195,7 @@ import Testing
     }
 
     @Test func erasureDeletesTheFilesAndEarlierTextsOfDates() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create(first, "FREQ=WEEKLY;COUNT=2") {
                 $0.agenda = "Will"
                 $0.location = "Home"
@@ -200,7 +208,7 @@ import Testing
             let personalData = world.registry[PersonalData.self]
             _ = try await personalData.beginErasure(of: world.ada, by: world.ada)
             while try await !personalData.continueErasure(of: world.ada) {}
-            let held = try await world.meetings.occurrence(World.local(first), as: .user(world.berta, of: id))
+            let held = try await world.meetings.occurrence(MeetingFixture.local(first), as: .user(world.berta, of: id))
                 .occurrence
             expectNil(held.agenda)
             expectNil(held.occurrence.location)
@@ -209,7 +217,7 @@ import Testing
     }
 
     @Test func levelSixStoresNoNewFormatAndLosesNoNotes() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             world.model.level = 6
             let id = try await world.create(first, "FREQ=WEEKLY;COUNT=4")
             let file = try await world.upload()

@@ -8,27 +8,25 @@ import Testing
 
 /// Occurrences, changes, timers and the life cycle.
 @Suite struct MeetingScheduleTests {
-    private typealias World = MeetingWorld
-
     @Test func aSeriesKeepsItsLocalTimeAndListsMovedOccurrencesByStart() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create("2027-03-16T10:00", "FREQ=WEEKLY;COUNT=4")
             try await expectEqual(world.starts(of: id), ["03-16T09:00", "03-23T09:00", "03-30T08:00", "04-06T08:00"])
-            try await world.change("2027-03-16T10:00", of: id) { $0.start = World.local("2027-03-30T10:00") }
+            try await world.change("2027-03-16T10:00", of: id) { $0.start = MeetingFixture.local("2027-03-30T10:00") }
             let meeting = try await world.change("2027-03-23T10:00", of: id) { $0.isCancelled = true }
             expectComparison((meeting.sequence, meeting.timeSequence), ==, (2, 0))
             let expected = ["03-23T09:00x", "03-30T08:00", "03-30T08:00", "04-06T08:00"]
             try await expectEqual(world.starts(of: id), expected)
             try await expectEqual(world.starts(of: id, pageSize: 1), expected)
-            try await expectEqual(world.view(id).current.occurrence, World.local("2027-03-16T10:00"))
+            try await expectEqual(world.view(id).current.occurrence, MeetingFixture.local("2027-03-16T10:00"))
             let facts: [MeetingFact.Change] = [
-                .changed(occurrence: World.local("2027-03-16T10:00")),
-                .cancelled(occurrence: World.local("2027-03-23T10:00")),
+                .changed(occurrence: MeetingFixture.local("2027-03-16T10:00")),
+                .cancelled(occurrence: MeetingFixture.local("2027-03-23T10:00")),
             ]
             try await expectEqual(world.facts(), facts)
 
             try await world.change("2027-03-16T10:00", of: id) { $0.start = nil }
-            var movedBack = OccurrenceChange(World.local("2027-03-16T10:00"))
+            var movedBack = OccurrenceChange(MeetingFixture.local("2027-03-16T10:00"))
             movedBack.timeSequence = 3
             try await expectEqual(
                 world.change("2027-03-23T10:00", of: id) { $0.isCancelled = false }.changes,
@@ -42,7 +40,7 @@ import Testing
     }
 
     @Test func onlyCalendarFieldsRaiseTheSequence() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create("2027-03-09T10:00", "FREQ=WEEKLY")
             let first = try await world.view(id).version
             try await world.change(id) { $0.recurrence = $0.recurrence }
@@ -61,7 +59,7 @@ import Testing
                 $0.recurrence = sameRule
             }
             expectComparison((quiet.sequence, quiet.changes.count), ==, (0, 1))
-            let minutes = MeetingFact.Change.revised(.minutes, occurrence: World.local("2027-03-16T10:00"))
+            let minutes = MeetingFact.Change.revised(.minutes, occurrence: MeetingFixture.local("2027-03-16T10:00"))
             try await expectEqual(world.facts(), [minutes, minutes, .revised(.agenda, occurrence: nil)])
 
             let renamed = try await world.change(id) {
@@ -69,20 +67,21 @@ import Testing
                 $0.location = "Hall"
             }
             expectComparison((renamed.sequence, renamed.timeSequence), ==, (1, 0))
-            let moved = try await world.change(id) { $0.start = World.local("2027-03-09T11:00") }
+            let moved = try await world.change(id) { $0.start = MeetingFixture.local("2027-03-09T11:00") }
             expectComparison((moved.sequence, moved.timeSequence, moved.changes.count), ==, (2, 2, 1))
             try await expectEqual(world.facts(), [.changed(occurrence: nil), .changed(occurrence: nil)])
         }
     }
 
     @Test func aSeriesThatHasBegunOnlyChangesItsEnd() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create("2027-03-02T10:00", "FREQ=DAILY;COUNT=9")
             try await world.change("2027-03-03T10:00", of: id) { $0.minutes = "Held" }
             try await world.change("2027-03-09T10:00", of: id) { $0.agenda = "Planned" }
             try await world.advance(to: "2027-03-03T12:00")
             let edits: [(inout MeetingDetails) -> Void] = [
-                { $0.start = World.local("2027-03-02T11:00") }, { $0.timeZone = "UTC" }, { $0.recurrence = nil },
+                { $0.start = MeetingFixture.local("2027-03-02T11:00") }, { $0.timeZone = "UTC" },
+                { $0.recurrence = nil },
                 { $0.recurrence = RecurrenceRule(frequency: .daily, interval: 2) }, { $0.recurrence?.end = .count(1) },
             ]
             for edit in edits {
@@ -97,16 +96,16 @@ import Testing
     }
 
     @Test func aMeetingEndsWithItsLastOccurrenceAndIsArchivedLater() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create("2027-03-02T10:00", "FREQ=DAILY;COUNT=2") { $0.reminderMinutes = nil }
-            try await world.change("2027-03-02T10:00", of: id) { $0.start = World.local("2027-03-05T10:00") }
+            try await world.change("2027-03-02T10:00", of: id) { $0.start = MeetingFixture.local("2027-03-05T10:00") }
             try await expectEqual(world.refusal { try await world.take(.archive, of: id) }, "illegal-transition")
             try await world.advance(to: "2027-03-05T09:59")
             try await expectEqual(world.view(id).meeting.status, .scheduled)
             try await world.advance(to: "2027-03-05T10:00")
             let ended = try await world.view(id)
             expectEqual(ended.meeting.status, .ended)
-            expectEqual(ended.current.startsAt, World.instant("2027-03-05T09:00"))
+            expectEqual(ended.current.startsAt, MeetingFixture.instant("2027-03-05T09:00"))
             try await expectEqual(world.refusal { try await world.take(.cancel, of: id) }, "illegal-transition")
             try await expectEqual(
                 world.refusal { try await world.change(id) { $0.name = "Late" } },
@@ -125,7 +124,7 @@ import Testing
     }
 
     @Test func cancellingTwiceNotifiesOnceAndStopsReminders() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create()
             try await world.take(.cancel, of: id)
             let cancelled = try await world.view(id)
@@ -142,8 +141,8 @@ import Testing
     }
 
     @Test func eachStartHasOneReminder() async throws {
-        try await World.run { world in
-            func reminder(_ time: String) -> MeetingFact.Change { .reminder(occurrence: World.local(time)) }
+        try await MeetingFixture.run { world in
+            func reminder(_ time: String) -> MeetingFact.Change { .reminder(occurrence: MeetingFixture.local(time)) }
             world.registry[ClusterSettings.self].set(.meetingFeedbackDays, to: 0)
             // The first reminder would be due before the meeting exists.
             let id = try await world.create("2027-03-01T10:00", "FREQ=DAILY")
@@ -171,7 +170,7 @@ import Testing
     }
 
     @Test func invalidDetailsNameTheirMember() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let weekly = RecurrenceRule(frequency: .weekly, weekdays: [.friday])
             let cases: [(pointer: String, edit: (inout MeetingDetails) -> Void)] = [
                 ("/timeZone", { $0.timeZone = "Berlin/Europe" }), ("/link", { $0.link = "http://example.org" }),
@@ -202,7 +201,7 @@ import Testing
     }
 
     @Test func theListMergesOrganizationsAndInvitations() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let organizations = world.registry[Organizations.self]
             let owner = Actor(user: world.ada, roles: .donor)
             var club = OrganizationID(1)
@@ -239,8 +238,8 @@ import Testing
             try await expectEqual(list { $0.organization = .personal(world.ada) }, [invited])
             try await expectEqual(list { $0.words = "CAFE board" }, [invited])
             try await expectEqual(list { $0.words = "board roof" }, [both])
-            try await expectEqual(list { $0.from = World.instant("2027-03-24T00:00") }, [invited])
-            try await expectEqual(list { $0.to = World.instant("2027-03-10T00:00") }, [both])
+            try await expectEqual(list { $0.from = MeetingFixture.instant("2027-03-24T00:00") }, [invited])
+            try await expectEqual(list { $0.to = MeetingFixture.instant("2027-03-10T00:00") }, [both])
             try await expectEqual(list { $0.statuses = [.cancelled] }, [])
 
             try await expectEqual(

@@ -8,22 +8,20 @@ import Testing
 
 /// Requests that treat the parts of a split series as one.
 @Suite struct SplitSeriesTests {
-    private typealias World = MeetingWorld
-
     /// Returns three parts of two Tuesdays each, from 6 April. The middle part is split off last.
-    private func parts(in world: World) async throws -> [MeetingID] {
+    private func parts(in world: MeetingFixture) async throws -> [MeetingID] {
         let first = try await world.create("2027-04-06T18:00", "FREQ=WEEKLY;COUNT=6")
         try await world.invite(["berta"], to: first)
         let last = try await world.split(first, at: "2027-05-04T18:00") { $0.location = "Annex" }
         return [first, try await world.split(first, at: "2027-04-20T18:00") { $0.location = "Hall" }, last]
     }
 
-    private func meetings(_ id: MeetingID, in world: World) async throws -> [Meeting] {
+    private func meetings(_ id: MeetingID, in world: MeetingFixture) async throws -> [Meeting] {
         try await world.meetings.series(as: .user(world.ada, of: id)).parts.map(\.meeting)
     }
 
     @Test func aCancellationReachesOtherPartsOnlyWithTheWiderScope() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let ids = try await parts(in: world)
             try await world.advance(to: "2027-04-01T00:00")
             try await world.take(.cancel, of: ids[1])
@@ -36,7 +34,7 @@ import Testing
                     by: world.ada,
                     scope: .series,
                     once: nil,
-                    answer: World.respond
+                    answer: MeetingFixture.respond
                 )
             }
             try await expectEqual(meetings(ids[0], in: world).map(\.status), [.ended, .cancelled, .cancelled])
@@ -44,9 +42,9 @@ import Testing
     }
 
     @Test func cancellingTheFollowingDatesIncludesLaterParts() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let ids = try await parts(in: world)
-            let date = World.local("2027-04-27T18:00")
+            let date = MeetingFixture.local("2027-04-27T18:00")
             _ = try await world.meetings.cancel(from: date, of: ids[1], seen: nil, by: world.ada, scope: .series)
             let dates = try await meetings(ids[0], in: world).flatMap { MeetingTimetable($0).occurrences(limit: 10) }
             expectEqual(dates.map(\.isCancelled), [false, false, false, true, true])
@@ -54,7 +52,7 @@ import Testing
     }
 
     @Test func aGuestReadsOnlyThePartsOfTheirInvitation() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let ids = try await parts(in: world)
             world.registry[ClusterSettings.self].set(.meetingGuestsPerDay, to: 1)
             let gus = try await world.invite(["gus@example.org"], to: ids[1], scope: .series)[0]
@@ -76,10 +74,10 @@ import Testing
 
     @Test(arguments: [-1, 4])
     func laterPartsTakeOnlyTheChangedMembers(days: Int) async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let ids = try await parts(in: world)
             try await world.change("2027-05-04T18:00", of: ids[2]) { $0.agenda = "Budget" }
-            let start = World.local("2027-04-06T19:00").adding(days: days)
+            let start = MeetingFixture.local("2027-04-06T19:00").adding(days: days)
             _ = try await world.meetings.change(ids[0], seen: nil, by: world.ada, scope: .series) {
                 $0.name = "Council"
                 $0.start = start
@@ -107,17 +105,17 @@ import Testing
 
     @Test(arguments: [("20270419", "05", 2), ("20270413", "07", 2), ("20270427", "21", 1)])
     func theEndFollowsANewWeekdayButNoPostponement(until: String, day: String, dates: Int) async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             let id = try await world.create("2027-04-06T18:00", "FREQ=WEEKLY;UNTIL=" + until)
             _ = try await world.meetings.change(id, seen: nil, by: world.ada, scope: .series) {
-                $0.start = World.local("2027-04-\(day)T18:00")
+                $0.start = MeetingFixture.local("2027-04-\(day)T18:00")
             }
             try await expectEqual(world.starts(of: id).count, dates)
         }
     }
 
     @Test func aPartThatHasEndedStaysInItsSeries() async throws {
-        try await World.run { world in
+        try await MeetingFixture.run { world in
             world.registry[ClusterSettings.self].set(.meetingArchiveDays, to: 1)
             let ids = try await parts(in: world)
             for day in [14, 16] { try await world.advance(to: "2027-04-\(day)T00:00") }

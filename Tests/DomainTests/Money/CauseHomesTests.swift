@@ -12,7 +12,7 @@ import Testing
 
 /// An event's money is spread over several homes, so that a donation writes to one partition. Readers see one event.
 @Suite struct CauseHomesTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
     /// Enough that each of twelve partitions has one.
     private let donors = (1...50).map { UserID($0) }
     /// The sum of their donations, 1 through 50.
@@ -240,8 +240,8 @@ import Testing
         let isAwaited: @Sendable ([[UInt8]]) -> Bool = { keys in keys.contains { $0[3] == table.rawValue } }
         let backend = InterruptedBackend(platform.model, before: isAwaited, interruption)
         let donations = Donations(Services(database: Database(backend), ids: platform.services.ids))
-        let gift = Gift(donor: user, allocations: [.init(event: cause, amount: 1)], currency: TestPlatform.usd)
-        let key = TestPlatform.key("interrupted", user, route: "POST /v1/donations")
+        let gift = Gift(donor: user, allocations: [.init(event: cause, amount: 1)], currency: TestDomain.usd)
+        let key = TestDomain.key("interrupted", user, route: "POST /v1/donations")
         return try await donations.give(gift, once: key) { _ in RecordedResponse(status: 201, content: []) }
     }
 
@@ -330,7 +330,7 @@ import Testing
         let cause = try await platform.cause()
         try await fill(donors)
         try await giveAll(cause)
-        let account = CauseAccount(cause, TestPlatform.usd)
+        let account = CauseAccount(cause, TestDomain.usd)
         try await expectNil(portions(account, sum + 1))
         let all = try require(try await portions(account, sum))
         expectEqual(all.count, 12)
@@ -349,7 +349,7 @@ import Testing
         try await giveAll(cause)
         let id = TransferID(try await platform.give([(cause, 5)], from: distant, key: "refunded").ids[1])
         let transfer = try require(try await database.snapshot().transfer(id)?.record)
-        let account = CauseAccount(cause, TestPlatform.usd)
+        let account = CauseAccount(cause, TestDomain.usd)
         let portions = try require(try await portions(account, 5, from: transfer))
         let refund = account.debit(portions[0], to: .wallet(distant), as: TransferID(64), .topUp, reference: 1)
         expectEqual(portions.count, 1)
@@ -361,24 +361,24 @@ import Testing
         let cause = try await platform.cause()
         try await fill(donors)
         try await giveAll(cause)
-        let account = CauseAccount(cause, TestPlatform.usd)
+        let account = CauseAccount(cause, TestDomain.usd)
         let portions = try require(try await portions(account, sum))
         try await pay(account, portions)
         do {
             try await pay(account, portions)
             Issue.record("money was paid out twice")
         } catch TransactionError.refused(.boundReached, let key) {
-            let balances = Home.all.map { LedgerKeys.balance(of: .cause(cause), TestPlatform.usd, in: $0).bytes }
+            let balances = Home.all.map { LedgerKeys.balance(of: .cause(cause), TestDomain.usd, in: $0).bytes }
             expectContains(balances, key)
         }
     }
 
     @Test func anEventsBalanceIsLimitedSoThatItsTotalCannotOverflow() async throws {
         let cause = try await platform.cause()
-        try await fill([TestPlatform.donor])
-        let homes = PartitionHomes(around: Bucket(of: TestPlatform.donor), in: database)
+        try await fill([TestDomain.donor])
+        let homes = PartitionHomes(around: Bucket(of: TestDomain.donor), in: database)
         let home = homes.home(for: Bucket(of: cause))
-        let balance = LedgerKeys.balance(of: .cause(cause), TestPlatform.usd, in: home)
+        let balance = LedgerKeys.balance(of: .cause(cause), TestDomain.usd, in: home)
         platform.model.damage(balance.bytes, .counter(Int64.max / 64))
         try await expectEqual(platform.give([(cause, 1)], key: "g").refusal, "balance-limit")
     }

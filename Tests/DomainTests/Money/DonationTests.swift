@@ -9,7 +9,7 @@ import Testing
 @testable import DomainDonations
 
 @Suite struct DonationTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
     @Test func oneGiftToThreeCausesIsOneCharge() async throws {
         let causes = [try await platform.cause(), try await platform.cause(), try await platform.cause()]
@@ -55,7 +55,7 @@ import Testing
 
     @Test func validationErrorsNameTheirField() async throws {
         let cause = try await platform.cause()
-        let yen = try await platform.cause(TestPlatform.jpy)
+        let yen = try await platform.cause(TestDomain.jpy)
         try await platform.take(100, key: "a")
         let bad: [([(EventID, Int64)], String)] = [
             ([], "/allocations"), ([(cause, 0)], "/allocations/0/amount"), ([(cause, -5)], "/allocations/0/amount"),
@@ -115,11 +115,11 @@ import Testing
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
         for amount in 1...5 { try await platform.give([(cause, Int64(amount))], key: "\(amount)") }
-        let first = try await platform.donations.history(of: TestPlatform.donor, PageRequest(limit: 2))
+        let first = try await platform.donations.history(of: TestDomain.donor, PageRequest(limit: 2))
         expectEqual(first.items.map(\.record.total.amount), [5, 4])
         try await platform.give([(cause, 6)], key: "6")
         let second = try await platform.donations.history(
-            of: TestPlatform.donor,
+            of: TestDomain.donor,
             PageRequest(limit: 2, after: first.next)
         )
         expectEqual(second.items.map(\.record.total.amount), [3, 2])
@@ -139,7 +139,7 @@ import Testing
         try await expectEqual(platform.causes.totals(of: cause, at: then).raised.amount, 10)
         try await expectEqual(platform.causes.totals(of: cause).raised.amount, 30)
         try await expectEqual(platform.causes.history(of: cause, PageRequest(), at: then).page.items.count, 1)
-        let held = try await platform.wallets.balances(of: TestPlatform.donor, at: then)
+        let held = try await platform.wallets.balances(of: TestDomain.donor, at: then)
         expectEqual(held.map(\.available.amount), [90])
     }
 
@@ -154,7 +154,7 @@ import Testing
         let ofCause = try await platform.causes.history(of: cause, one, at: then).page
         expectEqual(ofCause.items.map(\.entry.money.amount), [10])
         expectNil(ofCause.next)
-        let ofDonor = try await platform.donations.history(of: TestPlatform.donor, one, at: then)
+        let ofDonor = try await platform.donations.history(of: TestDomain.donor, one, at: then)
         expectEqual(ofDonor.items.map(\.record.total.amount), [10])
         expectNil(ofDonor.next)
     }
@@ -166,10 +166,10 @@ import Testing
         try await platform.take(100, key: "a")
         try await platform.give([(cause, 1)], key: "1", isAnonymous: true)
         try await platform.give([(cause, 2)], key: "2")
-        let organizer = TestPlatform.organizer
+        let organizer = TestDomain.organizer
         let (viewer, page) = try await platform.causes.history(of: cause, for: organizer, PageRequest())
-        expectEqual(page.items.map { $0.donor(for: viewer) }, [TestPlatform.donor, nil])
-        for user in [UserID(55), TestPlatform.donor, nil] {
+        expectEqual(page.items.map { $0.donor(for: viewer) }, [TestDomain.donor, nil])
+        for user in [UserID(55), TestDomain.donor, nil] {
             let (viewer, page) = try await platform.causes.history(of: cause, for: user, PageRequest())
             expectEqual(viewer, .anybody)
             expectEqual(page.items.map { $0.donor(for: viewer) }, [nil, nil])
@@ -183,10 +183,10 @@ import Testing
         let given = try await platform.give([(cause, 2)], key: "g", message: "Good luck")
         let others = Causes(platform.services, organizers: OtherOrganizer())
         for (causes, organizer, stranger) in [
-            (platform.causes, TestPlatform.organizer, UserID(91)), (others, UserID(91), TestPlatform.organizer),
+            (platform.causes, TestDomain.organizer, UserID(91)), (others, UserID(91), TestDomain.organizer),
         ] {
             let (viewer, page) = try await causes.history(of: cause, for: organizer, PageRequest())
-            expectEqual(page.items.map { $0.donor(for: viewer) }, [TestPlatform.donor])
+            expectEqual(page.items.map { $0.donor(for: viewer) }, [TestDomain.donor])
             expectEqual(page.items.map { $0.message(for: viewer) }, ["Good luck"])
             try await expectEqual(causes.history(of: cause, for: stranger, PageRequest()).viewer, .anybody)
             let id = TransferID(given.ids[1])
@@ -221,8 +221,8 @@ import Testing
         try await platform.take(100, key: "a")
         let given = try await platform.give([(cause, 1)], key: "g", isAnonymous: true)
         let id = TransferID(given.ids[1])
-        expect(try await platform.causes.transaction(id, for: TestPlatform.donor, isPrivileged: false).isGiver)
-        expect(!(try await platform.causes.transaction(id, for: TestPlatform.organizer, isPrivileged: false).isGiver))
+        expect(try await platform.causes.transaction(id, for: TestDomain.donor, isPrivileged: false).isGiver)
+        expect(!(try await platform.causes.transaction(id, for: TestDomain.organizer, isPrivileged: false).isGiver))
         // An administrator sees the donation, but not the donor.
         expect(!(try await platform.causes.transaction(id, for: UserID(1), isPrivileged: true).isGiver))
         await expectThrows(DomainError.notFound) {
@@ -230,14 +230,14 @@ import Testing
         }
         let donation = DonationID(given.ids[0])
         try await expectEqual(
-            platform.donations.donation(donation, for: TestPlatform.donor, isPrivileged: false).record.id,
+            platform.donations.donation(donation, for: TestDomain.donor, isPrivileged: false).record.id,
             donation
         )
         await expectThrows(DomainError.notFound) {
             try await platform.donations.donation(donation, for: UserID(1), isPrivileged: true)
         }
         await expectThrows(DomainError.notFound) {
-            try await platform.donations.donation(donation, for: TestPlatform.organizer, isPrivileged: false)
+            try await platform.donations.donation(donation, for: TestDomain.organizer, isPrivileged: false)
         }
     }
 }

@@ -8,7 +8,7 @@ import Testing
 @testable import DomainEvents
 
 @Suite struct EventTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
     @Test func onlyLegalStatusTransitionsSucceed() async throws {
         let event = try await platform.cause()
@@ -27,9 +27,9 @@ import Testing
 
     @Test func aRepeatedCloseIsReplayed() async throws {
         let event = try await platform.cause()
-        let key = TestPlatform.key("c", TestPlatform.organizer)
+        let key = TestDomain.key("c", TestDomain.organizer)
         for isReplay in [false, true] {
-            let closed = try await platform.events.bring(event, to: .closed, by: TestPlatform.organizer, once: key) {
+            let closed = try await platform.events.bring(event, to: .closed, by: TestDomain.organizer, once: key) {
                 _ in
                 RecordedResponse(status: 200, content: [])
             }
@@ -59,7 +59,7 @@ import Testing
     @Test func aChangeRequiresTheCurrentVersion() async throws {
         let event = try await platform.cause()
         let seen = try await platform.events.event(event)
-        let changed = try await platform.events.change(event, seen: seen.version, by: TestPlatform.organizer) {
+        let changed = try await platform.events.change(event, seen: seen.version, by: TestDomain.organizer) {
             var details = $0.details
             details.goal = 5_000
             return details
@@ -68,7 +68,7 @@ import Testing
         try await expectEqual(platform.events.event(event).version, changed.version)
         expectEqual(changed.record.made, seen.version.instant)
         await expectThrows(DomainError.stale) {
-            try await platform.events.change(event, seen: seen.version, by: TestPlatform.organizer) { $0.details }
+            try await platform.events.change(event, seen: seen.version, by: TestDomain.organizer) { $0.details }
         }
     }
 
@@ -89,7 +89,7 @@ import Testing
         ]
         for (pointer, change) in bad {
             do {
-                _ = try await platform.events.change(event, seen: version, by: TestPlatform.organizer) {
+                _ = try await platform.events.change(event, seen: version, by: TestDomain.organizer) {
                     var details = $0.details
                     change(&details)
                     return details
@@ -123,14 +123,14 @@ import Testing
         let shared = try await platform.cause(organization: OrganizationID(5))
         _ = try await platform.cause(by: UserID(8))
         var filter = Events.Filter()
-        filter.organizations = [.personal(TestPlatform.organizer), OrganizationID(5)]
+        filter.organizations = [.personal(TestDomain.organizer), OrganizationID(5)]
         let page = try await platform.events.list(PageRequest(limit: 1), filter)
         expectEqual(page.items.map(\.record.id), [shared])
         let rest = try await platform.events.list(PageRequest(after: page.next), filter)
         expectEqual(rest.items.map(\.record.id), [own])
         expectNil(rest.next)
         // After leaving an organization, even the event's creator no longer lists it.
-        filter.organizations = [.personal(TestPlatform.organizer)]
+        filter.organizations = [.personal(TestDomain.organizer)]
         try await expectEqual(platform.events.list(PageRequest(), filter).items.map(\.record.id), [own])
     }
 
@@ -140,7 +140,7 @@ import Testing
         for number in 0..<700 {
             let name = number % 90 == 3 ? "A bridge over the Ru\u{0308}hr" : "A well for the village"
             let details = EventDetails(name: name)
-            let draft = Events.Draft(owner: TestPlatform.organizer, currency: TestPlatform.usd, details: details)
+            let draft = Events.Draft(owner: TestDomain.organizer, currency: TestDomain.usd, details: details)
             _ = try await platform.events.make(draft, once: nil) { event in
                 if number % 90 == 3 { wanted.append(event.id) }
                 return RecordedResponse(status: 201, content: [])
@@ -167,7 +167,7 @@ import Testing
     @Test func aListOfLargeEventsHasShortPages() async throws {
         var details = EventDetails(name: "A well for the village")
         details.description = String(repeating: "\u{1F3D7}", count: 5_000)
-        let draft = Events.Draft(owner: TestPlatform.organizer, currency: TestPlatform.usd, details: details)
+        let draft = Events.Draft(owner: TestDomain.organizer, currency: TestDomain.usd, details: details)
         for _ in 0..<130 {
             _ = try await platform.events.make(draft, once: nil) { _ in RecordedResponse(status: 201, content: []) }
         }

@@ -9,7 +9,7 @@ import Testing
 
 /// Known gateway pitfalls: early, duplicate and reordered results.
 @Suite struct GatewayTrapTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
     /// Runs `callback` before it responds, like a callback that overtakes the response.
     private struct EarlyCallbackGateway: BuiltInGateway {
@@ -27,8 +27,8 @@ import Testing
     }
 
     @Test func aSettlementBeforeTheResponseCountsOnce() async throws {
-        let others = TestPlatform(platform.model)
-        let early = TestPlatform(
+        let others = TestDomain(platform.model)
+        let early = TestDomain(
             platform.model,
             gateway: EarlyCallbackGateway {
                 others.model.advance(by: .seconds(2))
@@ -38,7 +38,7 @@ import Testing
         )
         try await expectEqual(early.take(500, key: "a").status, 201)
         try await expectEqual(platform.available(), 500)
-        try await expectEqual(platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items.count, 1)
+        try await expectEqual(platform.wallets.entries(of: TestDomain.donor, PageRequest()).items.count, 1)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -49,7 +49,7 @@ import Testing
     ])
     func theFirstFinalStatusOfATopUpWins(words: [ChargeResult]) async throws {
         let id = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
-        let known = try await platform.topUps.look(at: id, of: TestPlatform.donor)
+        let known = try await platform.topUps.look(at: id, of: TestDomain.donor)
         expectEqual(known.status, .processing)
         let topUps = platform.topUps
         for word in words {

@@ -16,8 +16,8 @@ import Testing
 /// Each commit of a gift stays in the donor's partition. `parts` is the number of partitions of each home.
 @Suite struct GiftLocalityTests {
     private static let response = RecordedResponse(status: 201, content: [])
-    private let platform = CardPlatform()
-    private let donor = TestPlatform.donor
+    private let platform = CardFixture()
+    private let donor = TestDomain.donor
     private let keys = NIOLockedValueBox(0)
 
     private var model: ModelBackend { platform.model }
@@ -28,14 +28,14 @@ import Testing
             last += 1
             return last
         }
-        return TestPlatform.key("gift-\(number)", user, route: "POST /v1/donations")
+        return TestDomain.key("gift-\(number)", user, route: "POST /v1/donations")
     }
 
     private func gift(to cause: EventID, from user: UserID? = nil, isAnonymous: Bool = false) -> Gift {
         Gift(
             donor: user ?? donor,
             allocations: [.init(event: cause, amount: 1_000)],
-            currency: TestPlatform.usd,
+            currency: TestDomain.usd,
             isAnonymous: isAnonymous
         )
     }
@@ -80,7 +80,7 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    @Test(arguments: [1, 8], [TestPlatform.donor, UserID.guest(12_345)])
+    @Test(arguments: [1, 8], [TestDomain.donor, UserID.guest(12_345)])
     func eachStepOfACardGiftIsOneEntry(parts: Int, user: UserID) async throws {
         let cause = try await cause(parts: parts)
         var payments = platform.payments
@@ -97,7 +97,7 @@ import Testing
         // The hold, the gateway's intent, and the settlement.
         try await expectEqual(model.commitSpans(pay), [1, 1, 1])
         try await expectComparison(database.snapshot().feeReserves(of: cause)[.gifts, default: 0], >, 0)
-        try await platform.pass(1)
+        try await platform.runJobsEachSecond(for: 1)
         try await expectEqual(database.snapshot().feeReserves(of: cause)[.gifts], 0)
         try await expectEqual(platform.raised(by: cause), 2_000)
     }
@@ -156,7 +156,7 @@ import Testing
         try await expectEqual(platform.money.breaches(), [])
         model.divide(into: 1)
         model.advance(by: .seconds(120))
-        try await platform.pass(2)
+        try await platform.runJobsEachSecond(for: 2)
         expect(!model.contents.contains { $0.key[3] == Table.holds.rawValue })
         try await expectEqual(platform.raised(by: cause), card == "tok_ok" ? 700 : 0)
         try await expectEqual(platform.breaches(), [])
@@ -194,7 +194,7 @@ import Testing
     @Test func aCauseWithMoneyInTheMostHomesAndSlicesIsClosedAndPaidOut() async throws {
         let cause = try await cause(parts: 8)
         let homes = Home.all + Home.all.prefix(CauseHomes.maxSlices).map { Home(sliceOf: $0.firstBucket) }
-        let gift = Gift(donor: donor, allocations: [.init(event: cause, amount: 1)], currency: TestPlatform.usd)
+        let gift = Gift(donor: donor, allocations: [.init(event: cause, amount: 1)], currency: TestDomain.usd)
         for home in homes {
             var placement = PartitionHomes.none
             placement.slice = home
@@ -202,9 +202,9 @@ import Testing
             _ = try await platform.donations.give(donation, of: gift, once: key(of: donor), Self.response)
         }
         try await platform.money.bring(cause, to: .closed)
-        let payouts = Payouts(platform.services, organizers: TestPlatform.OneOrganizer())
-        let order = PayoutOrder(from: .gifts, of: cause, Int64(homes.count), to: "DE00", by: TestPlatform.organizer)
-        let asked = try await payouts.request(order, once: TestPlatform.key("out", TestPlatform.organizer)) {
+        let payouts = Payouts(platform.services, organizers: TestDomain.OneOrganizer())
+        let order = PayoutOrder(from: .gifts, of: cause, Int64(homes.count), to: "DE00", by: TestDomain.organizer)
+        let asked = try await payouts.request(order, once: TestDomain.key("out", TestDomain.organizer)) {
             RecordedResponse(status: 201, content: Array($0.id.description.utf8))
         }
         let id = PayoutID(try require(asked.ids.first))

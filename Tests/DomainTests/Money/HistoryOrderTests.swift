@@ -10,9 +10,9 @@ import Testing
 
 /// Histories are append-only, in the order of balance changes.
 @Suite struct HistoryOrderTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
-    private func history(of account: LedgerAccount = .wallet(TestPlatform.donor)) async throws -> [Posting] {
+    private func history(of account: LedgerAccount = .wallet(TestDomain.donor)) async throws -> [Posting] {
         let snapshot = try await platform.services.database.snapshot()
         return try await snapshot.entries(of: account, PageRequest(limit: PageRequest.limits.upperBound)).items
     }
@@ -28,22 +28,22 @@ import Testing
         let early = TransferID(try await platform.take(700, key: "early").ids[0])
         let given = TransferID(try await platform.give([(cause, 100)], key: "gift").ids[1])
         let wallets = platform.wallets
-        let first = try await wallets.entries(of: TestPlatform.donor, PageRequest(limit: 1))
+        let first = try await wallets.entries(of: TestDomain.donor, PageRequest(limit: 1))
         expectEqual(first.items.map(\.transfer), [given])
         try await settle()
         // Resuming from the cursor returns only the entries that existed before.
-        let second = try await wallets.entries(of: TestPlatform.donor, PageRequest(limit: 10, after: first.next))
+        let second = try await wallets.entries(of: TestDomain.donor, PageRequest(limit: 10, after: first.next))
         expectEqual(second.items.map(\.transfer), [early])
         expectNil(second.next)
         // A new listing has the new entry first.
-        let all = try await wallets.entries(of: TestPlatform.donor, PageRequest())
+        let all = try await wallets.entries(of: TestDomain.donor, PageRequest())
         expectEqual(all.items.map(\.transfer), [late, given, early])
         expectEqual(all.items.map(\.at), all.items.map(\.at).sorted(by: >))
         expectEqual(all.items[0].entry.reference, late.rawValue)
         expectEqual(all.items[0].entry.money.amount, 500)
         let clearing = try await history(of: .platform(.gatewayClearing, Home(namedBy: late)))
         expectEqual(clearing.map(\.transfer), [late, early])
-        expect(try await platform.causes.transaction(late, for: TestPlatform.donor, isPrivileged: false).isGiver)
+        expect(try await platform.causes.transaction(late, for: TestDomain.donor, isPrivileged: false).isGiver)
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -76,15 +76,15 @@ import Testing
         let early = TransferID(try await platform.take(700, key: "b").ids[0])
         let pending = TransferID(try await platform.take(900, from: "tok_late", key: "c").ids[0])
         platform.model.advance(by: .seconds(3))
-        _ = try await platform.topUps.look(at: late, of: TestPlatform.donor)
+        _ = try await platform.topUps.look(at: late, of: TestDomain.donor)
         for transfer in [late, early] {
-            let entry = LedgerKeys.entry(of: .wallet(TestPlatform.donor), EntryID(transfer.rawValue))
+            let entry = LedgerKeys.entry(of: .wallet(TestDomain.donor), EntryID(transfer.rawValue))
             expect(try await platform.services.database.snapshot().get(entry.bytes) != nil)
         }
         platform.model.level = .newest
         try await expectEqual(history().map(\.transfer), [early, late])
         let newest = TransferID(try await platform.take(1, key: "d").ids[0])
-        _ = try await platform.topUps.look(at: pending, of: TestPlatform.donor)
+        _ = try await platform.topUps.look(at: pending, of: TestDomain.donor)
         try await expectEqual(history().map(\.transfer), [pending, newest, early, late])
         try await expectEqual(platform.breaches(), [])
     }
@@ -92,7 +92,7 @@ import Testing
     @Test func anEntryUnderTheWrongKeyIsFound() async throws {
         let late = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
         try await settle()
-        let wallet = LedgerAccount.wallet(TestPlatform.donor)
+        let wallet = LedgerAccount.wallet(TestDomain.donor)
         let transfer = try require(try await platform.services.database.snapshot().transfer(late)?.record)
         expectComparison(transfer.entry.rawValue, >, late.rawValue)
         let right = LedgerKeys.entry(of: wallet, transfer.entry)

@@ -36,7 +36,7 @@ import Testing
 /// | a stale leader serves a balance | store: `TransactionLoopTests.aStaleLeaderServesNoBalance`, and `TimestampOracleTests`: balances are read at a timestamp that a quorum round gave |
 /// | a late copy of a request counts after all | ``aDelayedAttemptHasNoEffect()``, ``aRefusalIsReplayed()``, ``anUnrecordedRefusalIsReportedAsUnknown()`` |
 @Suite struct PaymentTrapTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
     @Test func aThousandConcurrentDonationsAddUpExactly() async throws {
         let cause = try await platform.cause()
@@ -115,7 +115,7 @@ import Testing
         expect(!first.isReplay)
         platform.model.failures = .none
         let outcome = try await Requests(platform.services).outcome(
-            caller: TestPlatform.donor,
+            caller: TestDomain.donor,
             route: "POST /v1/donations",
             key: "g"
         )
@@ -184,19 +184,19 @@ import Testing
     }
 
     @Test func currenciesWithoutMinorUnitsAreWholeUnits() async throws {
-        let cause = try await platform.cause(TestPlatform.jpy)
-        try await platform.take(1_250, TestPlatform.jpy, key: "a")
-        try await platform.give([(cause, 1_250)], TestPlatform.jpy, key: "g")
+        let cause = try await platform.cause(TestDomain.jpy)
+        try await platform.take(1_250, TestDomain.jpy, key: "a")
+        try await platform.give([(cause, 1_250)], TestDomain.jpy, key: "g")
         let raised = try await platform.causes.totals(of: cause).raised
-        expectEqual(raised, Money(1_250, TestPlatform.jpy))
+        expectEqual(raised, Money(1_250, TestDomain.jpy))
         expectEqual(raised.currency.exponent, 0)
     }
 
     @Test func moneyOfOneCurrencyDoesNotPayInAnother() async throws {
-        let cause = try await platform.cause(TestPlatform.jpy)
+        let cause = try await platform.cause(TestDomain.jpy)
         try await platform.take(1_000, key: "a")
         await expectThrows(DomainError.self) { try await platform.give([(cause, 5)], key: "g") }
-        try await expectEqual(platform.give([(cause, 5)], TestPlatform.jpy, key: "g").refusal, "insufficient-funds")
+        try await expectEqual(platform.give([(cause, 5)], TestDomain.jpy, key: "g").refusal, "insufficient-funds")
     }
 
     @Test func theLegsOfAGiftAddUpToItsChargeToTheCent() async throws {
@@ -205,7 +205,7 @@ import Testing
         let concluded = try await platform.give(zip(causes, [3_334, 3_333, 3_333]).map { ($0, $1) }, key: "g")
         let donation = try await platform.donations.donation(
             DonationID(concluded.ids[0]),
-            for: TestPlatform.donor,
+            for: TestDomain.donor,
             isPrivileged: false
         ).record
         expectEqual(donation.total.amount, 10_000)

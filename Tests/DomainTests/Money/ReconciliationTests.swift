@@ -11,10 +11,10 @@ import Testing
 
 /// Payments with a late gateway result settle even if no client polls them.
 @Suite struct ReconciliationTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
     /// Runs one full pass.
-    private func reconcile(_ platform: TestPlatform, limit: Int = 100) async throws -> TopUps.Reconciled {
+    private func reconcile(_ platform: TestDomain, limit: Int = 100) async throws -> TopUps.Reconciled {
         var all = TopUps.Reconciled()
         repeat {
             let step = try await platform.topUps.reconcile(from: all.next, limit: limit)
@@ -55,42 +55,27 @@ import Testing
     }
 
     @Test func anUndecidedPaymentNeverTimesOut() async throws {
-        let platform = TestPlatform(gateway: FixedStatusGateway(result: .processing))
+        let platform = TestDomain(gateway: FixedStatusGateway(result: .processing))
         let id = TransferID(try await platform.take(500, key: "a").ids[0])
         platform.model.advance(by: .seconds(365 * 86_400))
         try await expectEqual(reconcile(platform).waiting, 1)
-        try await expectEqual(platform.topUps.look(at: id, of: TestPlatform.donor).status, .processing)
-        try await expectEqual(platform.wallets.balances(of: TestPlatform.donor).map(\.incoming), [500])
+        try await expectEqual(platform.topUps.look(at: id, of: TestDomain.donor).status, .processing)
+        try await expectEqual(platform.wallets.balances(of: TestDomain.donor).map(\.incoming), [500])
         try await expectEqual(platform.breaches(), [])
     }
 
     @Test func aLateDeclineCreditsNothing() async throws {
-        let platform = TestPlatform(gateway: FixedStatusGateway(result: .declined(reason: "No.")))
+        let platform = TestDomain(gateway: FixedStatusGateway(result: .declined(reason: "No.")))
         let id = TransferID(try await platform.take(500, key: "a").ids[0])
         platform.model.advance(by: .seconds(3))
         try await expectEqual(reconcile(platform).settled, 1)
-        try await expectEqual(platform.topUps.look(at: id, of: TestPlatform.donor).status, .declined)
-        try await expectEqual(platform.wallets.balances(of: TestPlatform.donor), [])
+        try await expectEqual(platform.topUps.look(at: id, of: TestDomain.donor).status, .declined)
+        try await expectEqual(platform.wallets.balances(of: TestDomain.donor), [])
         try await expectEqual(platform.breaches(), [])
     }
 
-    /// Charges successfully, and makes the store unavailable before the result is recorded.
-    private struct StoreFailingGateway: BuiltInGateway {
-        let model: ModelBackend
-        let sources = "tok_ok"
-
-        func accepts(_ source: String) -> Bool { true }
-
-        func charge(_ charge: Charge) async -> ChargeResult {
-            model.failures = FailureOdds(noLeader: 1_000)
-            return .succeeded
-        }
-
-        func status(of charge: Charge, age: Duration) async -> ChargeResult { .succeeded }
-    }
-
     @Test func anotherNodeSettlesATopUpInterruptedBetweenCommits() async throws {
-        let failing = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
+        let failing = TestDomain(platform.model, gateway: StoreFailingGateway(model: platform.model))
         await expectThrows(TransactionError.unknown) { try await failing.take(500, key: "a") }
         platform.model.failures = .none
         platform.model.advance(by: .seconds(3))
@@ -163,7 +148,7 @@ import Testing
     @Test func aPassEndsDespiteNewTopUps() async throws {
         try await platform.take(5, from: "tok_late", key: "a")
         try await platform.take(5, from: "tok_late", by: UserID(8), key: "b")
-        expectComparison(Home(of: TestPlatform.donor), <, Home(of: UserID(8)))
+        expectComparison(Home(of: TestDomain.donor), <, Home(of: UserID(8)))
         let bound = TransferID(try await platform.services.ids.mint(1)[0])
         platform.model.advance(by: .seconds(3))
         var place: TopUps.Place?
@@ -184,7 +169,7 @@ import Testing
     @Test func anUnreadablePaymentBlocksNoOthers() async throws {
         let damaged = TransferID(try await platform.take(5, from: "tok_late", key: "a").ids[0])
         try await platform.take(7, from: "tok_late", by: UserID(8), key: "b")
-        platform.model.damage(WalletKeys.topUp(damaged, of: TestPlatform.donor).bytes, .bytes([9]))
+        platform.model.damage(WalletKeys.topUp(damaged, of: TestDomain.donor).bytes, .bytes([9]))
         platform.model.advance(by: .seconds(3))
         let looked = try await reconcile(platform)
         expectEqual(looked.settled, 1)
@@ -197,7 +182,7 @@ import Testing
         // One in the same home, and one in a later home.
         try await platform.take(6, from: "tok_late", key: "b")
         try await platform.take(7, from: "tok_late", by: UserID(8), key: "c")
-        expectComparison(Home(of: TestPlatform.donor), <, Home(of: UserID(8)))
+        expectComparison(Home(of: TestDomain.donor), <, Home(of: UserID(8)))
         let clearing = LedgerAccount.platform(.gatewayClearing, Home(namedBy: damaged))
         platform.model.damage(LedgerKeys.hold(at: clearing, damaged).bytes, .bytes([9]))
         platform.model.advance(by: .seconds(3))
@@ -216,7 +201,7 @@ import Testing
             try await platform.take(5, from: "tok_late", by: UserID(user), key: "a")
         }
         platform.model.advance(by: .seconds(3))
-        let store = DegradedBackend(platform.model, at: Home(of: TestPlatform.donor))
+        let store = DegradedBackend(platform.model, at: Home(of: TestDomain.donor))
         let services = Services(database: Database(store), ids: platform.services.ids)
         let topUps = TopUps(services, gateway: SandboxGateway())
         let first = try await topUps.reconcile()

@@ -12,14 +12,14 @@ import Testing
     /// Three unsettled top-ups, or 300 minor units in them.
     private static let few = TopUpLimits(unsettledCount: 3, unsettledAmount: 300, total: 1_000)
 
-    private let platform = TestPlatform(limits: few)
+    private let platform = TestDomain(limits: few)
     private let greatest = Money.greatestAmount
 
     /// Another user of the same clearing account.
     private static let neighbour: UserID = {
-        let home = Home(of: TestPlatform.donor)
+        let home = Home(of: TestDomain.donor)
         let ids = (1_000...UInt64.max).lazy.map { UserID($0) }
-        return ids.first { Home(of: $0) == home } ?? TestPlatform.donor
+        return ids.first { Home(of: $0) == home } ?? TestDomain.donor
     }()
 
     private func settle() async throws {
@@ -28,7 +28,7 @@ import Testing
     }
 
     @Test func theUnsettledLimitAffectsOnlyOneUser() async throws {
-        let platform = TestPlatform()
+        let platform = TestDomain()
         for number in 0..<10 {
             try await expectEqual(platform.take(greatest, from: "tok_late", key: "\(number)").status, 202)
         }
@@ -37,7 +37,7 @@ import Testing
         expectEqual(refused.refusal, "too-many-unsettled")
         // Only the request is recorded, so that a retry gets the same response.
         let changed = platform.model.contents.filter { $0.entry.version > before.timestamp }
-        expectEqual(changed.map(\.key), [TestPlatform.key("more", route: "POST /v1/wallet/top-ups").place.bytes])
+        expectEqual(changed.map(\.key), [TestDomain.key("more", route: "POST /v1/wallet/top-ups").place.bytes])
         expect(try await platform.take(1, from: "tok_late", key: "more").isReplay)
         try await expectEqual(platform.take(greatest, by: Self.neighbour, key: "a").status, 201)
         try await expectEqual(platform.available(Self.neighbour), greatest)
@@ -49,7 +49,7 @@ import Testing
 
     @Test func smallTopUpsCountByTheirNumber() async throws {
         for key in ["a", "b", "c"] { try await expectEqual(platform.take(1, from: "tok_late", key: key).status, 202) }
-        for (source, currency) in [("tok_ok", TestPlatform.usd), ("tok_late", TestPlatform.jpy)] {
+        for (source, currency) in [("tok_ok", TestDomain.usd), ("tok_late", TestDomain.jpy)] {
             let refused = try await platform.take(1, currency, from: source, key: "\(source) more")
             expectEqual(refused.refusal, "too-many-unsettled")
         }
@@ -99,7 +99,7 @@ import Testing
     @Test func topUpsAreNotCountedBeforeTheUpgrade() async throws {
         platform.model.level = .first
         for key in ["a", "b", "c", "d"] { try await platform.take(5, from: "tok_late", key: key) }
-        try await expectEqual(platform.wallets.balances(of: TestPlatform.donor).map(\.incoming), [20])
+        try await expectEqual(platform.wallets.balances(of: TestDomain.donor).map(\.incoming), [20])
         platform.model.level = .newest
         try await expectEqual(platform.breaches(), [])
         for key in ["e", "f", "g"] { try await expectEqual(platform.take(5, from: "tok_late", key: key).status, 202) }
@@ -112,8 +112,8 @@ import Testing
 
     @Test func aWrongTopUpCounterIsFound() async throws {
         try await platform.take(5, from: "tok_late", key: "a")
-        platform.model.damage(WalletKeys.unsettled(TestPlatform.donor).bytes, .counter(99))
-        platform.model.damage(WalletKeys.takenIn(TestPlatform.donor).bytes, nil)
+        platform.model.damage(WalletKeys.unsettled(TestDomain.donor).bytes, .counter(99))
+        platform.model.damage(WalletKeys.takenIn(TestDomain.donor).bytes, nil)
         let report = try await Verification(platform.services.database).run()
         expectEqual(report.breaches.map(\.rule), ["top-up-counters", "top-up-counters"])
     }

@@ -9,7 +9,7 @@ import Testing
 @testable import DomainPayments
 
 @Suite struct TopUpTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
     @Test func aTopUpIsCreditedOnceAndReplayed() async throws {
         let first = try await platform.take(500, key: "a")
@@ -28,8 +28,8 @@ import Testing
         let again = try await platform.take(500, from: "tok_declined", key: "a")
         expect(again.isReplay)
         expectEqual(again.conclusion, first.conclusion)
-        try await expectEqual(platform.wallets.balances(of: TestPlatform.donor), [])
-        try await expectEqual(platform.wallets.entries(of: TestPlatform.donor, PageRequest()).items, [])
+        try await expectEqual(platform.wallets.balances(of: TestDomain.donor), [])
+        try await expectEqual(platform.wallets.entries(of: TestDomain.donor, PageRequest()).items, [])
         try await expectEqual(platform.breaches(), [])
     }
 
@@ -38,13 +38,13 @@ import Testing
         let first = try await platform.take(500, from: source, key: "a")
         expectEqual(first.status, 202)
         let id = TransferID(first.ids[0])
-        let balance = try await platform.wallets.balances(of: TestPlatform.donor)[0]
+        let balance = try await platform.wallets.balances(of: TestDomain.donor)[0]
         expectEqual(balance.available.amount, 0)
         expectEqual(balance.incoming, 500)
         try await expectEqual(platform.breaches(), [])
         platform.model.advance(by: .seconds(3))
         for _ in 0..<3 {
-            try await expectEqual(platform.topUps.look(at: id, of: TestPlatform.donor).status, .succeeded)
+            try await expectEqual(platform.topUps.look(at: id, of: TestDomain.donor).status, .succeeded)
         }
         try await expectEqual(platform.available(), 500)
         let again = try await platform.take(500, from: source, key: "a")
@@ -55,30 +55,15 @@ import Testing
 
     @Test func pollingDoesNotSettleAnUndecidedTopUp() async throws {
         let id = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
-        try await expectEqual(platform.topUps.look(at: id, of: TestPlatform.donor).status, .processing)
-    }
-
-    /// Charges successfully, and makes the store unavailable before the result is recorded.
-    private struct StoreFailingGateway: BuiltInGateway {
-        let model: ModelBackend
-        let sources = "tok_ok"
-
-        func accepts(_ source: String) -> Bool { true }
-
-        func charge(_ charge: Charge) async -> ChargeResult {
-            model.failures = FailureOdds(noLeader: 1_000)
-            return .succeeded
-        }
-
-        func status(of charge: Charge, age: Duration) async -> ChargeResult { .succeeded }
+        try await expectEqual(platform.topUps.look(at: id, of: TestDomain.donor).status, .processing)
     }
 
     @Test func aRetryAfterACrashResumesTheSameTopUp() async throws {
-        let failing = TestPlatform(platform.model, gateway: StoreFailingGateway(model: platform.model))
+        let failing = TestDomain(platform.model, gateway: StoreFailingGateway(model: platform.model))
         await expectThrows(TransactionError.unknown) { try await failing.take(500, key: "a") }
         platform.model.failures = .none
         let outcome = try await Requests(platform.services).outcome(
-            caller: TestPlatform.donor,
+            caller: TestDomain.donor,
             route: "POST /v1/wallet/top-ups",
             key: "a"
         )
@@ -105,7 +90,7 @@ import Testing
         // The first top-up's id identifies the home of the clearing account.
         let id = TransferID(try await platform.take(1, key: "a").ids[0])
         let clearing = LedgerAccount.platform(.gatewayClearing, Home(namedBy: id))
-        platform.model.damage(LedgerKeys.balance(of: clearing, TestPlatform.usd).bytes, .counter(-.max + 5))
+        platform.model.damage(LedgerKeys.balance(of: clearing, TestDomain.usd).bytes, .counter(-.max + 5))
         let full = try await platform.take(6, key: "b")
         expectEqual(full.refusal, "balance-limit")
         expect(try await platform.take(6, key: "b").isReplay)
@@ -120,8 +105,8 @@ import Testing
 
     @Test func eachCurrencyHasItsOwnBalance() async throws {
         try await platform.take(500, key: "a")
-        try await platform.take(700, TestPlatform.jpy, key: "b")
-        let balances = try await platform.wallets.balances(of: TestPlatform.donor).map(\.available)
-        expectEqual(balances, [Money(700, TestPlatform.jpy), Money(500, TestPlatform.usd)])
+        try await platform.take(700, TestDomain.jpy, key: "b")
+        let balances = try await platform.wallets.balances(of: TestDomain.donor).map(\.available)
+        expectEqual(balances, [Money(700, TestDomain.jpy), Money(500, TestDomain.usd)])
     }
 }

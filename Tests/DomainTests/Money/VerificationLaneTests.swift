@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test func lanesAgreeOnPaymentsAndRefunds() async throws {
-        let cards = CardPlatform()
+        let cards = CardFixture()
         let event = try await cards.money.cause()
         let donation = try await cards.give([(event, 500)], key: "card").ids[0]
         _ = try await cards.refund(donation, [(event, 200)], key: "refund")
@@ -57,7 +57,7 @@ import Testing
 
     /// Changes each byte of the records whose links the checksum covers, and stores a copy of each under another key.
     @Test func theChecksumDetectsTheSameViolationsAsLookups() async throws {
-        let platform = TestPlatform()
+        let platform = TestDomain()
         let model = platform.model
         let cause = try await platform.cause()
         try await platform.take(100, key: "a")
@@ -90,7 +90,7 @@ import Testing
     }
 
     @Test func lanesAgreeOnTickets() async throws {
-        let platform = TicketPlatform()
+        let platform = TicketFixture()
         let event = try await platform.event(capacity: 10)
         let type = try await platform.type(of: event, price: 100)
         try await platform.fund()
@@ -100,17 +100,17 @@ import Testing
     }
 
     @Test func lanesAgreeOnOrders() async throws {
-        let world = try await BillingWorld(start: 1_780_000_000_000)
+        let world = try await BillingFixture(start: 1_780_000_000_000)
         try await world.promo("TEN", .percent(10), max: 500, budget: 5_000)
         try await world.maker.confirmCash(world.unpaid(promo: "ten").id)
         try await expectSameOutcomes(world.model)
     }
 
     @Test func lanesAgreeOnReports() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         try await world.giveToEvents(1)
         _ = try await world.request()
-        try await world.pass(steps: 2)
+        try await world.runReportJobs(times: 2)
         try await expectSameOutcomes(world.model)
     }
 
@@ -139,7 +139,7 @@ import Testing
     }
 
     @Test func aFailedReadIsRetriedButNotForEver() async throws {
-        let platform = TestPlatform()
+        let platform = TestDomain()
         try await platform.take(100, key: "a")
         let expected = try await Verification(platform.services.database).run()
         let recovering = Verification(Database(LeaderlessBackend(platform.model, failures: 2)))
@@ -149,8 +149,8 @@ import Testing
     }
 
     @Test func countersAreComparedWithAHistoryOfSeveralPages() async throws {
-        let platform = TestPlatform()
-        let organizers = TestPlatform.OneOrganizer()
+        let platform = TestDomain()
+        let organizers = TestDomain.OneOrganizer()
         let analytics = Analytics(
             platform.services,
             organizers: organizers,

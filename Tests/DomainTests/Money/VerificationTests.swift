@@ -12,9 +12,9 @@ import Testing
 
 /// Verification finds each kind of corruption and names the violated rule.
 @Suite struct VerificationTests {
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
-    private struct Scene {
+    private struct Records {
         let cause: EventID
         let donation: DonationID
         let transfer: TransferID
@@ -24,16 +24,16 @@ import Testing
         let home: Home?
     }
 
-    private func scene() async throws -> Scene {
+    private func scene() async throws -> Records {
         let cause = try await platform.cause()
         let topUp = TransferID(try await platform.take(100, key: "a").ids[0])
         let pending = TransferID(try await platform.take(50, from: "tok_late", key: "b").ids[0])
         let given = try await platform.give([(cause, 30)], key: "g")
         try await expectEqual(platform.breaches(), [])
         let donation = DonationID(given.ids[0])
-        let leg = try await platform.donations.donation(donation, for: TestPlatform.donor, isPrivileged: false).record
+        let leg = try await platform.donations.donation(donation, for: TestDomain.donor, isPrivileged: false).record
             .legs[0]
-        return Scene(
+        return Records(
             cause: cause,
             donation: donation,
             transfer: TransferID(given.ids[1]),
@@ -47,7 +47,7 @@ import Testing
         Set(try await Verification(platform.services.database).run().breaches.map(\.rule))
     }
 
-    private let wallet = LedgerAccount.wallet(TestPlatform.donor)
+    private let wallet = LedgerAccount.wallet(TestDomain.donor)
 
     @Test func aConsistentStorePassesAndIsCounted() async throws {
         _ = try await scene()
@@ -85,13 +85,13 @@ import Testing
 
     @Test func aChangedBalanceIsFound() async throws {
         _ = try await scene()
-        platform.model.damage(LedgerKeys.balance(of: wallet, TestPlatform.usd).bytes, .counter(71))
+        platform.model.damage(LedgerKeys.balance(of: wallet, TestDomain.usd).bytes, .counter(71))
         try await expectEqual(rules(), ["balance-is-history", "double-entry"])
     }
 
     @Test func aBalanceBelowItsFloorIsFound() async throws {
         _ = try await scene()
-        platform.model.damage(LedgerKeys.balance(of: wallet, TestPlatform.usd).bytes, .counter(-1))
+        platform.model.damage(LedgerKeys.balance(of: wallet, TestDomain.usd).bytes, .counter(-1))
         expect(try await rules().contains("floor"))
     }
 
@@ -117,7 +117,7 @@ import Testing
             id: scene.transfer,
             from: wallet,
             to: .cause(scene.cause),
-            Money(31, TestPlatform.usd),
+            Money(31, TestDomain.usd),
             .donation,
             reference: scene.donation.rawValue,
             causeHome: scene.home
@@ -144,7 +144,7 @@ import Testing
 
     @Test func aPendingTransferWhoseTopUpHasEndedIsFound() async throws {
         let scene = try await scene()
-        let key = WalletKeys.topUp(scene.pending, of: TestPlatform.donor)
+        let key = WalletKeys.topUp(scene.pending, of: TestDomain.donor)
         var topUp = try require(try await platform.services.database.snapshot().record(TopUp.self, at: key)?.record)
         topUp.status = .succeeded
         platform.model.damage(key.bytes, .bytes(topUp.encoded))
@@ -159,7 +159,7 @@ import Testing
 
     @Test func aLostDonationIsFound() async throws {
         let scene = try await scene()
-        platform.model.damage(DonationKeys.donation(scene.donation, of: TestPlatform.donor).bytes, nil)
+        platform.model.damage(DonationKeys.donation(scene.donation, of: TestDomain.donor).bytes, nil)
         try await expectEqual(rules(), ["donation", "request"])
     }
 
@@ -170,14 +170,14 @@ import Testing
             RequestSubject(.donation, DonationID(4_711)),
             .concluded(.answered(RecordedResponse(status: 201, content: [])))
         )
-        platform.model.damage(TestPlatform.key("other").place.bytes, .bytes(record.encoded))
+        platform.model.damage(TestDomain.key("other").place.bytes, .bytes(record.encoded))
         try await expectEqual(rules(), ["request"])
     }
 
     @Test func aClosedEventThatStillTakesGiftsIsFound() async throws {
         let scene = try await scene()
         try await platform.bring(scene.cause, to: .closed)
-        platform.model.damage(EventKeys.openCause(scene.cause, TestPlatform.usd).bytes, .bytes(EventKeys.open))
+        platform.model.damage(EventKeys.openCause(scene.cause, TestDomain.usd).bytes, .bytes(EventKeys.open))
         try await expectEqual(rules(), ["open-cause"])
     }
 
@@ -185,7 +185,7 @@ import Testing
         let scene = try await scene()
         let home = try require(scene.home)
         try await platform.bring(scene.cause, to: .closed)
-        let open = EventKeys.openCause(scene.cause, TestPlatform.usd, in: home)
+        let open = EventKeys.openCause(scene.cause, TestDomain.usd, in: home)
         platform.model.damage(open.bytes, .bytes(EventKeys.open))
         try await expectEqual(rules(), ["open-cause"])
     }
@@ -193,7 +193,7 @@ import Testing
     @Test func anOpenEventThatTakesNoGiftsInOneOfItsHomesIsFound() async throws {
         let scene = try await scene()
         let home = try require(scene.home)
-        platform.model.damage(EventKeys.openCause(scene.cause, TestPlatform.usd, in: home).bytes, nil)
+        platform.model.damage(EventKeys.openCause(scene.cause, TestDomain.usd, in: home).bytes, nil)
         try await expectEqual(rules(), ["open-cause"])
     }
 
@@ -229,9 +229,9 @@ import Testing
         try await platform.take(10_000, key: "a")
         for number in 0..<700 { try await platform.give([(cause, 1)], key: "\(number)") }
         try await expectEqual(rules(), [])
-        let home = try await platform.donations.history(of: TestPlatform.donor, PageRequest()).items[0].record.legs[0]
+        let home = try await platform.donations.history(of: TestDomain.donor, PageRequest()).items[0].record.legs[0]
             .home
-        let balance = LedgerKeys.balance(of: .cause(cause), TestPlatform.usd, in: home)
+        let balance = LedgerKeys.balance(of: .cause(cause), TestDomain.usd, in: home)
         platform.model.damage(balance.bytes, .counter(701))
         try await expectEqual(rules(), ["balance-is-history", "double-entry"])
     }

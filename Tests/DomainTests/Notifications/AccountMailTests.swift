@@ -41,9 +41,9 @@ import Testing
     }
 
     @Test func redeliveredAccountMailStaysInItsLane() async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         _ = try await jobs.user("ada")
-        try await jobs.drain()
+        try await jobs.runJobs()
         let welcome = try require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
         _ = try await jobs.notifications.deliveries.redeliver(welcome.id)
         let lane = JobHandlers(jobs.notifications.handlers.filter { $0.kind == AccountMailLane.kind })

@@ -10,14 +10,14 @@ import Testing
 
 @Suite struct BounceTests {
     /// Ada's welcome mail, which the mail server has accepted.
-    private struct WelcomeScene {
-        let jobs = TestJobs()
+    private struct WelcomeFixture {
+        let jobs = TestDomain()
         let user: Stored<User>
         let mail: String
 
         init() async throws {
             user = try await jobs.user("ada")
-            try await jobs.drain()
+            try await jobs.runJobs()
             mail = try require(await jobs.outside.messages.first)
         }
 
@@ -78,7 +78,7 @@ import Testing
     }
 
     @Test func aBounceSuppressesMailUntilTheAddressChanges() async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         let report = Self.report(welcomed.mail)
         expect(try await welcomed.take(report))
         expect(try await welcomed.isBounced)
@@ -88,7 +88,7 @@ import Testing
         expect(try await welcomed.take(report))
         try await expectEqual(welcomed.delivery, delivery)
         _ = try await welcomed.jobs.notifications.deliveries.redeliver(delivery.id)
-        try await welcomed.jobs.drain()
+        try await welcomed.jobs.runJobs()
         await expectEqual(welcomed.jobs.outside.mails.count, 1)
 
         let user = welcomed.user
@@ -107,7 +107,7 @@ import Testing
     }
 
     @Test func aComplaintStopsOptionalMailToAUser() async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         func mailedTopics() async throws -> [Topic] {
             let chosen = try await welcomed.jobs.notifications.inbox.preferences(of: welcomed.user.record.id).chosen
             return Topic.allCases.filter { chosen.channels(of: $0).contains(.email) }
@@ -122,7 +122,7 @@ import Testing
 
     @Test(arguments: [2 as FeatureLevel, 3])
     func aComplaintMarksTheMailboxOnlyOnceAllNodesKnowItsTable(level: FeatureLevel) async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         welcomed.jobs.model.level = level
         expect(try await welcomed.take(Self.complaint(welcomed.mail)))
         let tokens = MailTokens(welcomed.jobs.settings, secrets: SeededSecrets())
@@ -132,13 +132,13 @@ import Testing
     }
 
     @Test func aComplaintStopsOptionalMailToAGuest() throws {
-        let world = MailingWorld()
+        let world = MailingFixture()
         let recipients = try world.run {
-            try await world.queue(MailingWorld.Templates.invitation, 0..<1)
+            try await world.queue(MailingFixture.Templates.invitation, 0..<1)
             try await world.waitUntilAccepted(1)
             let mail = String(decoding: await world.server.accepted[0].mail.message, as: UTF8.self)
             expect(try await world.nodes[0].notifications.bounces.take(Array(Self.complaint(mail).utf8)))
-            try await world.queue(MailingWorld.Templates.invitation, 0..<2)
+            try await world.queue(MailingFixture.Templates.invitation, 0..<2)
             try await world.time.sleep(.seconds(10))
             return await world.server.accepted.map(\.mail.recipient)
         }
@@ -148,14 +148,14 @@ import Testing
     @Test(arguments: ["5.5.0", "5.0.0"]) func anUnavailableMailboxIsUnknownOnlyWithOutlooksStatus(
         status: String
     ) async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         let diagnostic = "smtp; 550 Requested action not taken: mailbox unavailable"
         _ = try await welcomed.take(Self.report(welcomed.mail, status: status, diagnostic: diagnostic))
         try await expectEqual(welcomed.isBounced, status == "5.5.0")
     }
 
     @Test func aReportWithOnlyHeadersIsAccepted() async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         let end = try require(welcomed.mail.firstRange(of: "\r\n\r\n"))
         let head = String(welcomed.mail[..<end.lowerBound])
         expect(try await welcomed.take(Self.report(head, type: "text/rfc822-headers")))
@@ -164,7 +164,7 @@ import Testing
 
     /// Mail that is piped to a program has bare line feeds. The proof directly precedes a boundary.
     @Test func linesMayEndWithoutCarriageReturns() async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         let proof = try require(MailPart(Array(welcomed.mail.utf8)[...]).value(Bounces.proofField))
         let report = Self.report("Gala-Proof: \(proof)", type: "text/rfc822-headers")
         expect(try await welcomed.take(report.replacing("\r\n", with: "\n")))
@@ -172,9 +172,9 @@ import Testing
 
     /// The bounce address accepts mail from any sender.
     @Test func aBounceRequiresTheProofFromTheOriginalMail() async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         let other = try await welcomed.jobs.user("eve")
-        try await welcomed.jobs.drain()
+        try await welcomed.jobs.runJobs()
         let foreign = try require(await welcomed.jobs.outside.messages.last)
         let delivery = try await welcomed.delivery.id
         let tokens = LinkTokens([[9]], SeededSecrets())
@@ -194,7 +194,7 @@ import Testing
         ("failed", "5.2.3"), ("failed", "5.1.8"), ("failed", "5.1"), ("failed", "no"), ("", ""),
     ])
     func temporaryAndUnrelatedFailuresAreIgnored(action: String, status: String) async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         let report = Self.report(welcomed.mail, action: action, status: status, diagnostic: "smtp; 550 rejected")
         expect(try await !welcomed.take(report))
         expect(try await !welcomed.isBounced)
@@ -216,7 +216,7 @@ import Testing
 
     @Test(arguments: otherFailures)
     func spamFullMailboxesAndRoutingDoNotMarkTheAddress(status: String, diagnostic: String) async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         expect(try await !welcomed.take(Self.report(welcomed.mail, status: status, diagnostic: diagnostic)))
         expect(try await !welcomed.isBounced)
     }
@@ -231,14 +231,14 @@ import Testing
 
     @Test(arguments: unknownMailboxes)
     func anUnknownMailboxIsNamedByStatusOrText(status: String, diagnostic: String) async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         let report = Self.report(welcomed.mail, action: " Failed", status: status, diagnostic: diagnostic)
         expect(try await welcomed.take(report))
         expect(try await welcomed.isBounced)
     }
 
     @Test func ordinaryAndMalformedMailsAreNotReports() async throws {
-        let welcomed = try await WelcomeScene()
+        let welcomed = try await WelcomeFixture()
         expectNil(BounceReport(Array(welcomed.mail.utf8)))
         expectNil(BounceReport([]))
         let report = Array(Self.report(welcomed.mail).utf8)

@@ -13,7 +13,7 @@ import Testing
         remedy: "Fix it.",
         lifetime: .seconds(600)
     )
-    private let platform = TestPlatform()
+    private let platform = TestDomain()
 
     @Test func anyNodeSeesAndResolvesAnIncident() async {
         let first = Incidents(platform.services)

@@ -8,9 +8,9 @@ import Testing
 @testable import DomainNotifications
 
 @Suite struct MailFateTests {
-    @Test(arguments: QuotaWorld.Addressee.allCases)
-    func aLateBounceIsReportedOnceAndBlocksTheAddressUntilItIsCleared(to: QuotaWorld.Addressee) async throws {
-        let world = try await QuotaWorld(mailsPerDay: 10)
+    @Test(arguments: QuotaFixture.Addressee.allCases)
+    func aLateBounceIsReportedOnceAndBlocksTheAddressUntilItIsCleared(to: QuotaFixture.Addressee) async throws {
+        let world = try await QuotaFixture(mailsPerDay: 10)
         let bounces = world.notifications.bounces
         try await world.send(1, to: to)
         let report = BounceTests.report(try require(await world.mails().first))
@@ -26,23 +26,23 @@ import Testing
         try await world.verify()
     }
 
-    @Test(arguments: QuotaWorld.Addressee.allCases)
-    func aRefusalDecidesTheFate(to: QuotaWorld.Addressee) async throws {
-        let world = try await QuotaWorld(mailsPerDay: 10)
+    @Test(arguments: QuotaFixture.Addressee.allCases)
+    func aRefusalDecidesTheFate(to: QuotaFixture.Addressee) async throws {
+        let world = try await QuotaFixture(mailsPerDay: 10)
         await world.jobs.outside.answer([
             .refusedForGood(reason: "552"), .refusedForNow(reason: "451"),
             .refusedForGood(reason: "550", isRecipient: true),
         ])
         try await expectEqual(world.send(1, to: to), .failed)
         try await expectEqual(world.send(2, to: to), .queued)
-        try await world.run(after: .seconds(60))
+        try await world.runJobs(after: .seconds(60))
         try await expectEqual(world.status(2)?.fate, .bounced)
         try await expectEqual(world.failures(), 2)
     }
 
-    @Test(arguments: QuotaWorld.Addressee.allCases, ["5.2.2", "4.4.7"])
-    func anotherFailureIsShownAndBlocksNothing(to: QuotaWorld.Addressee, status: String) async throws {
-        let world = try await QuotaWorld()
+    @Test(arguments: QuotaFixture.Addressee.allCases, ["5.2.2", "4.4.7"])
+    func anotherFailureIsShownAndBlocksNothing(to: QuotaFixture.Addressee, status: String) async throws {
+        let world = try await QuotaFixture()
         try await world.send(1, to: to)
         let report = BounceTests.report(
             try require(await world.mails().first),
@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test func optingOutOfASenderKeepsOwnReceipts() async throws {
-        let world = try await QuotaWorld()
+        let world = try await QuotaFixture()
         try await world.send(1, to: .user)
         let mail = try require(await world.mails().first)
         let link = try require(mail.firstMatch(of: #/List-Unsubscribe: <\S+/(\w+)>/#))

@@ -119,9 +119,9 @@ import Testing
         ([.recipient, .cardPayment], ["order-closed"]),
     ]
 
-    @Test(arguments: QuotaWorld.Addressee.allCases)
-    func onlyReviewedMailPassesWithoutAQuota(to: QuotaWorld.Addressee) async throws {
-        let world = try await QuotaWorld()
+    @Test(arguments: QuotaFixture.Addressee.allCases)
+    func onlyReviewedMailPassesWithoutAQuota(to: QuotaFixture.Addressee) async throws {
+        let world = try await QuotaFixture()
         var number: UInt64 = 0
         for notice in Self.templates {
             var accepted: Set<MailCause> = []
@@ -143,9 +143,9 @@ import Testing
     }
 
     @Test func everyMailThatASenderCausesWaitsForTheirQuota() async throws {
-        let world = try await QuotaWorld(mailsPerDay: 0)
+        let world = try await QuotaFixture(mailsPerDay: 0)
         for notice in Self.templates { try await world.queue(notice.rawValue, to: .address, notice: notice) }
-        try await world.run()
+        try await world.runJobs()
         for notice in Self.templates {
             try await expectEqual(world.status(notice.rawValue)?.fate, .delayed, "\(notice.name)")
         }

@@ -9,10 +9,10 @@ import Testing
 
 /// Lanes, pacing and the circuit breaker. All durations are virtual.
 @Suite struct MailThrottlingTests {
-    private let invitation = MailingWorld.Templates.invitation
+    private let invitation = MailingFixture.Templates.invitation
 
     @Test(arguments: [1, 3]) func receiptsOvertakeAMailingThatLeavesAtNearlyTheServersRate(nodes: Int) throws {
-        let world = MailingWorld(nodes: nodes)
+        let world = MailingFixture(nodes: nodes)
         let (delays, accepted, attempts) = try world.run {
             try await world.queue(invitation, 0..<20, domain: "example.ogr")
             try await world.queue(invitation, 0..<1_000)
@@ -28,13 +28,13 @@ import Testing
         expectEqual(accepted.count, 1_010)
         expectEqual(Set(accepted.map(\.mail.recipient)).count, 1_010)
         let rate = 1_010 / (try require(accepted.last).at / .seconds(1))
-        expectComparison(rate, >, 0.8 * Double(MailingWorld.Server.perSecond))
+        expectComparison(rate, >, 0.8 * Double(MailingFixture.Server.perSecond))
         expectComparison(attempts, <, 1_500, "the rate comes from pacing, and not from constant retries")
     }
 
     @Test func aRunIsReproducible() throws {
         func trace() throws -> [String] {
-            let world = MailingWorld(nodes: 3)
+            let world = MailingFixture(nodes: 3)
             return try world.run {
                 try await world.queue(invitation, 0..<60)
                 try await world.waitUntilAccepted(60)
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test func theRateSettingAvoidsThrottlingAndDelaysNoReceipt() throws {
-        let world = MailingWorld(perMinute: 30)
+        let world = MailingFixture(perMinute: 30)
         try world.run {
             try await world.queue(invitation, 0..<100)
             try await world.waitUntilAccepted(5)
@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test func mistypedAddressesHoldUpNobody() throws {
-        let world = MailingWorld()
+        let world = MailingFixture()
         try world.run {
             try await world.queue(invitation, 0..<20, domain: "example.ogr")
             try await world.time.sleep(.seconds(2))
@@ -69,7 +69,7 @@ import Testing
 
     @Test(arguments: [("no connection to the mail server: timeout", 5), ("550 relay not permitted", 10)])
     func onlyAnOutageOpensTheBreaker(reason: String, attempts: Int) throws {
-        let world = MailingWorld()
+        let world = MailingFixture()
         try world.run {
             await world.server.refuseAll(reason)
             for numbers in [0..<5, 5..<10] {
@@ -83,7 +83,7 @@ import Testing
     }
 
     @Test func aRefusedAccountIsAnIncidentUntilAMailIsAccepted() throws {
-        let world = MailingWorld()
+        let world = MailingFixture()
         try world.run {
             await world.server.refuseAll("554 5.7.1 <ada@example.org>: Relay access denied")
             try await world.queue(invitation, 0..<5)
@@ -97,7 +97,7 @@ import Testing
 
     @Test(arguments: [(3 as FeatureLevel, AddressMailLane.kind), (4 as FeatureLevel, BulkAddressMailLane.kind)])
     func bulkLanesAreUsedOnlyOnceAllNodesKnowThem(level: FeatureLevel, kind: JobKind) async throws {
-        let world = MailingWorld()
+        let world = MailingFixture()
         world.time.model.level = level
         try await world.queue(invitation, 0..<1)
         let jobs = try await world.services.database.snapshot().entries(under: JobKeys.jobs(at: Home(0)), PageRequest())

@@ -9,7 +9,7 @@ import Testing
 @Suite struct MembersFanOutTests {
     @Test(arguments: [(FeatureLevel.declaredTables, 1), (.realMoney, 0)])
     func theLargestTeamIsNotifiedCompletelyFromLevelFour(level: FeatureLevel, beyondFirstBatch: Int) async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         jobs.model.level = level
         let first = try await jobs.user("ada").record.id
         let last = try await jobs.user("zoe").record.id
@@ -28,7 +28,7 @@ import Testing
                 )
             }
         }
-        try await jobs.drain()
+        try await jobs.runJobs()
         for (user, expected) in [(first, 1), (last, beyondFirstBatch)] {
             let inbox = try await jobs.services.database.snapshot().notifications(of: user).collect()
             for notice in notices { expectEqual(inbox.count { $0.record.notice == notice.rawValue }, expected) }

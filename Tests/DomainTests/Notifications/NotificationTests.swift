@@ -14,19 +14,19 @@ import Testing
 /// Recipients, content and deduplication of notifications.
 @Suite struct NotificationTests {
     /// A donor who donates 12.50 dollars to an organizer's personal event.
-    private struct DonationScene {
-        let jobs: TestJobs
+    private struct DonationFixture {
+        let jobs: TestDomain
         let donor: UserID
         let organizer: UserID
         let event: EventID
 
-        init(_ jobs: TestJobs = TestJobs()) async throws {
+        init(_ jobs: TestDomain = TestDomain()) async throws {
             self.jobs = jobs
             donor = try await jobs.user("ada").record.id
             organizer = try await jobs.user("grace").record.id
             let draft = Events.Draft(
                 owner: organizer,
-                currency: TestPlatform.usd,
+                currency: TestDomain.usd,
                 details: EventDetails(name: "A well for the village")
             )
             let made = try await events(jobs).make(draft, once: nil) { event in
@@ -34,15 +34,15 @@ import Testing
             }
             event = EventID(try require(made.ids.first))
             let topUps = TopUps(jobs.services, gateway: SandboxGateway())
-            let key = TestPlatform.key("top-up", donor, route: "POST /v1/wallet/top-ups")
-            _ = try await topUps.take(Money(10_000, TestPlatform.usd), from: "tok_ok", once: key) { _ in
+            let key = TestDomain.key("top-up", donor, route: "POST /v1/wallet/top-ups")
+            _ = try await topUps.take(Money(10_000, TestDomain.usd), from: "tok_ok", once: key) { _ in
                 RecordedResponse(status: 201, content: [])
             }
         }
 
         func give(_ key: String = "gift") async throws {
-            let gift = Gift(donor: donor, allocations: [.init(event: event, amount: 1_250)], currency: TestPlatform.usd)
-            _ = try await Donations(jobs.services).give(gift, once: TestPlatform.key(key, donor)) { _ in
+            let gift = Gift(donor: donor, allocations: [.init(event: event, amount: 1_250)], currency: TestDomain.usd)
+            _ = try await Donations(jobs.services).give(gift, once: TestDomain.key(key, donor)) { _ in
                 RecordedResponse(status: 201, content: [])
             }
         }
@@ -67,7 +67,7 @@ import Testing
         }
     }
 
-    private static func events(_ jobs: TestJobs) -> Events {
+    private static func events(_ jobs: TestDomain) -> Events {
         Events(jobs.services, organizers: Organizations(jobs.services))
     }
 
@@ -77,12 +77,12 @@ import Testing
     }
 
     @Test func aGiftMakesOneReceiptInTheInboxAndOneMail() async throws {
-        let given = try await DonationScene()
-        try await given.jobs.drain()
+        let given = try await DonationFixture()
+        try await given.jobs.runJobs()
         try await given.give()
         try await given.give()
-        try await given.jobs.drain()
-        try await given.jobs.drain(for: .seconds(3_600), steps: 4)
+        try await given.jobs.runJobs()
+        try await given.jobs.runJobsNowAndAfter(.seconds(3_600), steps: 4)
         let inbox = try await given.jobs.notifications.inbox.list(of: given.donor, PageRequest()).items
         expectEqual(inbox.map(\.kind), ["donation-receipt", "welcome"])
         expectEqual(inbox.first?.title, "Receipt for your gift of 12.50 USD")
@@ -94,11 +94,11 @@ import Testing
     }
 
     @Test func batchedReceiptsKeepTheOrderOfDonations() async throws {
-        let given = try await DonationScene()
-        try await given.jobs.drain()
+        let given = try await DonationFixture()
+        try await given.jobs.runJobs()
         _ = try await given.webhook([.donationReceived])
         for number in 0..<5 { try await given.give("gift \(number)") }
-        try await given.jobs.drain()
+        try await given.jobs.runJobs()
         let inbox = try await given.jobs.notifications.inbox.list(of: given.donor, PageRequest()).items
         let receipts = inbox.filter { $0.kind == "donation-receipt" }
         expectEqual(receipts.count, 5)
@@ -110,12 +110,12 @@ import Testing
     }
 
     @Test func onlyALostResponseDuplicatesAMailAndItKeepsItsID() async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         await jobs.outside.answer([
             .refusedForNow(reason: "451 later"), .unanswered(reason: "no reply"), .done,
         ])
         let user = try await jobs.user("ada").record.id
-        try await jobs.drain(for: .seconds(600), steps: 20)
+        try await jobs.runJobsNowAndAfter(.seconds(600), steps: 20)
         let mails = await jobs.outside.messages
         expectEqual(mails.count, 3)
         expectEqual(Set(mails.map { Self.field("Message-ID", $0) }).count, 1)
@@ -132,57 +132,57 @@ import Testing
     }
 
     @Test func mailsWaitWhileNoMailServerIsConfigured() async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         await jobs.outside.answer([.refusedForNow(reason: "451 later")])
         _ = try await jobs.user("ada")
-        try await jobs.drain()
-        let without = TestJobs(jobs.model, settings: NotificationSettings())
-        try await without.drain(for: .seconds(60), steps: 6)
+        try await jobs.runJobs()
+        let without = TestDomain(jobs.model, settings: NotificationSettings())
+        try await without.runJobsNowAndAfter(.seconds(60), steps: 6)
         expectEmpty(await without.outside.mails)
-        try await jobs.drain(for: .seconds(3_600), steps: 10)
+        try await jobs.runJobsNowAndAfter(.seconds(3_600), steps: 10)
         await expectEqual(jobs.outside.mails.count, 2)
     }
 
     @Test func anUnknownMailboxGetsOnlyPasswordResetsUntilTheAddressIsChanged() async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         await jobs.outside.answer([.refusedForGood(reason: "550 5.1.1 unknown", isRecipient: true)])
         let user = try await jobs.user("ada")
-        try await jobs.drain()
+        try await jobs.runJobs()
         let inbox = jobs.notifications.inbox
         expect(try await inbox.preferences(of: user.record.id).isBounced)
         let welcome = try require(try await jobs.notifications.deliveries.list(.init(), PageRequest()).items.first)
         _ = try await jobs.notifications.deliveries.redeliver(welcome.id)
-        try await jobs.drain()
+        try await jobs.runJobs()
         await expectEqual(jobs.outside.mails.count, 1)
 
         try await jobs.accounts.askForReset(of: user.record.username)
-        try await jobs.drain()
+        try await jobs.runJobs()
         await expectEqual(jobs.outside.mails.count, 2)
         await expectEqual(jobs.outside.messages.last?.contains("Gala-Notice: password-reset"), true)
 
         _ = try await jobs.accounts.update(user.record.id, ifVersion: user.version) { $0.email = "ada@example.com" }
         expect(try await !inbox.preferences(of: user.record.id).isBounced)
         _ = try await jobs.notifications.deliveries.redeliver(welcome.id)
-        try await jobs.drain()
+        try await jobs.runJobs()
         await expectEqual(jobs.outside.mails.count, 3)
     }
 
     @Test func aRefusedMailShowsItsReasonAndArrivesOnceTheServerIsRepaired() async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         await jobs.outside.answer([.refusedForNow(reason: "550 relay not permitted")])
         let user = try await jobs.user("ada")
-        try await jobs.drain()
+        try await jobs.runJobs()
         let deliveries = jobs.notifications.deliveries
         let waiting = try require(try await deliveries.list(.init(), PageRequest()).items.first)
         expectEqual(waiting.status, .waiting)
         expectEqual(waiting.tries.last?.error, "550 relay not permitted")
-        try await jobs.drain(for: .seconds(60), steps: 2)
+        try await jobs.runJobsNowAndAfter(.seconds(60), steps: 2)
         try await expectEqual(deliveries.list(.init(), PageRequest()).items.first?.status, .delivered)
         expect(try await !jobs.notifications.inbox.preferences(of: user.record.id).isBounced)
     }
 
     @Test func notificationsFollowUserPreferences() async throws {
-        let given = try await DonationScene()
+        let given = try await DonationFixture()
         let inbox = given.jobs.notifications.inbox
         var change = PreferencesChange()
         change.language = .german
@@ -201,9 +201,9 @@ import Testing
         }
         let device = try await inbox.addDevice(token: "phone-1", of: given.donor)
         try await expectEqual(inbox.addDevice(token: "phone-1", of: given.donor), device)
-        try await given.jobs.drain()
+        try await given.jobs.runJobs()
         try await given.give()
-        try await given.jobs.drain()
+        try await given.jobs.runJobs()
         try await expectEqual(inbox.list(of: given.donor, PageRequest()).items.map(\.kind), ["welcome"])
         let bodies = await given.jobs.outside.bodies
         expectContains(bodies, "sms +4930901820 Beleg für Ihre Spende von 12,50 USD")
@@ -211,14 +211,14 @@ import Testing
     }
 
     @Test func markingAsReadDoesNotAffectLaterNotifications() async throws {
-        let given = try await DonationScene()
-        try await given.jobs.drain()
+        let given = try await DonationFixture()
+        try await given.jobs.runJobs()
         let inbox = given.jobs.notifications.inbox
         let first = try require(try await inbox.list(of: given.donor, PageRequest()).items.first)
         try await inbox.read(upTo: first.id, by: given.donor)
         try await inbox.read(upTo: first.id, by: given.donor)
         try await given.give()
-        try await given.jobs.drain()
+        try await given.jobs.runJobs()
         var filter = Inbox.Filter()
         filter.isUnread = true
         try await expectEqual(
@@ -239,11 +239,11 @@ import Testing
     }
 
     @Test func aPasswordIsResetOnceByTheNewestLink() async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         let user = try await jobs.user("ada").record
         for _ in 0..<2 {
             try await jobs.accounts.askForReset(of: user.username)
-            try await jobs.drain(for: .seconds(1))
+            try await jobs.runJobsNowAndAfter(.seconds(1))
         }
         let mails = await jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "password-reset" }
         expectEqual(mails.count, 2)
@@ -257,7 +257,7 @@ import Testing
         await expectThrows(Accounts.resetExpired) {
             _ = try await jobs.accounts.completeReset(new, passwordHash: "x")
         }
-        try await jobs.drain()
+        try await jobs.runJobs()
         expect(await jobs.outside.messages.contains { Self.field("Gala-Notice", $0) == "password-changed" })
         let stored = jobs.model.contents.contains { entry in
             if case .bytes(let bytes) = entry.entry.content {
@@ -270,44 +270,44 @@ import Testing
     }
 
     @Test func resetLinksExpireAfterHalfAnHourAndAreLimitedToFiveAnHour() async throws {
-        let jobs = TestJobs()
+        let jobs = TestDomain()
         let user = try await jobs.user("ada").record
         for _ in 0..<9 {
             try await jobs.accounts.askForReset(of: user.username)
-            try await jobs.drain(for: .seconds(1))
+            try await jobs.runJobsNowAndAfter(.seconds(1))
         }
         let mails = await jobs.outside.messages.filter { Self.field("Gala-Notice", $0) == "password-reset" }
         expectEqual(mails.count, 5)
         let token = try Self.token(try require(mails.last))
         try await jobs.accounts.checkReset(token)
-        try await jobs.drain(for: .seconds(1_800))
+        try await jobs.runJobsNowAndAfter(.seconds(1_800))
         await expectThrows(Accounts.resetExpired) { try await jobs.accounts.checkReset(token) }
         try await jobs.accounts.askForReset(of: try require(Username("nobody")))
-        try await jobs.drain()
+        try await jobs.runJobs()
         await expectEqual(jobs.outside.mails.count, 6)
     }
 
     // MARK: Webhooks
 
     @Test func aWebhookReceivesAnEventsChangesInOrder() async throws {
-        let given = try await DonationScene()
+        let given = try await DonationFixture()
         _ = try await given.webhook([.eventUpdated, .eventCancelled])
         await given.jobs.outside.answer([.refusedForNow(reason: "500"), .refusedForNow(reason: "500")])
         for name in ["One", "Two", "Three"] { try await given.change(name) }
         try await given.give()
-        try await given.jobs.drain(for: .seconds(900), steps: 60)
+        try await given.jobs.runJobsNowAndAfter(.seconds(900), steps: 60)
         let bodies = await given.jobs.outside.bodies.map { $0.split(separator: " ").last.map(String.init) ?? "" }
         expectEqual(bodies.suffix(2), ["Two", "Three"])
         expectEqual(Set(bodies.dropLast(2)), ["One"])
     }
 
     @Test func requestsAreSignedByBothKeysForADay() async throws {
-        let given = try await DonationScene()
+        let given = try await DonationFixture()
         let webhook = try await given.webhook()
         let webhooks = given.jobs.notifications.webhooks
         _ = try await webhooks.replaceKey(of: webhook.id, by: given.organizer)
         try await given.give()
-        try await given.jobs.drain()
+        try await given.jobs.runJobs()
         let post = try require(await given.jobs.outside.posts.last)
         let fields = Dictionary(uniqueKeysWithValues: post.headers.map { ($0.name, $0.value) })
         let id = try require(fields["webhook-id"])
@@ -319,20 +319,20 @@ import Testing
         expectEqual(signatures.last, "v1,\(String(decoding: Base64.encode(digest), as: UTF8.self))")
         expectEqual(post.author, .user)
         expectPrefix(String(decoding: post.body, as: UTF8.self), "donation.received")
-        try await given.jobs.drain(for: .seconds(86_401))
+        try await given.jobs.runJobsNowAndAfter(.seconds(86_401))
         _ = try await webhooks.test(webhook.id, by: given.organizer)
-        try await given.jobs.drain()
+        try await given.jobs.runJobs()
         let last = await given.jobs.outside.posts.last?.headers.first { $0.name == "webhook-signature" }
         expectEqual(last?.value.split(separator: " ").count, 1)
     }
 
     @Test func aGoneWebhookIsDisabledAndItsOwnerNotified() async throws {
-        let given = try await DonationScene()
+        let given = try await DonationFixture()
         let webhook = try await given.webhook()
-        try await given.jobs.drain()
+        try await given.jobs.runJobs()
         await given.jobs.outside.answer([.refusedForGood(reason: "410")])
         try await given.change("One")
-        try await given.jobs.drain(for: .seconds(10), steps: 3)
+        try await given.jobs.runJobsNowAndAfter(.seconds(10), steps: 3)
         let webhooks = given.jobs.notifications.webhooks
         try await expectEqual(webhooks.webhook(webhook.id, by: given.organizer).record.status, .disabled)
         let inbox = try await given.jobs.notifications.inbox.list(of: given.organizer, PageRequest()).items

@@ -8,8 +8,8 @@ import Testing
 
 /// Notification templates and user preferences.
 @Suite struct NotificationTextTests {
-    private static let usd = TestPlatform.usd
-    private static let jpy = TestPlatform.jpy
+    private static let usd = TestDomain.usd
+    private static let jpy = TestDomain.jpy
 
     @Test func amountsAreLocalized() throws {
         let kwd = try require(Currency("KWD"))

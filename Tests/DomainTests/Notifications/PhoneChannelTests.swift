@@ -12,9 +12,8 @@ import Testing
 @Suite struct PhoneChannelTests {
     private static let phone = "+4915112345678"
 
-    private struct World {
-        let jobs: TestJobs
-        let workers: JobWorkers
+    private struct PhoneFixture: DomainFixture {
+        let jobs: TestDomain
         let user: UserID
         let session: SessionID
 
@@ -23,24 +22,17 @@ import Testing
             settings.usesTwilio = true
             settings.textsPerUser = textsPerUser
             settings.unconfirmedTexts = unconfirmedTexts
-            let jobs = TestJobs(settings: settings)
-            let sender = Notifications(
-                jobs.services,
-                settings,
-                organizers: Organizations(jobs.services),
-                secrets: SeededSecrets(),
-                outside: jobs.outside,
-                encoder: MessageEncoder(TestBodies()),
-                capabilities: [NotificationsCapability.self, Probe.self]
-            )
-            workers = JobWorkers(jobs.services, JobHandlers(sender.handlers), .init(sleep: { _ in }))
+            let jobs = TestDomain(settings: settings, capabilities: [NotificationsCapability.self, Probe.self])
             let user = try await jobs.user("ada").record.id
             session = try await jobs.accounts.openSession(jobs.accounts.loginCandidate(user)).session
             self.jobs = jobs
             self.user = user
-            try await workers.drain()
+            try await runJobs()
         }
 
+        var model: ModelBackend { jobs.model }
+        var services: Services { jobs.services }
+        var workers: JobWorkers { jobs.workers }
         var webPush: PushSubscriptions { jobs.notifications.webPush }
 
         func subscribe(_ name: String, in other: SessionID? = nil) async throws {
@@ -52,7 +44,7 @@ import Testing
             _ = try await webPush.subscribe(address, of: user, in: other ?? session, once: nil) { _ in
                 RecordedResponse(status: 201, content: [])
             }
-            try await workers.drain()
+            try await runJobs()
         }
 
         /// Sends `password-changed`, or an urgent notification that expires after that many seconds.
@@ -64,19 +56,19 @@ import Testing
                     due: jobs.services.now
                 )
             }
-            try await workers.drain()
+            try await runJobs()
         }
 
         func setPhone(_ phone: String, of other: UserID? = nil) async throws {
             // Otherwise the welcome message goes to the number too.
-            try await workers.drain()
+            try await runJobs()
             var change = PreferencesChange()
             change.phone = phone
             change.topics[.account] = [.email, .sms]
             let inbox = jobs.notifications.inbox
             let user = other ?? user
             _ = try await inbox.change(change, of: user, ifVersion: inbox.preferences(of: user).version)
-            try await workers.drain()
+            try await runJobs()
         }
 
         func confirmPhone() async throws {
@@ -91,10 +83,6 @@ import Testing
         func stored() async throws -> Int {
             let snapshot = try await jobs.services.database.snapshot()
             return try await snapshot.allRecords(PushSubscription.self, under: PushSubscription.keys(of: user)).count
-        }
-
-        func verify() async throws {
-            expect(try await Verification(jobs.services.database).run().breaches.isEmpty)
         }
     }
 
@@ -123,7 +111,7 @@ import Testing
     }
 
     @Test func eachBrowserGetsOneMessageUntilItsSessionEnds() async throws {
-        let world = try await World()
+        let world = try await PhoneFixture()
         let accounts = world.jobs.accounts
         let other = try await accounts.openSession(accounts.loginCandidate(world.user)).session
         try await world.subscribe("a")
@@ -142,7 +130,7 @@ import Testing
     }
 
     @Test func anEndedSubscriptionIsRemovedAndMailGoesOn() async throws {
-        let world = try await World()
+        let world = try await PhoneFixture()
         try await world.subscribe("a")
         await world.jobs.outside.answer([.refusedForGood(reason: "HTTP 413")])
         try await world.notify()
@@ -154,14 +142,14 @@ import Testing
     }
 
     @Test func theOldestSubscriptionMakesWay() async throws {
-        let world = try await World()
+        let world = try await PhoneFixture()
         for number in 0...PushSubscription.limit { try await world.subscribe("\(number)") }
         let endpoints = try await world.webPush.subscriptions(of: world.user).map(\.address.endpoint)
         expectEqual(endpoints, (1...PushSubscription.limit).map { "https://push.example.org/\($0)" })
     }
 
     @Test func aRenewalReplacesTheSubscriptionAndCreatesNone() async throws {
-        let world = try await World()
+        let world = try await PhoneFixture()
         let address = WebPushAddress(
             endpoint: "https://push.example.org/new",
             publicKey: Array(repeating: 4, count: 65),
@@ -177,7 +165,7 @@ import Testing
     }
 
     @Test func aFailingEndpointDelaysNoOther() async throws {
-        let world = try await World()
+        let world = try await PhoneFixture()
         await world.jobs.outside.answer(Array(repeating: .refusedForNow(reason: "HTTP 500"), count: 5))
         try await world.subscribe("a")
         for _ in 0..<4 { try await world.notify() }
@@ -186,7 +174,7 @@ import Testing
     }
 
     @Test func anUrgentMessageIsNotSentAfterItExpires() async throws {
-        let world = try await World()
+        let world = try await PhoneFixture()
         try await world.setPhone(Self.phone)
         try await world.confirmPhone()
         try await world.subscribe("a")
@@ -194,7 +182,7 @@ import Testing
         try await world.notify(urgentSeconds: 45)
         for seconds in [20, 30, 600] {
             world.jobs.model.advance(by: .seconds(seconds))
-            try await world.workers.drain()
+            try await world.runJobs()
         }
         let sent = await world.jobs.outside.posts.dropFirst(2)
         let lifetimes = sent.compactMap { Int($0.headers.first?.value ?? "") }
@@ -207,7 +195,7 @@ import Testing
     }
 
     @Test func anOptOutStopsTextsUntilTheNumberIsConfirmedAgain() async throws {
-        let world = try await World()
+        let world = try await PhoneFixture()
         try await world.setPhone(Self.phone)
         try await world.confirmPhone()
         await world.jobs.outside.answer([.refusedForGood(reason: "21610", isRecipient: true)])
@@ -223,14 +211,14 @@ import Testing
         try await world.verify()
 
         try await world.jobs.notifications.phones.requestCode(for: world.user)
-        try await world.workers.drain()
+        try await world.runJobs()
         try await world.confirmPhone()
         try await world.notify()
         await expectEqual(world.jobs.outside.bodies.count, sent.count + 2)
     }
 
     @Test func newAccountsDoNotRenewTheLimitsOnCodes() async throws {
-        let world = try await World(unconfirmedTexts: 7)
+        let world = try await PhoneFixture(unconfirmedTexts: 7)
         for number in 0..<6 { try await world.setPhone(Self.phone, of: world.jobs.user("same\(number)").record.id) }
         await expectEqual(world.jobs.outside.posts.count, 5)
         for number in 0..<3 {
@@ -244,7 +232,7 @@ import Testing
     }
 
     @Test func aConfirmedNumberHasADailyLimit() async throws {
-        let world = try await World(textsPerUser: 2)
+        let world = try await PhoneFixture(textsPerUser: 2)
         try await world.setPhone(Self.phone)
         try await world.confirmPhone()
         for _ in 0..<3 { try await world.notify() }

@@ -9,56 +9,43 @@ import Testing
 @testable import DomainCore
 @testable import DomainPayments
 
-/// One node's payment services over a shared store.
-struct AdmissionNode {
-    let payments: Payments
-    let topUps: TopUps
-    let donations: Donations
-    let workers: JobWorkers
-
-    /// - Parameter live: The account behind a live gateway, or nil for the built-in gateway.
-    init(_ money: TestPlatform, live world: SandboxWorld?, policy: SecurityPolicy = SecurityPolicy()) {
-        let services = money.services
-        let model = money.model
-        let gateway = world.map {
-            LiveGateway(base: SandboxClient($0, now: { Int64(model.estimatedNow.milliseconds) }))
-        }
-        var payments = Payments(
-            services,
-            gateway: gateway,
-            purposes: [TopUpPurpose(services), DonationPurpose(services)]
+extension CardFixture {
+    /// One node's payment services over a shared store.
+    ///
+    /// - Parameter world: The account behind a live gateway, or nil for the built-in gateway.
+    init(_ money: TestDomain, live world: SandboxWorld?, policy: SecurityPolicy = SecurityPolicy()) {
+        self.init(
+            money,
+            world: world ?? SandboxWorld(),
+            policy: policy,
+            gateway: { world == nil ? nil : LiveGateway(base: $0) }
         )
-        payments.cardTesting = CardTesting(services, policy: policy, mode: payments.ledger.gatewayMode)
-        self.payments = payments
-        topUps = TopUps(services, gateway: SandboxGateway(), payments: payments)
-        donations = Donations(services, payments: payments)
-        workers = JobWorkers(services, JobHandlers(payments.handlers), .init(sleep: { _ in }))
     }
 
     @discardableResult
-    func topUp(
+    fileprivate func topUp(
         _ source: String = "tok_ok",
-        by user: UserID = TestPlatform.donor,
+        by user: UserID = TestDomain.donor,
         key: String
     ) async throws -> IdempotentResult {
-        try await topUps.take(Money(1_000, TestPlatform.usd), from: source, once: TestPlatform.key(key, user)) { _ in
+        try await topUps.take(Money(1_000, TestDomain.usd), from: source, once: TestDomain.key(key, user)) { _ in
             RecordedResponse(status: 201, content: [])
         }
     }
 }
 
 @Suite struct LedgerIdentityTests {
-    let money = TestPlatform()
+    let money = TestDomain()
     let world = SandboxWorld()
 
     @Test func allNodesAgreeOnOneLedgerID() async throws {
-        let a = AdmissionNode(money, live: world).payments.ledger
-        let b = AdmissionNode(money, live: world).payments.ledger
+        let a = CardFixture(money, live: world).payments.ledger
+        let b = CardFixture(money, live: world).payments.ledger
         async let first = a.id()
         async let second = b.id()
         let id = try require(try await first)
         try await expectEqual(second, id)
-        expect(try await AdmissionNode(money, live: nil).payments.ledger.owns(id))
+        expect(try await CardFixture(money, live: nil).payments.ledger.owns(id))
         expect(try await !a.owns("another"))
         expect(try await !a.owns(nil))
         try await expectNil(a.storedMode())
@@ -66,17 +53,17 @@ struct AdmissionNode {
 
     @Test func nothingIsStoredBeforeTheUpgrade() async throws {
         money.model.level = 2
-        let node = AdmissionNode(money, live: world)
+        let node = CardFixture(money, live: world)
         try await node.topUp("tok_declined", key: "a")
-        try await AdmissionNode(money, live: nil).topUp(key: "b")
+        try await CardFixture(money, live: nil).topUp(key: "b")
         try await expectNil(node.payments.ledger.id())
         try await expectNil(node.payments.ledger.adoptEarlierData())
         try await expectNil(money.services.database.snapshot().get(LedgerIdentity.key.bytes))
     }
 
     @Test func theBuiltInGatewayCannotCreateMoneyOnALiveCluster() async throws {
-        let live = AdmissionNode(money, live: world)
-        let builtIn = AdmissionNode(money, live: nil)
+        let live = CardFixture(money, live: world)
+        let builtIn = CardFixture(money, live: nil)
         expect(await builtIn.payments.ledger.isTestMode)
         try await live.topUp(key: "a")
         await expectThrows(GatewayUnavailable.self) { try await builtIn.topUp(key: "b") }
@@ -88,37 +75,37 @@ struct AdmissionNode {
     }
 
     @Test func aLiveGatewayChargesNoCardForALedgerWithTestMoney() async throws {
-        try await AdmissionNode(money, live: nil).topUp(key: "a")
-        let live = AdmissionNode(money, live: world)
+        try await CardFixture(money, live: nil).topUp(key: "a")
+        let live = CardFixture(money, live: world)
         await expectThrows(GatewayUnavailable.self) { try await live.topUp(key: "b") }
         expect(await live.payments.ledger.isTestMode)
         expectEmpty(world.with { $0.balance(at: 0) })
     }
 
     @Test func earlierDataTakesTheGatewaysModeOnlyIfItHasMoney() async throws {
-        let live = AdmissionNode(money, live: world).payments.ledger
+        let live = CardFixture(money, live: world).payments.ledger
         try await expectNil(live.adoptEarlierData())
         money.model.level = 2
-        try await AdmissionNode(money, live: nil).topUp(key: "a")
+        try await CardFixture(money, live: nil).topUp(key: "a")
         money.model.level = .realMoney
         try await expectEqual(live.adoptEarlierData(), .live)
-        try await expectEqual(AdmissionNode(money, live: nil).payments.ledger.adoptEarlierData(), .live)
+        try await expectEqual(CardFixture(money, live: nil).payments.ledger.adoptEarlierData(), .live)
     }
 }
 
 @Suite struct CardTestingTests {
-    let money = TestPlatform()
+    let money = TestDomain()
     let world = SandboxWorld()
 
     @Test func theEleventhCardOfAUserIsRefusedOnEveryNodeUntilTheWindowPasses() async throws {
-        let nodes = [AdmissionNode(money, live: world), AdmissionNode(money, live: world)]
+        let nodes = [CardFixture(money, live: world), CardFixture(money, live: world)]
         for number in 0..<10 {
             try await expectEqual(nodes[number % 2].topUp("tok_declined", key: "\(number)").refusal, "payment-declined")
             money.model.advance(by: .seconds(10))
         }
         let refusal = await expectThrows(TooManyDeclines.self) { try await nodes[0].topUp(key: "good") }
         expect((499...501).contains(refusal?.retryAfterSeconds ?? 0), "\(refusal?.retryAfterSeconds ?? 0)")
-        try await expectEqual(nodes[0].payments.history(of: TestPlatform.donor, PageRequest()).items.count, 10)
+        try await expectEqual(nodes[0].payments.history(of: TestDomain.donor, PageRequest()).items.count, 10)
         expect(try await nodes[1].topUp("tok_declined", key: "9").isReplay)
         try await expectEqual(nodes[1].topUp(by: UserID(8), key: "good").status, 201)
         money.model.advance(by: .seconds(501))
@@ -130,7 +117,7 @@ struct AdmissionNode {
         var policy = SecurityPolicy()
         policy.declinesPerAddress = 3
         policy.knowsClientAddresses = isKnown
-        let node = AdmissionNode(money, live: world, policy: policy)
+        let node = CardFixture(money, live: world, policy: policy)
         func pay(_ source: String, by user: UInt64, from network: String) async throws -> Int? {
             try await CardTesting.$clientNetwork.withValue(network) {
                 try await node.topUp(source, by: UserID(user), key: "a").status
@@ -139,7 +126,7 @@ struct AdmissionNode {
         // A decline that arrives after the response counts too.
         for user: UInt64 in 1...3 { _ = try await pay("tok_late_declined", by: user, from: "192.0.2.1") }
         money.model.advance(by: .seconds(10))
-        try await node.workers.drain()
+        try await node.runJobs()
         try await expectEqual(pay("tok_ok", by: 4, from: "192.0.2.2"), 201)
         expectEqual((try? await pay("tok_ok", by: 5, from: "192.0.2.1")), (isKnown ? nil : 201))
     }
@@ -155,23 +142,23 @@ struct AdmissionNode {
     }
 
     @Test func declinesAreCountedForTheirEventAndThenDeleted() async throws {
-        let node = AdmissionNode(money, live: world)
+        let node = CardFixture(money, live: world)
         let event = try await money.cause()
         let gift = Gift(
-            donor: TestPlatform.donor,
+            donor: TestDomain.donor,
             allocations: [.init(event: event, amount: 500)],
-            currency: TestPlatform.usd
+            currency: TestDomain.usd
         )
-        _ = try await node.donations.give(gift, from: "tok_declined", returnURL: nil, once: TestPlatform.key("a")) {
+        _ = try await node.donations.give(gift, from: "tok_declined", returnURL: nil, once: TestDomain.key("a")) {
             _ in
             RecordedResponse(status: 201, content: [])
         }
         func rows() async throws -> Int {
-            let prefix = CardTesting.declines(of: TestPlatform.donor)
+            let prefix = CardTesting.declines(of: TestDomain.donor)
             return try await money.services.database.snapshot().allRecords(DeclinedCard.self, under: prefix).count
         }
         money.model.advance(by: .seconds(1))
-        try await node.workers.drain()
+        try await node.runJobs()
         await expectEqual(
             node.payments.cardTesting.counts.byEvent.map { [$0.event.rawValue, UInt64($0.count)] },
             [
@@ -180,7 +167,7 @@ struct AdmissionNode {
         )
         try await expectEqual(rows(), 1)
         money.model.advance(by: CardTesting.window)
-        try await node.workers.drain()
+        try await node.runJobs()
         try await expectEqual(rows(), 0)
         try await expectEqual(money.breaches(), [])
     }

@@ -11,7 +11,7 @@ import Testing
 
 /// Card payments under every gateway behavior.
 @Suite struct CardPaymentTests {
-    private let platform = CardPlatform()
+    private let platform = CardFixture()
 
     @Test func aGiftFromACardReachesItsCausesAndTheirOrganizers() async throws {
         let a = try await platform.money.cause()
@@ -21,9 +21,9 @@ import Testing
         expect(!given.isReplay)
         try await expectEqual(platform.raised(by: a), 300)
         try await expectEqual(platform.raised(by: b), 200)
-        let history = try await platform.money.causes.history(of: a, for: TestPlatform.organizer, PageRequest())
+        let history = try await platform.money.causes.history(of: a, for: TestDomain.organizer, PageRequest())
         let posting = try require(history.page.items.first)
-        expectEqual(posting.donor(for: history.viewer), TestPlatform.donor)
+        expectEqual(posting.donor(for: history.viewer), TestDomain.donor)
         expectEqual(posting.message(for: .organizer), "Good luck")
         expect(try await platform.give([(a, 300), (b, 200)], key: "g").isReplay)
         try await expectEqual(platform.breaches(), [])
@@ -40,8 +40,8 @@ import Testing
         let cause = try await platform.money.cause()
         let given = try await platform.give([(cause, 500)], from: source, key: "g")
         expectEqual(given.status, first)
-        try await platform.pass(12)
-        let listed = try await platform.donations.history(of: TestPlatform.donor, PageRequest()).items
+        try await platform.runJobsEachSecond(for: 12)
+        let listed = try await platform.donations.history(of: TestDomain.donor, PageRequest()).items
         expectEqual(listed.map(\.record.status), [end])
         try await expectEqual(platform.raised(by: cause), end == .succeeded ? 500 : 0)
         let again = try await platform.give([(cause, 500)], from: source, key: "g")
@@ -71,10 +71,10 @@ import Testing
         let late = try await platform.take(300, from: "tok_timeout", key: "b")
         expectEqual(late.status, 202)
         try await expectEqual(platform.take(300, from: "tok_declined", key: "c").refusal, "payment-declined")
-        try await platform.pass(10)
+        try await platform.runJobsEachSecond(for: 10)
         try await expectEqual(platform.money.available(), 800)
         try await expectEqual(
-            platform.topUps.look(at: TransferID(late.ids[0]), of: TestPlatform.donor).status,
+            platform.topUps.look(at: TransferID(late.ids[0]), of: TestDomain.donor).status,
             .succeeded
         )
         try await expectEqual(platform.breaches(), [])
@@ -94,7 +94,7 @@ import Testing
         )
         expectEqual(given.status, 202)
         let id = DonationID(given.ids[0])
-        let seen = try await platform.donations.donation(id, for: TestPlatform.donor, isPrivileged: false).record
+        let seen = try await platform.donations.donation(id, for: TestDomain.donor, isPrivileged: false).record
         let intent = try require(seen.nextAction?.split(separator: "/").last).description
         let now = Int64(platform.model.estimatedNow.milliseconds)
         _ = platform.world.with { $0.perform(.act(intent: intent, isWilling: agrees), at: now) }
@@ -110,10 +110,10 @@ import Testing
             returnURL: "https://a.example",
             key: "b"
         )
-        try await platform.pass(20)
+        try await platform.runJobsEachSecond(for: 20)
         try await expectEqual(platform.status(of: given.ids[0]), .processing)
         platform.model.advance(by: .seconds(1_800))
-        try await platform.pass(40)
+        try await platform.runJobsEachSecond(for: 40)
         try await expectEqual(platform.status(of: given.ids[0]), .declined)
         try await expectEqual(platform.breaches(), [])
     }
@@ -126,7 +126,7 @@ import Testing
         platform.behaviors.set(healthy + [behavior, behavior])
         let given = try await platform.give([(cause, 1_000)], key: "g")
         expectEqual(given.status, step < 2 ? 202 : 201)
-        try await platform.pass(20)
+        try await platform.runJobsEachSecond(for: 20)
         try await expectEqual(platform.raised(by: cause), 1_000)
         let now = Int64(platform.model.estimatedNow.milliseconds)
         expectEqual(platform.world.with { $0.balance(at: now) }.map(\.amount), [990])
@@ -138,10 +138,10 @@ import Testing
     func anotherNodeFinishesAChargeAfterACrashAtAnyStep(calls: Int) async throws {
         let cause = try await platform.money.cause()
         let backend = CrashingBackend(platform.model, SeededScheduler(seed: 1, tasks: 1), 0, calls: calls)
-        let doomed = CardPlatform(platform.money, world: platform.world, backend: backend)
+        let doomed = CardFixture(platform.money, world: platform.world, backend: backend)
         _ = try? await doomed.give([(cause, 1_000)], key: "g")
-        try await platform.pass(40)
-        let begun = try await platform.donations.history(of: TestPlatform.donor, PageRequest()).items
+        try await platform.runJobsEachSecond(for: 40)
+        let begun = try await platform.donations.history(of: TestDomain.donor, PageRequest()).items
         expectAll(begun) { $0.record.status == .succeeded }
         try await expectEqual(platform.raised(by: cause), Int64(begun.count) * 1_000)
         try await expectEqual(platform.breaches(), [])
@@ -161,12 +161,12 @@ import Testing
         await expectThrows(DomainError.self) { try await platform.give([(EventID(5), 1)], key: "a") }
         let bare = Donations(platform.services)
         let gift = Gift(
-            donor: TestPlatform.donor,
+            donor: TestDomain.donor,
             allocations: [.init(event: cause, amount: 5)],
-            currency: TestPlatform.usd
+            currency: TestDomain.usd
         )
         await expectThrows(DomainError.self) {
-            try await bare.give(gift, from: "tok_ok", once: TestPlatform.key("a")) { _ in
+            try await bare.give(gift, from: "tok_ok", once: TestDomain.key("a")) { _ in
                 RecordedResponse(status: 201, content: [])
             }
         }

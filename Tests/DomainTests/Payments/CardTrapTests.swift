@@ -12,7 +12,7 @@ import Testing
 
 /// Known pitfalls of card payments. ``PaymentTrapTests`` lists them all.
 @Suite struct CardTrapTests {
-    private let platform = CardPlatform()
+    private let platform = CardFixture()
 
     /// The callback overtakes the response to the request that caused it.
     @Test func aCallbackBeforeTheResponseSettlesOnce() async throws {
@@ -65,11 +65,11 @@ import Testing
         let cause = try await platform.money.cause()
         platform.behaviors.set([.requestLost])
         let given = try await platform.give([(cause, 500)], from: "tok_late", key: "g")
-        let known = try require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first)
+        let known = try require(try await platform.payments.history(of: TestDomain.donor, PageRequest()).items.first)
         expectNil(known.record.intent)
         try await expectEqual(platform.payments.refresh(known.record).status, .processing)
         try await expectEqual(platform.payments.refresh(known.record).status, .processing)
-        try await platform.pass(8)
+        try await platform.runJobsEachSecond(for: 8)
         try await expectEqual(platform.status(of: given.ids[0]), .succeeded)
         try await expectEqual(platform.raised(by: cause), 500)
         try await expectEqual(platform.breaches(), [])
@@ -82,7 +82,7 @@ import Testing
         let given = try await platform.give([(cause, 500)], from: "tok_late", key: "g")
         try await platform.money.bring(cause, to: end)
         try await expectEqual(platform.give([(cause, 500)], key: "h").refusal, "event-closed")
-        try await platform.pass(8)
+        try await platform.runJobsEachSecond(for: 8)
         try await expectEqual(platform.status(of: given.ids[0]), .succeeded)
         try await expectEqual(platform.raised(by: cause), 500)
         // The organizer can still refund it.
@@ -98,7 +98,7 @@ import Testing
         platform.model.advance(by: .seconds(40 * 86_400))
         platform.behaviors.set([.requestLost, .requestLost])
         try await expectEqual(platform.status(of: given.ids[0]), .processing)
-        try await platform.pass(20)
+        try await platform.runJobsEachSecond(for: 20)
         try await expectEqual(platform.status(of: given.ids[0]), .succeeded)
         try await expectEqual(platform.breaches(), [])
     }
@@ -121,24 +121,24 @@ import Testing
     /// The payment succeeds after its purpose has expired.
     @Test(arguments: ["tok_late", "tok_refund_fails"])
     func aLatePaymentIsRefundedInFull(source: String) async throws {
-        let platform = CardPlatform(more: [ExpiredPurpose()])
+        let platform = CardFixture(more: [ExpiredPurpose()])
         let id = TransferID(64)
         let order = CardOrder(
-            payer: TestPlatform.donor,
-            money: Money(500, TestPlatform.usd),
+            payer: TestDomain.donor,
+            money: Money(500, TestDomain.usd),
             source: source,
             for: .init(.order, id)
         )
-        let concluded = try await platform.payments.take(order, once: TestPlatform.key("o")) { _, _ in
+        let concluded = try await platform.payments.take(order, once: TestDomain.key("o")) { _, _ in
         } explaining: { _, _ in
             nil
         } answer: { payment, _ in
             RecordedResponse(status: 200, content: Array(payment.id.description.utf8))
         }
-        try await platform.pass(12)
+        try await platform.runJobsEachSecond(for: 12)
         try await platform.callBack()
         let payment = PaymentID(concluded.ids[0])
-        try await expectEqual(platform.payments.payment(payment, for: TestPlatform.donor).refunded, 500)
+        try await expectEqual(platform.payments.payment(payment, for: TestDomain.donor).refunded, 500)
         try await expectEqual(platform.money.available(), source == "tok_late" ? 0 : 500)
         // The made-up purpose has no order, which verification must notice.
         let breaches = try await platform.breaches().map { "\($0)" }

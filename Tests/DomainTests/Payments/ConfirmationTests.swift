@@ -11,11 +11,11 @@ import Testing
 
 /// When a confirmation is sent, and when a payment may be called declined.
 @Suite struct ConfirmationTests {
-    private let platform = CardPlatform()
+    private let platform = CardFixture()
     private static let refusedKey = SandboxClient.Behavior.refusing(GatewayError(.keyRefused, "Expired API Key"))
 
     private func payment() async throws -> Payment {
-        try require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first).record
+        try require(try await platform.payments.history(of: TestDomain.donor, PageRequest()).items.first).record
     }
 
     @Test func aConfirmationIsNotRepeatedWhileItMayBeInFlight() async throws {
@@ -26,10 +26,10 @@ import Testing
         for _ in 0..<3 {
             try await platform.payments.heard(ofIntent: intent, payment: nil)
             try await expectEqual(platform.status(of: given.ids[0]), .processing)
-            try await platform.pass(6)
+            try await platform.runJobsEachSecond(for: 6)
         }
         expectEmpty(platform.world.charges())
-        try await platform.pass(10)
+        try await platform.runJobsEachSecond(for: 10)
         try await expectEqual(payment().status, .succeeded)
         try await expectEqual(payment().confirmation?.number, 2)
     }
@@ -41,7 +41,7 @@ import Testing
         platform.behaviors.set(Array(repeating: .healthy, count: answered) + [.requestLost])
         try await expectEqual(platform.give([(cause, 500)], key: "g").status, 202)
         platform.model.advance(by: .seconds(30 * 60))
-        try await platform.pass(2)
+        try await platform.runJobsEachSecond(for: 2)
         try await expectEqual(payment().cause, .timedOut)
         expectEmpty(platform.world.charges())
         try await expectEqual(platform.breaches(), [])
@@ -53,10 +53,10 @@ import Testing
         try await platform.give([(cause, 500)], key: "g")
         platform.world.expireKey()
         platform.model.advance(by: .seconds(3_600))
-        try await platform.pass(2)
+        try await platform.runJobsEachSecond(for: 2)
         try await expectEqual(payment().status, .processing)
         platform.world.renewKey()
-        try await platform.pass(40)
+        try await platform.runJobsEachSecond(for: 40)
         try await expectEqual(platform.raised(by: cause), 500)
     }
 
@@ -64,7 +64,7 @@ import Testing
         let cause = try await platform.money.cause()
         platform.behaviors.set([.healthy, Self.refusedKey])
         await expectThrows(GatewayUnavailable.self) { try await platform.give([(cause, 500)], key: "g") }
-        try await platform.pass(30)
+        try await platform.runJobsEachSecond(for: 30)
         try await expectEqual(payment().cause, .unavailable)
         expectEmpty(platform.world.charges())
     }
@@ -90,12 +90,12 @@ import Testing
     @Test func aSessionWhoseResponseWasLostIsNeverShown() async throws {
         platform.behaviors.set([.responseLost])
         let source = CardSource.checkout(returnURL: "https://example.org")
-        _ = try await platform.topUps.take(Money(500, TestPlatform.usd), by: source, once: TestPlatform.key("t")) { _ in
+        _ = try await platform.topUps.take(Money(500, TestDomain.usd), by: source, once: TestDomain.key("t")) { _ in
             RecordedResponse(status: 202, content: [])
         }
         let stale = try await payment()
         expectNil(stale.nextAction)
-        try await platform.pass(6)
+        try await platform.runJobsEachSecond(for: 6)
         // A node whose claim has expired creates a third, which is ignored too.
         let checkout = try require(stale.checkout)
         let late = await platform.payments.requestSession(

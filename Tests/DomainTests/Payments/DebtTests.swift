@@ -13,8 +13,8 @@ import Testing
 
 /// Chargebacks by the amounts that moved, and the debts that they leave.
 @Suite struct DebtTests {
-    private let platform = CardPlatform()
-    private let donor = Debtor.user(TestPlatform.donor)
+    private let platform = CardFixture()
+    private let donor = Debtor.user(TestDomain.donor)
 
     // MARK: Amounts
 
@@ -45,8 +45,8 @@ import Testing
 
     @Test func aConvertedDisputeIsBookedInThePaymentsCurrency() async throws {
         let euro = try require(Currency("EUR"))
-        platform.world.convert(euro, to: TestPlatform.usd, rate: 1.17)
-        let key = TestPlatform.key("t", route: "POST /v1/wallet/top-ups")
+        platform.world.convert(euro, to: TestDomain.usd, rate: 1.17)
+        let key = TestDomain.key("t", route: "POST /v1/wallet/top-ups")
         _ = try await platform.topUps.take(Money(10_000, euro), from: "tok_ok", once: key) { _ in
             RecordedResponse(status: 201, content: [])
         }
@@ -212,14 +212,14 @@ import Testing
         try await platform.services.database.open([EventHome(event: cause, home: home)])
         let ids = try await platform.services.ids.mint(1)
         _ = try await platform.services.database.transact { txn in
-            let account = CauseAccount(cause, TestPlatform.usd, in: home)
+            let account = CauseAccount(cause, TestDomain.usd, in: home)
             try Ledger.post(
                 account.credit(1_500, from: .platform(.bank, home), as: TransferID(ids[0]), .unmatched, reference: 0),
                 in: txn
             )
         }
         func plan() async throws -> Withdrawal {
-            try require(try await Withdrawal([.init(cause, .gifts, amount: 400)], TestPlatform.usd, platform.services))
+            try require(try await Withdrawal([.init(cause, .gifts, amount: 400)], TestDomain.usd, platform.services))
         }
         func commit(_ withdrawal: Withdrawal) async throws {
             _ = try await platform.services.database.transact { txn in
@@ -258,7 +258,7 @@ import Testing
         var payment = try await platform.lastPayment()
         payment.repayment.withheld = 5
         _ = try await platform.services.database.transact { txn in
-            txn.delete(DebtKeys.debtor(DebtAccount(donor, TestPlatform.usd)))
+            txn.delete(DebtKeys.debtor(DebtAccount(donor, TestDomain.usd)))
             txn.put(payment.encoded, at: PaymentKeys.payment(payment.id, of: payment.payer).bytes)
         }
         try await expectEqual(platform.money.breaches().map { $0.prefix { $0 != ":" } }.sorted(), ["debt", "refund"])
@@ -322,7 +322,7 @@ import Testing
         try await expectEqual(platform.decide(second, .approve), "override-needed")
         try await expectEqual(platform.decide(second, .approve, overrides: true), "approved")
         try await expectEqual(platform.decide(second, .pay), "paid")
-        try await expectEqual(platform.payout(second).overrider, CardPlatform.admin)
+        try await expectEqual(platform.payout(second).overrider, CardFixture.admin)
         platform.world.win(dispute: dispute)
         try await platform.hear(dispute)
         try await expectEqual(platform.decide(first, .pay), "paid")

@@ -10,7 +10,7 @@ import Testing
 
 /// Payments that the payer's bank takes back.
 @Suite struct DisputeTests {
-    private let platform = CardPlatform()
+    private let platform = CardFixture()
 
     /// Delivers all callbacks, each twice and in the wrong order.
     private func callBack() async throws {
@@ -31,7 +31,7 @@ import Testing
         try await expectEqual(platform.raised(by: a), 0)
         try await expectEqual(platform.raised(by: b), 0)
         try await expectEqual(platform.refund(given.ids[0], key: "r").refusal, "disputed")
-        let funds = try await platform.refunds.balance(of: a, for: TestPlatform.organizer, isPrivileged: false).gifts
+        let funds = try await platform.refunds.balance(of: a, for: TestDomain.organizer, isPrivileged: false).gifts
         expectEqual(funds.received, 667)
         expectEqual(funds.disputed, 667)
         try await expectEqual(platform.breaches(), [])
@@ -76,7 +76,7 @@ import Testing
         try await callBack()
         try await expectEqual(platform.money.available(), 0)
         try await expectEqual(platform.raised(by: cause), 1_000)
-        let funds = try await platform.refunds.balance(of: cause, for: TestPlatform.organizer, isPrivileged: false)
+        let funds = try await platform.refunds.balance(of: cause, for: TestDomain.organizer, isPrivileged: false)
             .gifts
         expectEqual(funds.refunded, 400)
         expectEqual(funds.disputed, 600)
@@ -116,8 +116,8 @@ import Testing
         let refund = try await platform.refundInDashboard(100)
         let dispute = try await platform.dispute(200)
         let intent = try require(try await platform.lastPayment().intent)
-        let live = AdmissionNode(platform.money, live: platform.world).payments
-        let refunds = Refunds(live.services, payments: live, organizers: TestPlatform.OneOrganizer())
+        let live = CardFixture(platform.money, live: platform.world).payments
+        let refunds = Refunds(live.services, payments: live, organizers: TestDomain.OneOrganizer())
         await expectThrows(GatewayUnavailable.self) { try await live.heard(ofIntent: intent, payment: nil) }
         await expectThrows(GatewayUnavailable.self) { try await refunds.heard(ofRefund: refund) }
         await expectThrows(GatewayUnavailable.self) {

@@ -11,7 +11,7 @@ import Testing
 
 /// Refunds made in the gateway's dashboard, and refunds that overlap with them or with a chargeback.
 @Suite struct ExternalRefundTests {
-    private let platform = CardPlatform()
+    private let platform = CardFixture()
 
     private func gift(from source: String = "tok_ok") async throws -> (cause: EventID, donation: UInt64) {
         let cause = try await platform.money.cause()
@@ -50,7 +50,7 @@ import Testing
         try await platform.hear(platform.refundInDashboard(100))
         let donation = try await platform.donations.donation(
             DonationID(given.ids[0]),
-            for: TestPlatform.donor,
+            for: TestDomain.donor,
             isPrivileged: false
         )
         expectEqual(donation.record.legs.map(\.refunded), [67, 33])
@@ -83,7 +83,7 @@ import Testing
         let id = try await platform.refundInDashboard(3_000)
         try await platform.refund(donation, key: "r")
         try await platform.hear(id)
-        try await platform.pass(2)
+        try await platform.runJobsEachSecond(for: 2)
         try await expectEqual(refundedToCard(), 10_000)
         try await expectSettled(cause, at: 0)
     }
@@ -111,7 +111,7 @@ import Testing
         try await expectEqual(refundedToCard(), 0)
         platform.world.win(dispute: dispute)
         try await platform.hear(dispute)
-        try await platform.pass(2)
+        try await platform.runJobsEachSecond(for: 2)
         try await expectEqual(refundedToCard(), 10_000)
         try await expectSettled(cause, at: 0)
     }
@@ -172,9 +172,9 @@ import Testing
         let (cause, donation) = try await gift()
         platform.world.expireKey()
         try await expectEqual(platform.refund(donation, key: "r").status, 202)
-        try await platform.pass(10)
+        try await platform.runJobsEachSecond(for: 10)
         platform.world.renewKey()
-        try await platform.pass(30)
+        try await platform.runJobsEachSecond(for: 30)
         try await expectEqual(refundedToCard(), 10_000)
         try await expectSettled(cause, at: 0)
     }
@@ -188,7 +188,7 @@ import Testing
         try await expectEqual(platform.wallet(), 0)
         platform.model.level = .realMoney
         try await platform.hear(id)
-        try await platform.pass(10)
+        try await platform.runJobsEachSecond(for: 10)
         try await expectSettled(cause, at: 0)
     }
 

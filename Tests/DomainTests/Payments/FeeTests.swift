@@ -9,10 +9,10 @@ import Testing
 @testable import DomainPayments
 
 @Suite struct FeeTests {
-    private let platform = FeePlatform()
+    private let platform = PaymentFixture.withFees()
 
     private func convert() throws {
-        platform.world.convert(TestPlatform.usd, to: try require(Currency("EUR")), rate: 1.25)
+        platform.world.convert(TestDomain.usd, to: try require(Currency("EUR")), rate: 1.25)
     }
 
     @Test func thePayableAmountIsWhatTheGatewayNets() async throws {
@@ -23,7 +23,7 @@ import Testing
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)
         try await expectEqual(platform.payable(of: event), 12_330)
-        expectEqual(platform.world.balance(TestPlatform.usd), 12_330)
+        expectEqual(platform.world.balance(TestDomain.usd), 12_330)
         try await expectEqual(platform.raised(by: event), 14_000)
         try await expectEqual(platform.balance(of: event).gifts.received, 17_000)
         try await expectEqual(platform.balance(of: .gatewayFees), 0)
@@ -80,7 +80,7 @@ import Testing
         try await platform.give([(event, 10_000)], from: "tok_late")
         try await expectEqual(platform.lastPayment().status, .processing)
         platform.setBearer(bearers[1])
-        try await platform.pass(60)
+        try await platform.runJobs(after: .seconds(60))
         try await expectEqual(platform.payable(of: event), bearers[0] == "recipient" ? 9_900 : 10_000)
     }
 
@@ -108,7 +108,7 @@ import Testing
         try await platform.runJobs()
         try await expectEqual(platform.balance(of: event).gifts.awaitingFees, 10_000)
         try await expectEqual(platform.requestPayout(1, of: event, key: "early").refusal, "insufficient-funds")
-        platform.world.convert(TestPlatform.usd, to: try require(Currency("EUR")), rate: 2)
+        platform.world.convert(TestDomain.usd, to: try require(Currency("EUR")), rate: 2)
         try await platform.chargeBack(1_000)
         try await expectEqual(platform.breaches(), [])
         try await expectEqual(platform.fees(of: event), 100 + 1_200)
@@ -131,16 +131,16 @@ import Testing
         let event = try await platform.event()
         try convert()
         try await platform.give([(event, 10_000)])
-        try await platform.pass(86_500)
+        try await platform.runJobs(after: .seconds(86_500))
         try await platform.payOut(10_000, of: event)
         try await expectEqual(platform.breaches(), [])
         try await expectEqual(platform.listedDebts(), [.event(event): 100])
     }
 
     @Test func aGatewayThatReportsNoFeesHoldsNothingBack() async throws {
-        let platform = FeePlatform { PlainGatewayAdapter(base: $0) }
+        let platform = PaymentFixture.withFees { PlainGatewayAdapter(base: $0) }
         let event = try await platform.event()
-        platform.world.convert(TestPlatform.usd, to: try require(Currency("EUR")), rate: 1.25)
+        platform.world.convert(TestDomain.usd, to: try require(Currency("EUR")), rate: 1.25)
         try await platform.give([(event, 10_000)])
         try await expectEqual(platform.payable(of: event), 10_000)
     }
@@ -191,7 +191,7 @@ import Testing
             try await platform.refund(platform.give([(event, 10_000)]), .init(event: event, amount: 9_950))
         }
         try await expectEqual(platform.breaches(), [])
-        for _ in 0..<3 { try await platform.pass(60) }
+        for _ in 0..<3 { try await platform.runJobs(after: .seconds(60)) }
         try await expectEqual(platform.listedDebts(), [.event(event): 300])
     }
 

@@ -12,14 +12,14 @@ import Testing
 
 @Suite struct GatewayBudgetTests {
     private static let source = CardSource.checkout(returnURL: "https://example.org/")
-    private let node = CardPlatform()
+    private let node = CardFixture()
     private var world: SandboxWorld { node.world }
 
-    private func otherNode() -> CardPlatform { CardPlatform(node.money, world: world) }
+    private func otherNode() -> CardFixture { CardFixture(node.money, world: world) }
 
     private func checkout(_ user: UInt64 = 100, by topUps: TopUps? = nil) async throws -> Payment {
-        let key = TestPlatform.key("k", UserID(user))
-        _ = try await (topUps ?? node.topUps).take(Money(500, TestPlatform.usd), by: Self.source, once: key) { _ in
+        let key = TestDomain.key("k", UserID(user))
+        _ = try await (topUps ?? node.topUps).take(Money(500, TestDomain.usd), by: Self.source, once: key) { _ in
             RecordedResponse(status: 202, content: [])
         }
         return try require(try await node.payments.history(of: UserID(user), PageRequest()).items.first).record
@@ -29,7 +29,7 @@ import Testing
     private func read(
         _ payment: Payment,
         as reader: PaymentReader,
-        on other: CardPlatform? = nil
+        on other: CardFixture? = nil
     ) async throws -> Payment {
         try await PaymentReader.$current.withValue(reader) {
             try await (other ?? node).payments.payment(payment.id, for: payment.payer)
@@ -53,12 +53,12 @@ import Testing
         let before = node.model.commits
         let payment = try await checkout()
         try await read(payment, as: .forwardingPage)
-        try await node.pass(25)
+        try await node.runJobsEachSecond(for: 25)
         try pay(payment)
         try await node.callBack()
         try await expectEqual(read(payment, as: .returnPage).fee, 5)
         node.model.advance(by: .seconds(120))
-        try await node.pass(1)
+        try await node.runJobsEachSecond(for: 1)
         expectEqual(world.calls, [.checkout, .settlement])
         expectEqual(node.model.commits - before, 3)
         try await expectEqual(node.breaches(), [])
@@ -81,9 +81,9 @@ import Testing
         // Neither a node that read the payment before that claim, nor a reload, nor the job repeats the call.
         _ = try await otherNode().payments.refresh(payment)
         try await read(payment, as: .forwardingPage, on: otherNode())
-        try await node.pass(1)
+        try await node.runJobsEachSecond(for: 1)
         expectEqual(world.calls.count, 2)
-        try await node.pass(15)
+        try await node.runJobsEachSecond(for: 15)
         expect(try await stored(payment).nextAction != nil)
         expectEqual(world.sessions().count, 1)
     }
@@ -187,7 +187,7 @@ import Testing
         let payment = try await checkout()
         try pay(payment)
         node.model.advance(by: PaymentJob.relaxedPollDelay)
-        try await node.pass(1)
+        try await node.runJobsEachSecond(for: 1)
         try await expectEqual(stored(payment).status, .succeeded)
         expectEqual(world.calls, [.checkout, .poll])
     }
@@ -212,7 +212,7 @@ import Testing
     @Test(arguments: [0, 1]) func aCrowdIsHardlyPolledBeforeItsFirstCallback(callMilliseconds: Int) async throws {
         world.callInterval = .milliseconds(callMilliseconds)
         for user: UInt64 in 100..<130 { _ = try await checkout(user) }
-        try await node.pass(6)
+        try await node.runJobsEachSecond(for: 6)
         expect((5...6).contains(world.calls.count { $0 == .poll }), "\(world.calls.count { $0 == .poll })")
     }
 
@@ -242,7 +242,7 @@ import Testing
         let waiting = try await checkout(101)
         let leaving = try await checkout(102)
         try await expectEqual(node.payments.cancel(leaving.id, by: leaving.payer).status, .declined)
-        try await node.pass(15)
+        try await node.runJobsEachSecond(for: 15)
         expect(try await stored(waiting).nextAction != nil)
         expectEqual(world.sessions().count, 2)
     }

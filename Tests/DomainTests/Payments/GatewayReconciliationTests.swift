@@ -10,7 +10,7 @@ import Testing
 @testable import DomainLedger
 @testable import DomainPayments
 
-extension CardPlatform {
+extension CardFixture {
     fileprivate var reconciliation: Reconciliation {
         Reconciliation(services, payments: payments, refunds: refunds, disputes: disputes)
     }
@@ -21,7 +21,7 @@ extension CardPlatform {
 
     fileprivate func balance(
         _ account: LedgerAccount.Platform,
-        _ currency: Currency = TestPlatform.usd
+        _ currency: Currency = TestDomain.usd
     ) async throws -> Int64 {
         let all = try await LedgerBooks(services).balances().balances
         return all.first { $0.account == account && $0.money.currency == currency }?.money.amount ?? 0
@@ -44,8 +44,8 @@ extension CardPlatform {
 
 /// No callback is delivered unless a test says so.
 @Suite struct GatewayReconciliationTests {
-    let platform = CardPlatform()
-    let usd = TestPlatform.usd
+    let platform = CardFixture()
+    let usd = TestDomain.usd
     var world: SandboxWorld { platform.world }
 
     /// Makes a card gift, and returns its event and its id.
@@ -95,7 +95,7 @@ extension CardPlatform {
 
     @Test func aSecondGalaOnTheSameAccountIsIgnored() async throws {
         let event = try await gift().event
-        let own = try require(try await platform.payments.history(of: TestPlatform.donor, PageRequest()).items.first)
+        let own = try require(try await platform.payments.history(of: TestDomain.donor, PageRequest()).items.first)
             .record
         let money = Money(20_000, usd)
         // Another ledger that happens to use the same payment id, an earlier release, and a shop.
@@ -151,7 +151,7 @@ extension CardPlatform {
 
     @Test func anotherAccountsBalanceIsADifferenceUntilItIsAccepted() async throws {
         try await gift()
-        let other = CardPlatform(platform.money, world: SandboxWorld(name: "y"))
+        let other = CardFixture(platform.money, world: SandboxWorld(name: "y"))
         let difference = try require(try await other.reconcile().differences.first)
         expectEqual(difference.kind, .balance)
         expectEqual(difference.money, Money(-9_900, usd))
@@ -167,7 +167,7 @@ extension CardPlatform {
         let disputed = try await gift(from: "tok_dispute_won")
         let stray = world.chargeForeign(Money(5_000, usd), payment: PaymentID(987_654), at: platform.now)
         for _ in 0..<6 {
-            try await platform.pass(1)
+            try await platform.runJobsEachSecond(for: 1)
             try await platform.callBack()
         }
         await expectThrows(DomainError.upgradeNotFinished) { try await platform.reconciliation.run() }
@@ -251,7 +251,7 @@ extension CardPlatform {
 
     @Test func oneNodeRunsInEachIntervalUnlessACallbackAsksForMore() async throws {
         try await gift()
-        let other = CardPlatform(platform.money, world: world)
+        let other = CardFixture(platform.money, world: world)
         expect(try await platform.reconciliation.runIfDue() != nil)
         try await expectNil(other.reconciliation.runIfDue())
         try await platform.reconciliation.runSoon()
@@ -345,7 +345,7 @@ extension CardPlatform {
 
     @Test func aSecondLiveSiteOnTheAccountIsAnIncident() async throws {
         world.mode = .live
-        let live = CardPlatform(platform.money, world: world)
+        let live = CardFixture(platform.money, world: world)
         world.chargeForeign(Money(5_000, usd), payment: PaymentID(7), ledger: "former", at: live.now)
         try await live.take(3_000, key: "card")
         world.chargeForeign(Money(5_000, usd), at: live.now)
@@ -402,7 +402,7 @@ extension CardPlatform {
     @Test(arguments: EarlierTestMoney.Decision.allCases)
     func earlierBuiltInTopUpsAreListedUntilAnAdminDecides(decision: EarlierTestMoney.Decision) async throws {
         world.mode = .live
-        let live = CardPlatform(platform.money, world: world)
+        let live = CardFixture(platform.money, world: world)
         live.model.level = 2
         for user: UInt64 in 1...5 { try await live.money.take(1_000, by: UserID(user), key: "t") }
         try await live.money.take(9, from: "tok_declined", key: "d")

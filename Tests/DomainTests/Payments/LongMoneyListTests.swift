@@ -10,7 +10,7 @@ import Testing
 /// Decisions and reports that depend on rows beyond the first page.
 @Suite struct LongMoneyListTests {
     @Test func cancellingVoidsAnOpenPayoutThatHas200NewerOnes() async throws {
-        let platform = TicketPlatform()
+        let platform = TicketFixture()
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 100)
         _ = try await platform.pay(platform.reserve([(type, 2)], at: event, key: "r"), from: "tok_ok", key: "r")
@@ -24,15 +24,15 @@ import Testing
     }
 
     @Test func aChargebackVoidsAnAssociatesOpenPayoutThatHas50NewerOnes() async throws {
-        let platform = CardPlatform()
+        let platform = CardFixture()
         let associate = UserID(77)
-        let usd = TestPlatform.usd
+        let usd = TestDomain.usd
         let balance = LedgerKeys.balance(of: .associate(associate), usd).bytes
         func request(_ amount: Int64, key: String) async throws -> IdempotentResult {
             try await platform.payouts.requestEarnings(
                 Money(amount, usd),
                 to: "A",
-                once: TestPlatform.key(key, associate)
+                once: TestDomain.key(key, associate)
             ) {
                 RecordedResponse(status: 201, content: Array($0.id.description.utf8))
             }
@@ -49,7 +49,7 @@ import Testing
 
     @Test(arguments: [1, 500, 501])
     func reconciliationReportsDifferencesAfter500PendingEntries(count: Int) async throws {
-        let platform = CardPlatform()
+        let platform = CardFixture()
         for number in 0..<500 + count {
             let created = Instant(milliseconds: UInt64(1 + number))
             var entry = BalanceEntry(

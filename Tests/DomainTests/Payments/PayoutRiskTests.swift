@@ -11,8 +11,8 @@ import Testing
 @testable import DomainPayments
 
 @Suite struct PayoutRiskTests {
-    private let platform = TicketPlatform()
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture()
+    private let buyer = TicketFixture.buyer
     private let friend = UserID(8)
     private let owner = UserID(20)
 
@@ -26,22 +26,22 @@ import Testing
 
     /// The organizations share a manager, which does not relate them.
     private func event(of organization: UInt64) async throws -> EventID {
-        try await join(TicketPlatform.organizer, organization, as: .manager)
+        try await join(TicketFixture.organizer, organization, as: .manager)
         return try await platform.event(organization: OrganizationID(organization))
     }
 
     @discardableResult
     private func give(_ amount: Int64, to event: EventID, by user: UserID) async throws -> DonationID {
-        let gift = Gift(donor: user, allocations: [.init(event: event, amount: amount)], currency: TestPlatform.usd)
-        let result = try await Donations(platform.services).give(gift, once: TestPlatform.key(key(), user)) {
+        let gift = Gift(donor: user, allocations: [.init(event: event, amount: amount)], currency: TestDomain.usd)
+        let result = try await Donations(platform.services).give(gift, once: TestDomain.key(key(), user)) {
             RecordedResponse(status: 201, content: Array($0.id.description.utf8))
         }
         return DonationID(try require(result.ids.first))
     }
 
     private func refund(_ donation: DonationID) async throws {
-        let user = TicketPlatform.organizer
-        let key = TestPlatform.key(try await key(), user)
+        let user = TicketFixture.organizer
+        let key = TestDomain.key(try await key(), user)
         let result = try await platform.refunds.refund(
             donation,
             nil,
@@ -75,7 +75,7 @@ import Testing
         try await sell(event, card: card)
         try await platform.payOut(1_000, of: event, .sales)
         try await platform.bring(event, to: .cancelled)
-        try await platform.pass(seconds: card == nil ? 1 : 20)
+        try await platform.runJobsAndCallbacks(for: card == nil ? 1 : 20)
         return event
     }
 
@@ -141,15 +141,15 @@ import Testing
         try await overdraw(event(of: 101))
         let ids = try await platform.services.ids.mint(2)
         let earnings = LedgerAccount.associate(owner)
-        let price = Money(1_000, TestPlatform.usd)
-        let half = Money(500, TestPlatform.usd)
+        let price = Money(1_000, TestDomain.usd)
+        let half = Money(500, TestDomain.usd)
         for transfer in [
             Transfer(id: TransferID(ids[0]), from: .wallet(buyer), to: earnings, price, .ticketSale, reference: ids[0]),
             Transfer(id: TransferID(ids[1]), from: earnings, to: .wallet(friend), half, .refund, reference: ids[1]),
         ] {
             _ = try await platform.services.database.transact { try Ledger.post(transfer.labelled(.order), in: $0) }
         }
-        let requested = try await platform.payouts.requestEarnings(half, to: "A", once: TestPlatform.key("p", owner)) {
+        let requested = try await platform.payouts.requestEarnings(half, to: "A", once: TestDomain.key("p", owner)) {
             RecordedResponse(status: 201, content: Array($0.id.description.utf8))
         }
         try await expectEqual(platform.decide(requested, .approve), "override-needed")
@@ -230,7 +230,7 @@ import Testing
         let last = try await event(of: 103)
         try await sell(sold, card: "tok_refund_fails")
         try await platform.bring(sold, to: .cancelled)
-        try await platform.pass(seconds: 20)
+        try await platform.runJobsAndCallbacks(for: 20)
         try await platform.fund(friend, 1_000, key: key())
         let own = try await give(1_000, to: relay, by: friend)
         try await platform.payOut(1_000, of: relay)
@@ -240,7 +240,7 @@ import Testing
         try await expectEqual(reasons(last), [])
         let dispute = try await platform.chargeBack(1_000)
         try await expectEqual(reasons(last), ["reversed-payment"])
-        platform.sandbox.win(dispute: dispute)
+        platform.world.win(dispute: dispute)
         try await platform.hear(dispute)
         try await expectEqual(reasons(last), [])
     }
@@ -260,7 +260,7 @@ import Testing
         try await overdraw(platform.event())
         let cause = try await funded(event(of: 101))
         try await expectEqual(reasons(cause), [])
-        try await join(TicketPlatform.organizer, 101, as: .owner)
+        try await join(TicketFixture.organizer, 101, as: .owner)
         try await expectEqual(reasons(cause), ["event-debt"])
     }
 
@@ -268,7 +268,7 @@ import Testing
         let sold = try await event(of: 101)
         try await sell(sold, card: "tok_ok")
         try await platform.bring(sold, to: .cancelled)
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         try await platform.chargeBack(1_000)
         try await join(buyer, 102, as: .owner)
         try await expectEqual(reasons(funded(event(of: 102))), ["owner-debt"])
@@ -280,7 +280,7 @@ import Testing
         let now = platform.services.now
         func end(at date: Instant?) async throws {
             let version = try await platform.events.event(event).version
-            _ = try await platform.events.change(event, seen: version, by: TicketPlatform.organizer) { event in
+            _ = try await platform.events.change(event, seen: version, by: TicketFixture.organizer) { event in
                 var details = event.details
                 details.ends = date
                 return details
@@ -300,7 +300,7 @@ import Testing
         let event = try await funded(platform.event())
         let version = try await platform.events.event(event).version
         let start = platform.services.now.advanced(by: .seconds(600))
-        _ = try await platform.events.change(event, seen: version, by: TicketPlatform.organizer) { event in
+        _ = try await platform.events.change(event, seen: version, by: TicketFixture.organizer) { event in
             var details = event.details
             details.starts = start
             return details

@@ -9,8 +9,8 @@ import Testing
 
 /// Payouts from events to bank accounts.
 @Suite struct PayoutTests {
-    private let platform = TestPlatform()
-    private var payouts: Payouts { Payouts(platform.services, organizers: TestPlatform.OneOrganizer()) }
+    private let platform = TestDomain()
+    private var payouts: Payouts { Payouts(platform.services, organizers: TestDomain.OneOrganizer()) }
     private static let admin = UserID(1)
 
     private func cause(with amount: Int64) async throws -> EventID {
@@ -26,8 +26,8 @@ import Testing
         _ purse: Fund = .gifts,
         key: String
     ) async throws -> IdempotentResult {
-        let order = PayoutOrder(from: purse, of: event, amount, to: "DE00 1234", by: TestPlatform.organizer)
-        return try await payouts.request(order, once: TestPlatform.key(key, TestPlatform.organizer)) { payout in
+        let order = PayoutOrder(from: purse, of: event, amount, to: "DE00 1234", by: TestDomain.organizer)
+        return try await payouts.request(order, once: TestDomain.key(key, TestDomain.organizer)) { payout in
             RecordedResponse(status: 201, content: Array(payout.id.description.utf8))
         }
     }
@@ -61,7 +61,7 @@ import Testing
         let cause = try await cause(with: 1_000)
         let id = try await ask(1_000, of: cause, key: "a").ids[0]
         if step == .fail { _ = try await decide(id, .approve) }
-        let end = try await decide(id, step, by: step == .cancel ? TestPlatform.organizer : Self.admin)
+        let end = try await decide(id, step, by: step == .cancel ? TestDomain.organizer : Self.admin)
         expect(end.isUndone)
         try await expectEqual(ask(1_000, of: cause, key: "b").status, 201)
         try await expectEqual(platform.breaches(), [])
@@ -71,7 +71,7 @@ import Testing
         let cause = try await cause(with: 10)
         let id = try await ask(10, of: cause, key: "a").ids[0]
         for step in [Payout.Step.approve, .reject] {
-            let own = Payouts.Decision(step, by: TestPlatform.organizer, isPrivileged: true)
+            let own = Payouts.Decision(step, by: TestDomain.organizer, isPrivileged: true)
             await expectThrows(DomainError.forbidden) { try await payouts.decide(PayoutID(id), own) }
         }
         await expectThrows(DomainError.notFound) { try await decide(id, .cancel, by: UserID(8)) }
@@ -98,7 +98,7 @@ import Testing
 
     /// Both compete for the same money, and the later one is refused.
     @Test func oneOfARefundAndAPayoutGetsTheMoney() async throws {
-        let cards = CardPlatform(platform)
+        let cards = CardFixture(platform)
         let cause = try await platform.cause()
         let given = try await cards.give([(cause, 1_000)], key: "g")
         async let refund = cards.refund(given.ids[0], key: "r")

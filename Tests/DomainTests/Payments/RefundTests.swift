@@ -11,7 +11,7 @@ import Testing
 
 /// Refunds to cards and wallets.
 @Suite struct RefundTests {
-    private let platform = CardPlatform()
+    private let platform = CardFixture()
 
     private func gift(_ amount: Int64 = 1_000, from source: String = "tok_ok") async throws -> (EventID, UInt64) {
         let cause = try await platform.money.cause()
@@ -19,7 +19,7 @@ import Testing
     }
 
     private func balance(of event: EventID) async throws -> Refunds.Balance {
-        try await platform.refunds.balance(of: event, for: TestPlatform.organizer, isPrivileged: false)
+        try await platform.refunds.balance(of: event, for: TestDomain.organizer, isPrivileged: false)
     }
 
     @Test func aCardDonationIsRefundedToTheCard() async throws {
@@ -49,7 +49,7 @@ import Testing
         try await expectEqual(platform.money.available(), 150)
         try await expectEqual(platform.raised(by: a), 600)
         try await expectEqual(platform.raised(by: b), 250)
-        let history = try await platform.donations.history(of: TestPlatform.donor, PageRequest()).items
+        let history = try await platform.donations.history(of: TestDomain.donor, PageRequest()).items
         expectEqual(history.first?.record.refunded, 150)
         try await expectEqual(platform.breaches(), [])
     }
@@ -120,7 +120,7 @@ import Testing
         try await expectEqual(platform.refund(donation, key: "r").status, 202)
         try await expectEqual(balance(of: cause).openRefunds, 1)
         try await expectEqual(platform.raised(by: cause), 0)
-        try await platform.pass(20)
+        try await platform.runJobsEachSecond(for: 20)
         try await expectEqual(balance(of: cause).openRefunds, 0)
         try await expectEqual(platform.breaches(), [])
     }
@@ -135,7 +135,7 @@ import Testing
         try await platform.callBack()
         try await expectEqual(platform.money.available(), 1_000)
         let id = RefundID(refunded.ids[0])
-        let seen = try await platform.refunds.refund(id, for: TestPlatform.donor, isPrivileged: false)
+        let seen = try await platform.refunds.refund(id, for: TestDomain.donor, isPrivileged: false)
         expectEqual(seen.refund.target, .wallet)
         expectEqual(seen.refund.status, .succeeded)
         try await expectEqual(platform.breaches(), [])
@@ -146,7 +146,7 @@ import Testing
         let (_, donation) = try await gift()
         platform.behaviors.set([behavior, behavior])
         try await expectEqual(platform.refund(donation, key: "r").status, 202)
-        try await platform.pass(30)
+        try await platform.runJobsEachSecond(for: 30)
         let now = Int64(platform.model.estimatedNow.milliseconds)
         // The gateway keeps its fee.
         expectEqual(platform.world.with { $0.balance(at: now) }.map(\.amount), [-10])
@@ -160,7 +160,7 @@ import Testing
         let donation = given.ids[0]
         await expectThrows(DomainError.forbidden) { try await platform.refund(donation, key: "a") }
         await expectThrows(DomainError.forbidden) {
-            try await platform.refund(donation, by: TestPlatform.donor, key: "a")
+            try await platform.refund(donation, by: TestDomain.donor, key: "a")
         }
         await expectThrows(DomainError.notFound) { try await platform.refund(donation, by: UserID(9), key: "a") }
         try await expectEqual(platform.refund(donation, [(own, 300)], key: "b").status, 201)
@@ -170,12 +170,12 @@ import Testing
             reason: nil,
             by: UserID(8),
             isPrivileged: false,
-            once: TestPlatform.key("c", UserID(8))
+            once: TestDomain.key("c", UserID(8))
         ) { RecordedResponse(status: 201, content: Array($0.id.description.utf8)) }
         expectEqual(one.status, 201)
         let id = RefundID(one.ids[0])
         await expectThrows(DomainError.notFound) {
-            try await platform.refunds.refund(id, for: TestPlatform.organizer, isPrivileged: false)
+            try await platform.refunds.refund(id, for: TestDomain.organizer, isPrivileged: false)
         }
         try await expectEqual(platform.refunds.refund(id, for: UserID(8), isPrivileged: false).money.amount, 50)
         try await expectEqual(platform.breaches(), [])
@@ -185,7 +185,7 @@ import Testing
         let (cause, donation) = try await gift(from: "tok_late")
         try await expectEqual(platform.refund(donation, key: "r").refusal, "not-paid")
         expect(try await platform.refund(donation, key: "r").isReplay)
-        try await platform.pass(8)
+        try await platform.runJobsEachSecond(for: 8)
         try await expectEqual(platform.raised(by: cause), 1_000)
         await expectThrows(DomainError.self) { try await platform.refund(donation, [(cause, 0)], key: "s") }
         await expectThrows(DomainError.self) { try await platform.refund(donation, [(EventID(4), 5)], key: "s") }
@@ -197,10 +197,10 @@ import Testing
         let (cause, donation) = try await gift()
         let share = RefundOrder.Share(cause, .gifts, amount: 100)
         let order = RefundOrder(
-            to: TestPlatform.donor,
+            to: TestDomain.donor,
             of: .init(.donation, DonationID(donation)),
             paidBy: nil,
-            TestPlatform.usd,
+            TestDomain.usd,
             [share, share]
         )
         let changes = try await platform.refunds.give(order) { _, _ in }

@@ -8,7 +8,7 @@ import Testing
 
 /// Refunds that the operator's account holds up. Each is reported, and reaches the card once.
 @Suite struct StalledRefundTests {
-    private let platform = CardPlatform()
+    private let platform = CardFixture()
     private var world: SandboxWorld { platform.world }
 
     /// Refunds a part of a gift, so that the gateway would accept a second refund.
@@ -21,7 +21,7 @@ import Testing
 
     private func passAnHour() async throws {
         platform.model.advance(by: .seconds(3_600))
-        try await platform.pass(2)
+        try await platform.runJobsEachSecond(for: 2)
     }
 
     private func incidents() async -> [String] { await platform.payments.incidents.open().map(\.name) }

@@ -15,8 +15,8 @@ import Testing
     }
 
     private let values: [QueryValue] = [
-        .money(Money(-5, QueryWorld.usd)), .money(Money(1_250, QueryWorld.yen)),
-        .money(Money(.min, Currency("KWD") ?? QueryWorld.usd)), .integer(-3), .null, .boolean(true),
+        .money(Money(-5, QueryFixture.usd)), .money(Money(1_250, QueryFixture.yen)),
+        .money(Money(.min, Currency("KWD") ?? QueryFixture.usd)), .integer(-3), .null, .boolean(true),
         .time(Instant(milliseconds: 1_009)),
     ]
 

@@ -12,7 +12,7 @@ import Testing
 
 @Suite struct QueryRunTests {
     @Test func randomQueriesAgreeWithANaiveEvaluation() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         try await world.fill()
         let tables = try await world.tables()
         let snapshot = try await world.node.database.snapshot()
@@ -28,7 +28,7 @@ import Testing
     }
 
     @Test func textIsSortedAlphabeticallyOnceEveryNodeCanResumeThatOrder() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         for name in ["Zoe", "Émile", "de Vries", "Eva"] {
             try await world.give([(world.event(name), 100)])
         }
@@ -40,7 +40,7 @@ import Testing
     }
 
     @Test func noQueryDependsOnAnotherOrganization() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let own = try await world.fill()
         let other = try await world.event("Secret", of: world.stranger)
         let shared = try await world.give([(own[0], 40), (other, 300)], card: .ok)
@@ -81,7 +81,7 @@ import Testing
     }
 
     @Test func aRunResumesFromEveryCursor() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let events = try await world.fill()
         let snapshot = try await world.node.database.snapshot()
         try await world.give([(events[0], 1)])
@@ -113,7 +113,7 @@ import Testing
     }
 
     @Test func aFailedStepCanBeRepeated() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         try await world.fill()
         let snapshot = try await world.node.database.snapshot()
         var failures = 0
@@ -138,7 +138,7 @@ import Testing
     }
 
     @Test func limitsFailAQueryInsteadOfTruncatingIt() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let event = try await world.event("Well")
         for amount in 1...5 as ClosedRange<Int64> { try await world.give([(event, amount)]) }
         let snapshot = try await world.node.database.snapshot()
@@ -166,7 +166,7 @@ import Testing
     }
 
     @Test func aSlowQueryFails() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         try await world.fill()
         let model = world.model
         let slow = Services(database: Database(SlowScans(model: model)), ids: CountingIDs())
@@ -180,7 +180,7 @@ import Testing
     }
 
     @Test func oneUserCannotRunAnyNumberOfQueries() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         for _ in 0..<QueryAdmission.maxPerUser { try world.queries.admission.enter(world.owner) }
         await expectThrows(TransactionError.overloaded) { try await world.rows("select id from gifts") }
         try world.queries.admission.enter(world.stranger)
@@ -195,7 +195,7 @@ import Testing
             QueryEvaluator(QueryScope(organization: OrganizationID(1)), .utc),
             capacity: 1
         )
-        for _ in 0..<2 { try collector.add([.text("USD"), .money(Money(.max, QueryWorld.usd))]) }
+        for _ in 0..<2 { try collector.add([.text("USD"), .money(Money(.max, QueryFixture.usd))]) }
         expectThrows(QueryLimitError.sumTooLarge) { try collector.finish(.alphabetical) }
     }
 

@@ -18,7 +18,7 @@ import Testing
     ]
 
     @Test func randomQueriesOverAYearEqualSQLite() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         try await Self.fillAYear(of: world)
         try await expectEqual(world.column("select count(distinct month(at)) from gifts"), ["14"])
         var withRows: [String] = []
@@ -46,7 +46,7 @@ import Testing
     }
 
     /// Adds gifts around the start of each month, where time zones disagree, and further rows in each quarter.
-    private static func fillAYear(of world: QueryWorld) async throws {
+    private static func fillAYear(of world: QueryFixture) async throws {
         let events = try await world.fill()
         let seat = try await world.ticketType("Stand", price: 75, of: events[2])
         let may = try require(CalendarDate("2027-05-01"))
@@ -54,7 +54,7 @@ import Testing
             let first = NamedTimeZone.utc.startOfDay(may.adding(step / 3, .month))
             let time = first.advanced(by: .seconds(60 * [-645, -90, 615][step % 3]))
             world.model.advance(by: time.duration(since: world.model.estimatedNow.instant))
-            let (event, currency) = step % 5 == 0 ? (events[1], QueryWorld.yen) : (events[0], QueryWorld.usd)
+            let (event, currency) = step % 5 == 0 ? (events[1], QueryFixture.yen) : (events[0], QueryFixture.usd)
             let gift = try await world.give([(event, Int64(60 + step % 7 * 37))], currency, by: step % 4, card: .ok)
             if step % 4 == 1 { try await world.refund(gift, [(event, Int64(1 + step))]) }
             if step % 7 == 0 { try await world.buy([(seat, 1)], at: events[2], by: step % 4) }

@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct QueryTableTests {
     @Test func ordersShowOnlyBilledAmounts() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         try await world.hire(for: world.event("Gala"))
         let query =
             "select minutes, event, source, invoice, amount, returned, earnings from orders where minutes in (3, 7, 8)"
@@ -27,7 +27,7 @@ import Testing
     }
 
     @Test func theNetColumnsOfOrdersSumToTheLedger() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         try await world.hire(for: world.event("Gala"))
         let query = "select minutes, settlement, net from orders where minutes in (1, 3, 7, 8)"
         try await expectEqual(
@@ -43,7 +43,7 @@ import Testing
     }
 
     /// Compares the default reports with each event's balances and totals.
-    private func expectTiesToLedger(_ world: QueryWorld, _ events: [EventID], cachedRefunds: Int) async throws {
+    private func expectTiesToLedger(_ world: QueryFixture, _ events: [EventID], cachedRefunds: Int) async throws {
         let snapshot = try await world.node.database.snapshot()
         var reports: [DefaultReport: [RandomQuery.Row]] = [:]
         for report in DefaultReport.allCases {
@@ -91,7 +91,7 @@ import Testing
 
     @Test(arguments: [0, 100])
     func theDefaultsTieToTheLedger(cachedRefunds: Int) async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let events = try await world.fill()
         let well = events[0]
         let gala = events[2]
@@ -119,10 +119,10 @@ import Testing
     }
 
     @Test func giftsComeEventByEventAndOldestFirst() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let well = try await world.event("Well")
-        let tokyo = try await world.event("東京", QueryWorld.yen)
-        try await world.give([(tokyo, 500)], QueryWorld.yen, by: 1)
+        let tokyo = try await world.event("東京", QueryFixture.yen)
+        try await world.give([(tokyo, 500)], QueryFixture.yen, by: 1)
         try await world.give([(well, 1_250)], message: "Für die Straße")
         world.model.advance(by: .seconds(13 * 3_600))
         try await world.give([(well, 70)], by: 3, card: .ok)
@@ -154,7 +154,7 @@ import Testing
     }
 
     @Test func anonymousAndErasedDonorsStayHidden() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let event = try await world.event("Well")
         let hidden = try await world.give([(event, 61)], by: 3, isAnonymous: true)
         try await world.give([(event, 62)], by: 1, card: .ok, isAnonymous: true)
@@ -189,7 +189,7 @@ import Testing
     }
 
     @Test func aReservationsRefundsAreDividedAmongItsTickets() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let event = try await world.event("Gala")
         let seat = try await world.ticketType("Seat", price: 100, of: event)
         let free = try await world.ticketType("Child", price: 0, of: event)
@@ -217,7 +217,7 @@ import Testing
     }
 
     @Test func usersWhoWereOnlyNamedHaveNoName() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let event = try await world.event("Gala")
         let seat = try await world.ticketType("Seat", price: 100, of: event)
         try await world.buy([(seat, 1)], at: event)
@@ -234,7 +234,7 @@ import Testing
     }
 
     @Test func answersListTheCurrentAttendees() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let event = try await world.event("Gala")
         let board = try await world.meet("Board", at: nil, [.accepted, .maybe, .rejected, .accepted])
         try await world.meet("Rehearsal", at: event, [.accepted])

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct QueryWarningTests {
     @Test func literalsWithOneMeaningAreNormalized() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let event = try await world.event("Well")
         try await world.give([(event, 100)])
         let counts: [(String, Int64)] = [
@@ -41,7 +41,7 @@ import Testing
     }
 
     @Test func noStoredValueGetsAWarning() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         try await world.fill()
         for (table, rows) in try await world.tables() {
             for column in table.columns.map(\.name) {

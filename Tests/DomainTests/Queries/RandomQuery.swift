@@ -192,7 +192,7 @@ struct RandomQuery {
         }
     }
 
-    /// Removes case and accents. It knows only the letters that ``QueryWorld`` and the generator use.
+    /// Removes case and accents. It knows only the letters that ``QueryFixture`` and the generator use.
     private static func folded(_ text: String) -> String {
         let plain: [Character: String] = ["ë": "e", "ö": "o", "ü": "u", "ß": "ss"]
         return text.lowercased().map { plain[$0] ?? String($0) }.joined()
@@ -214,7 +214,7 @@ struct RandomQuery {
     }
 }
 
-extension QueryWorld {
+extension QueryFixture {
     /// Returns all rows of all tables.
     func tables() async throws -> [QueryTable: [RandomQuery.Row]] {
         var tables: [QueryTable: [RandomQuery.Row]] = [:]

@@ -13,7 +13,7 @@ import Testing
 @testable import DomainRecurringGifts
 
 @Suite struct RecurringGiftTests {
-    private let platform = RecurringPlatform()
+    private let platform = RecurringFixture()
 
     private func cause() async throws -> EventID { try await platform.money.cause() }
 
@@ -31,12 +31,12 @@ import Testing
         expectPrefix(next.description, "2025-07-15T15:06:4")
         // Nothing is charged before the date, and everything within seconds after it.
         model.advance(by: next.duration(since: platform.now()) - .seconds(5))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.outcomes().count, 1)
-        try await platform.pass(10)
+        try await platform.runJobs(after: .seconds(10))
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
         try await expectEqual(platform.cards.raised(by: b), 80)
-        try await platform.passDays(62)
+        try await platform.runJobsEachDay(for: 62)
         try await expectEqual(platform.outcomes().count, 4)
         try await expectEqual(platform.money.available(), 600)
         try await expectEqual(platform.cards.breaches(), [])
@@ -48,10 +48,10 @@ import Testing
         let event = try await cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_ok")
         expectEqual(made.status, 201)
-        try await platform.passDays(62)
+        try await platform.runJobsEachDay(for: 62)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded, .succeeded])
         try await expectEqual(platform.cards.raised(by: event), 3_000)
-        let payments = try await platform.cards.payments.history(of: TestPlatform.donor, PageRequest()).items
+        let payments = try await platform.cards.payments.history(of: TestDomain.donor, PageRequest()).items
         expectEqual(payments.map(\.record.isUnattended), [true, true, false])
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -63,9 +63,9 @@ import Testing
     func eachDateIsChargedOnceUnderEveryGatewayBehavior(card: String) async throws {
         let event = try await cause()
         try await platform.make([(event, 500)], .weekly, from: card)
-        try await platform.pass(30, steps: 10)
-        try await platform.passDays(14)
-        try await platform.pass(30, steps: 10)
+        try await platform.runJobs(after: .seconds(30), steps: 10)
+        try await platform.runJobsEachDay(for: 14)
+        try await platform.runJobs(after: .seconds(30), steps: 10)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded, .succeeded])
         try await expectEqual(platform.cards.raised(by: event), 1_500)
         try await expectEqual(platform.cards.breaches(), [])
@@ -77,8 +77,8 @@ import Testing
         try await expectEqual(platform.make([(event, 500)], key: "b").refusal, "insufficient-funds")
         try await platform.money.bring(event, to: .closed)
         try await expectEqual(platform.make([(event, 500)], from: "tok_ok", key: "c").refusal, "event-closed")
-        expect(try await platform.gifts.list(of: TestPlatform.donor, PageRequest()).items.isEmpty)
-        try await platform.passDays(32)
+        expect(try await platform.gifts.list(of: TestDomain.donor, PageRequest()).items.isEmpty)
+        try await platform.runJobsEachDay(for: 32)
         try await expectEqual(platform.outcomes(), [.declined])
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -91,14 +91,14 @@ import Testing
         try await expectEqual(platform.gift(made).status, .processing)
         await expectThrows(DomainError.self) { try await platform.change(made, .init(isActive: false)) }
         try await expectEqual(platform.money.breaches(), [])
-        try await platform.pass(10, steps: 5)
+        try await platform.runJobs(after: .seconds(10), steps: 5)
         try await expectEqual(platform.gift(made).status, end)
         try await expectEqual(
-            platform.gifts.list(of: TestPlatform.donor, PageRequest()).items.count,
+            platform.gifts.list(of: TestDomain.donor, PageRequest()).items.count,
             end == .active ? 1 : 0
         )
-        try await platform.passDays(31)
-        try await platform.pass(10, steps: 5)
+        try await platform.runJobsEachDay(for: 31)
+        try await platform.runJobs(after: .seconds(10), steps: 5)
         try await expectEqual(platform.outcomes().count, end == .active ? 2 : 1)
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -108,12 +108,12 @@ import Testing
         let made = try await platform.make([(event, 500)], from: "tok_action", returnURL: "https://a.example")
         expectEqual(made.status, 202)
         let id = DonationID(made.ids[1])
-        let seen = try await platform.cards.donations.donation(id, for: TestPlatform.donor, isPrivileged: false).record
+        let seen = try await platform.cards.donations.donation(id, for: TestDomain.donor, isPrivileged: false).record
         let intent = try require(seen.nextAction?.split(separator: "/").last).description
         let now = Int64(model.estimatedNow.milliseconds)
         _ = platform.cards.world.with { $0.perform(.act(intent: intent, isWilling: true), at: now) }
         try await expectEqual(platform.gift(made).status, .active)
-        try await platform.passDays(31)
+        try await platform.runJobsEachDay(for: 31)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
     }
 
@@ -137,7 +137,7 @@ import Testing
         var tries: [Int] = []
         for hour in 0...(9 * 24) {
             let before = try await platform.outcomes().count
-            try await platform.workers.drain()
+            try await platform.runJobs()
             if try await platform.outcomes().count > before { tries.append(hour) }
             model.advance(by: .seconds(3_600))
         }
@@ -158,11 +158,11 @@ import Testing
         let event = try await cause()
         try await platform.money.take(150, key: "t")
         let made = try await platform.make([(event, 100)])
-        try await platform.passDays(31)
+        try await platform.runJobsEachDay(for: 31)
         try await expectEqual(platform.outcomes().count, 1)
         try await expectComparison(platform.gift(made).failures, >, 0)
         try await platform.money.take(1_000, key: "u")
-        try await platform.passDays(3)
+        try await platform.runJobsEachDay(for: 3)
         try await expectEqual(platform.outcomes().count, 2)
         let gift = try await platform.gift(made)
         expectEqual(gift.failures, 0)
@@ -174,7 +174,7 @@ import Testing
     @Test func aWeeklyGiftIsRetriedUntilItsNextDate() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], .weekly, from: "tok_chargeCustomerFail")
-        try await platform.passDays(20)
+        try await platform.runJobsEachDay(for: 20)
         try await expectEqual(platform.outcomes().count, 5)
         try await expectEqual(platform.gift(made).status, .paused)
         try await expectEqual(platform.cards.breaches(), [])
@@ -190,13 +190,13 @@ import Testing
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(a, 60), (b, 40)], from: card)
         try await platform.money.bring(b, to: end)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         let gift = try await platform.gift(made)
         expectEqual(gift.status, .paused)
         expectEqual(gift.pauseReason, .eventClosed)
         try await expectEqual(platform.notices(), ["recurring-gift-stopped"])
         await expectThrows(DomainError.self) { try await platform.change(made, .init(isActive: true)) }
-        try await platform.passDays(40)
+        try await platform.runJobsEachDay(for: 40)
         try await expectEqual(platform.outcomes().count, 1)
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -205,7 +205,7 @@ import Testing
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_late")
         try await platform.money.bring(event, to: .closed)
-        try await platform.pass(10, steps: 5)
+        try await platform.runJobs(after: .seconds(10), steps: 5)
         let gift = try await platform.gift(made)
         expectEqual(gift.status, .paused)
         expectEqual(gift.pauseReason, .eventClosed)
@@ -219,24 +219,24 @@ import Testing
         let event = try await cause()
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)])
-        let before = try await platform.gifts.gift(RecurringGiftID(made.ids[0]), for: TestPlatform.donor).version
+        let before = try await platform.gifts.gift(RecurringGiftID(made.ids[0]), for: TestDomain.donor).version
         try await expectNil(platform.change(made, .init(isActive: false)).next)
         try await expectEqual(platform.change(made, .init(isActive: false)).pauseReason, .donor)
         await expectThrows(DomainError.stale) {
             let id = RecurringGiftID(made.ids[0])
-            return try await platform.gifts.change(id, .init(isActive: true), seen: before, by: TestPlatform.donor)
+            return try await platform.gifts.change(id, .init(isActive: true), seen: before, by: TestDomain.donor)
         }
         try await expectEqual(platform.cards.breaches(), [])
-        try await platform.passDays(40)
+        try await platform.runJobsEachDay(for: 40)
         try await expectEqual(platform.outcomes().count, 1)
         // It resumes on its original schedule.
         let resumed = try await platform.change(made, .init(isActive: true))
         expectEqual(resumed.next?.description.hasPrefix("2025-08-15"), true)
         let chosen = try require(Instant(rfc3339: "2025-08-31T20:00:00+02:00"))
         try await expectEqual(platform.change(made, .init(next: chosen)).next, chosen)
-        try await platform.passDays(30)
+        try await platform.runJobsEachDay(for: 30)
         try await expectEqual(platform.outcomes().count, 1)
-        try await platform.passDays(10)
+        try await platform.runJobsEachDay(for: 10)
         try await expectEqual(platform.outcomes().count, 2)
         try await expectEqual(platform.gift(made).next?.description, "2025-09-30T18:00:00.000Z")
         try await expectEqual(platform.cards.breaches(), [])
@@ -262,9 +262,9 @@ import Testing
         let id = RecurringGiftID(made.ids[0])
         let card = try require(try await platform.gift(made).card)
         await expectThrows(DomainError.notFound) { try await platform.gifts.end(id, by: UserID(8)) }
-        for _ in 0..<2 { try await platform.gifts.end(id, by: TestPlatform.donor) }
+        for _ in 0..<2 { try await platform.gifts.end(id, by: TestDomain.donor) }
         await expectThrows(DomainError.notFound) { try await platform.gift(made) }
-        try await platform.passDays(40)
+        try await platform.runJobsEachDay(for: 40)
         try await expectEqual(platform.outcomes().count, 1)
         let now = Int64(model.estimatedNow.milliseconds)
         let charge = SandboxCharge(card)
@@ -278,11 +278,11 @@ import Testing
         let made = try await platform.make([(event, 500)], from: "tok_ok")
         let card = try require(try await platform.gift(made).card)
         try await platform.change(made, .init(next: platform.now().advanced(by: .seconds(60))))
-        platform.cards.behaviors.set(RecurringPlatform.lookups + [.requestLost])
-        try await platform.pass(61)
+        platform.cards.behaviors.set(RecurringFixture.lookups + [.requestLost])
+        try await platform.runJobs(after: .seconds(61))
         try await expectEqual(platform.outcomes(), [.succeeded, .processing])
-        try await platform.gifts.end(RecurringGiftID(made.ids[0]), by: TestPlatform.donor)
-        try await platform.pass(60, steps: 12)
+        try await platform.gifts.end(RecurringGiftID(made.ids[0]), by: TestDomain.donor)
+        try await platform.runJobs(after: .seconds(60), steps: 12)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
         let charge = SandboxCharge(card)
         let now = Int64(model.estimatedNow.milliseconds)
@@ -293,9 +293,9 @@ import Testing
     @Test func aGiftEndedDuringItsFirstPaymentIsChargedOnce() async throws {
         let event = try await cause()
         let made = try await platform.make([(event, 500)], from: "tok_late")
-        try await platform.gifts.end(RecurringGiftID(made.ids[0]), by: TestPlatform.donor)
-        try await platform.pass(10, steps: 5)
-        try await platform.passDays(40)
+        try await platform.gifts.end(RecurringGiftID(made.ids[0]), by: TestDomain.donor)
+        try await platform.runJobs(after: .seconds(10), steps: 5)
+        try await platform.runJobsEachDay(for: 40)
         try await expectEqual(platform.outcomes(), [.succeeded])
         expect(try await platform.make([(event, 500)], from: "tok_late").isReplay)
         try await expectEqual(platform.cards.breaches(), [])

@@ -13,7 +13,7 @@ import Testing
 
 /// Pitfalls that charge a date twice, or report an unknown outcome as a failure.
 @Suite struct RecurringTrapTests {
-    private let platform = RecurringPlatform()
+    private let platform = RecurringFixture()
     private var model: ModelBackend { platform.model }
 
     /// Dates missed during months of downtime are not caught up.
@@ -23,25 +23,25 @@ import Testing
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)], .weekly, from: card)
         let first = try require(try await platform.gift(made).next)
-        try await platform.pass(100 * RecurringPlatform.day)
+        try await platform.runJobs(after: .days(100))
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
         let next = try require(try await platform.gift(made).next)
-        expectEqual(next.duration(since: first), .seconds(91 * RecurringPlatform.day + 7 * RecurringPlatform.day))
+        expectEqual(next.duration(since: first), .seconds(91 * RecurringFixture.day + 7 * RecurringFixture.day))
         try await expectEqual(platform.cards.breaches(), [])
     }
 
     /// A node's time estimate may lag commit timestamps by seconds.
     @Test(arguments: [nil, "tok_ok"])
     func noDonationPrecedesItsDueDate(card: String?) async throws {
-        let money = TestPlatform()
+        let money = TestDomain()
         let slow = DegradedBackend(money.model, behindBy: .seconds(3))
-        let platform = RecurringPlatform(CardPlatform(money, backend: slow))
+        let platform = RecurringFixture(CardFixture(money, backend: slow))
         let event = try await money.cause()
         try await money.take(1_000, key: "t")
         try await platform.make([(event, 10)], .weekly, from: card)
-        try await platform.pass(8 * RecurringPlatform.day, steps: 8)
+        try await platform.runJobs(after: .days(8), steps: 8)
         let gifts = try await MoneyNode.everything {
-            try await platform.cards.donations.history(of: TestPlatform.donor, $0)
+            try await platform.cards.donations.history(of: TestDomain.donor, $0)
         }
         expectEqual(gifts.count, 2)
         for gift in gifts {
@@ -58,9 +58,9 @@ import Testing
         let next = try require(try await platform.gift(made).next)
         platform.cards.behaviors.set(Array(repeating: .healthy, count: step) + [behavior, behavior])
         model.advance(by: next.duration(since: platform.now()))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectComparison(platform.outcomes().last, !=, .declined)
-        try await platform.pass(60, steps: 20)
+        try await platform.runJobs(after: .seconds(60), steps: 20)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
         try await expectEqual(platform.cards.raised(by: event), 2_000)
         try await expectEqual(platform.cards.breaches(), [])
@@ -71,13 +71,13 @@ import Testing
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], .weekly, from: "tok_ok")
         platform.cards.behaviors.set(
-            RecurringPlatform.lookups + [.healthy, .responseLost] + Array(repeating: .requestLost, count: 100_000)
+            RecurringFixture.lookups + [.healthy, .responseLost] + Array(repeating: .requestLost, count: 100_000)
         )
-        try await platform.pass(30 * RecurringPlatform.day, steps: 60)
+        try await platform.runJobs(after: .days(30), steps: 60)
         try await expectEqual(platform.outcomes(), [.succeeded, .processing])
         try await expectEqual(platform.gift(made).status, .active)
         platform.cards.behaviors.set([])
-        try await platform.pass(7_200, steps: 20)
+        try await platform.runJobs(after: .seconds(7_200), steps: 20)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded, .succeeded])
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -91,12 +91,12 @@ import Testing
         let next = try require(try await platform.gift(made).next)
         model.advance(by: next.duration(since: platform.now()) + .seconds(1))
         let backend = CrashingBackend(model, SeededScheduler(seed: 1, tasks: 1), 0, calls: calls)
-        let doomed = RecurringPlatform(
-            CardPlatform(platform.money, world: platform.cards.world, backend: backend),
+        let doomed = RecurringFixture(
+            CardFixture(platform.money, world: platform.cards.world, backend: backend),
             sleep: { _ in if backend.isDead { throw CancellationError() } }
         )
-        try? await PartitionWorker([Home(of: TestPlatform.donor)], doomed.workers, isTakingOver: false).drain()
-        try await platform.pass(400, steps: 80)
+        try? await PartitionWorker([Home(of: TestDomain.donor)], doomed.workers, isTakingOver: false).drain()
+        try await platform.runJobs(after: .seconds(400), steps: 80)
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -109,20 +109,20 @@ import Testing
         let made = try await platform.make([(event, 1_000)], from: card)
         let gift = try await platform.gift(made)
         let next = try require(gift.next)
-        let chosen = next.advanced(by: .seconds(3 * RecurringPlatform.day))
+        let chosen = next.advanced(by: .days(3))
         try await platform.change(made, .init(next: chosen))
         // Simulates a worker that still holds the old job.
         _ = try await platform.cards.services.database.transact { txn in
             if card == nil {
-                try txn.schedule(Renewal<WalletPayer>(gift), at: Home(of: TestPlatform.donor), due: next)
+                try txn.schedule(Renewal<WalletPayer>(gift), at: Home(of: TestDomain.donor), due: next)
             } else {
-                try txn.schedule(Renewal<CardPayer>(gift), at: Home(of: TestPlatform.donor), due: next)
+                try txn.schedule(Renewal<CardPayer>(gift), at: Home(of: TestDomain.donor), due: next)
             }
         }
         model.advance(by: next.duration(since: platform.now()) + .seconds(60))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.outcomes().count, 1)
-        try await platform.passDays(3)
+        try await platform.runJobsEachDay(for: 3)
         try await expectEqual(platform.outcomes().count, 2)
         try await expectEqual(platform.cards.breaches(), [])
     }
@@ -132,12 +132,12 @@ import Testing
         let event = try await platform.money.cause()
         let made = try await platform.make([(event, 1_000)], from: "tok_chargeCustomerFail")
         let next = try require(try await platform.gift(made).next)
-        platform.cards.behaviors.set(RecurringPlatform.lookups + [.healthy, .requestLost, .requestLost])
+        platform.cards.behaviors.set(RecurringFixture.lookups + [.healthy, .requestLost, .requestLost])
         model.advance(by: next.duration(since: platform.now()))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.outcomes(), [.succeeded, .processing])
         try await platform.change(made, .init(isActive: false))
-        try await platform.passDays(12)
+        try await platform.runJobsEachDay(for: 12)
         try await expectEqual(platform.outcomes(), [.succeeded, .declined])
         try await expectEqual(platform.gift(made).status, .paused)
         try await expectEqual(platform.cards.breaches(), [])
@@ -146,21 +146,21 @@ import Testing
     /// After a restore, the original cluster may have charged every date that was due before the copy's effects were
     /// released.
     @Test func aCopyWhoseGatewayCannotListSkipsAndReportsDueDates() async throws {
-        let first = RecurringPlatform(cluster: "one")
+        let first = RecurringFixture(cluster: "one")
         let event = try await first.money.cause()
         let made = try await first.make([(event, 1_000)], .weekly, from: "tok_ok")
-        try await first.workers.drain()
-        let copy = RecurringPlatform(first.cards, cluster: "two")
-        try await copy.passDays(16)
+        try await first.runJobs()
+        let copy = RecurringFixture(first.cards, cluster: "two")
+        try await copy.runJobsEachDay(for: 16)
         try await expectEqual(copy.outcomes().count, 1)
         let effects = Effects(first.cards.services, cluster: "two")
         _ = try await effects.set(.run, nil, ifVersion: effects.setting().version, by: nil)
         copy.cards.behaviors.set([.refusing(GatewayError(.unsupported, "No such route."))])
-        try await copy.pass(60, steps: 10)
+        try await copy.runJobs(after: .seconds(60), steps: 10)
         try await expectEqual(copy.outcomes().count, 1)
         await expectEqual(copy.cards.payments.incidents.open().map(\.name), ["renewal-skipped"])
         expect(try await copy.gift(made).next != nil)
-        try await copy.passDays(7)
+        try await copy.runJobsEachDay(for: 7)
         try await expectEqual(copy.outcomes().count, 2)
         try await expectEqual(copy.cards.breaches(), [])
     }
@@ -169,15 +169,15 @@ import Testing
         let event = try await platform.money.cause()
         try await platform.money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)], .weekly)
-        try await platform.passDays(8)
+        try await platform.runJobsEachDay(for: 8)
         let gift = try await platform.gift(made)
-        let timer = JobIdentity(of: Renewal<WalletPayer>(gift)).key(due: gift.nextTry, at: Home(of: TestPlatform.donor))
+        let timer = JobIdentity(of: Renewal<WalletPayer>(gift)).key(due: gift.nextTry, at: Home(of: TestDomain.donor))
         let kept = try require(model.contents.first { $0.key == timer.bytes }?.entry.content)
         model.damage(timer.bytes, nil)
         expect(try await platform.money.breaches().contains { $0.hasPrefix("timer: recurring-gifts") })
         model.damage(timer.bytes, kept)
         try await expectEqual(platform.money.breaches(), [])
-        let listed = try await platform.cards.donations.history(of: TestPlatform.donor, PageRequest()).items
+        let listed = try await platform.cards.donations.history(of: TestDomain.donor, PageRequest()).items
         var last = listed[0].record
         last.date = listed[1].record.date
         model.damage(DonationKeys.donation(last.id, of: last.donor).bytes, .bytes(last.encoded))
@@ -186,37 +186,37 @@ import Testing
 
     @Test(arguments: [nil, "tok_ok"])
     func aNodeWhoseClockIsAheadChargesNoGiftEarly(card: String?) async throws {
-        let money = TestPlatform()
+        let money = TestDomain()
         let ahead = DegradedBackend(money.model, behindBy: .seconds(-3))
-        let platform = RecurringPlatform(CardPlatform(money, backend: ahead))
+        let platform = RecurringFixture(CardFixture(money, backend: ahead))
         let event = try await money.cause()
         try await money.take(1_000, key: "t")
         let made = try await platform.make([(event, 10)], .weekly, from: card)
         let next = try require(try await platform.gift(made).next)
         money.model.advance(by: next.duration(since: money.model.estimatedNow.instant) - .seconds(2))
         try requireComparison(platform.cards.services.now, >, next)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.outcomes().count, 1)
         money.model.advance(by: .seconds(3))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.outcomes().count, 2)
     }
 
     @Test(arguments: [nil, "tok_ok"])
     func aReplayedRenewalChargesNoGiftEarly(card: String?) async throws {
-        let money = TestPlatform()
-        let platform = RecurringPlatform(CardPlatform(money))
+        let money = TestDomain()
+        let platform = RecurringFixture(CardFixture(money))
         try await money.take(1_000, key: "t")
         _ = try await platform.make([(money.cause(), 10)], .weekly, from: card)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         let jobs = Jobs(platform.cards.services, JobHandlers(platform.gifts.handlers))
         let kind = try require(jobs.kind(named: card == nil ? "recurring-gift" : "recurring-gift-by-card"))
         try await jobs.replay(require(await jobs.list(.waiting, kind: kind, PageRequest()).items.first).id)
         money.model.advance(by: .seconds(60))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.outcomes().count, 1)
         money.model.advance(by: .seconds(7 * 86_400))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.outcomes().count, 2)
     }
 }

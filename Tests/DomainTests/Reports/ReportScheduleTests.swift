@@ -10,8 +10,8 @@ import Testing
 
 /// The clock starts on 2027-03-27 at 12:00 UTC. Berlin skips the hour from 02:00 that night.
 @Suite struct ReportScheduleTests {
-    private struct Scene: Sendable {
-        let world: QueryWorld
+    private struct ScheduleFixture: Sendable {
+        let world: QueryFixture
         let organization: OrganizationID
         /// A manager, who owns the schedule.
         var manager: UserID { world.donors[0] }
@@ -21,7 +21,7 @@ import Testing
         var admin: Actor { Actor(user: world.stranger, roles: .admin) }
 
         init() async throws {
-            let world = try await QueryWorld()
+            let world = try await QueryFixture()
             self.world = world
             organization = OrganizationID(
                 try await world.send(as: world.owner) { key, respond in
@@ -72,7 +72,7 @@ import Testing
             _ = try await Accounts(world.node.registry.services, secrets: world.outside).block(user, admin)
         }
 
-        func passDays(_ days: Int) async throws { try await world.pass(.seconds(86_400), steps: days) }
+        func passDays(_ days: Int) async throws { try await world.runReportJobs(after: .seconds(86_400), times: days) }
 
         func setActive(_ isActive: Bool, _ id: ReportScheduleID) async throws {
             var change = ReportSchedules.Change()
@@ -85,15 +85,15 @@ import Testing
     /// work meanwhile, and then the first wakes up.
     @Test(arguments: [Table.reportSlots, .notifications])
     func eachSlotHasOneReportAcrossAChangeOfClocksAndAFailover(table: Table) async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let world = scene.world
         let id = try await scene.create()
         try await expectEqual(scene.schedule(id).nextAt, Instant(rfc3339: "2027-03-28T01:30:00Z"))
         let stalled = world.stallingNode(before: table) {
-            try await world.pass(.seconds(11))
+            try await world.runReportJobs(after: .seconds(11))
             try await expectEqual(scene.reports(id).map(\.status), [.ready])
         }
-        try await world.pass(.seconds(86_400), on: stalled)
+        try await world.runReportJobs(after: .seconds(86_400), on: stalled)
         try await expectEqual(scene.schedule(id).nextAt, Instant(rfc3339: "2027-03-29T00:30:00Z"))
         try await scene.passDays(2)
 
@@ -110,7 +110,7 @@ import Testing
     }
 
     @Test func endOfDayReportsCoverTheEndingDay() async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let closing = try await scene.create("2027-03-27T22:26", period: .endOfDay)
         let today = try await scene.create("2027-03-27T22:26", period: .today)
         try await scene.passDays(2)
@@ -123,36 +123,36 @@ import Testing
 
     @Test(arguments: [("31", [31, 30, 31, 31, 29, 31]), ("30", [30, 30, 30, 30, 29, 30])])
     func aMonthlyScheduleUsesTheLastDayOfShorterMonths(day: String, days: [Int]) async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let id = try await scene.create("2027-10-\(day)T08:00", recurrence: "FREQ=MONTHLY", period: .month)
-        try await scene.world.pass(.seconds(375 * 86_400))
+        try await scene.world.runReportJobs(after: .seconds(375 * 86_400))
         try await expectEqual(scene.reports(id).compactMap { $0.slot?.date.day }, days)
         try await expectEqual(scene.schedule(id).recurrence, "FREQ=MONTHLY")
     }
 
     @Test(arguments: [-1, 1]) func newZoneRulesNeitherSkipNorRepeatASlot(hours: Int) async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let id = try await scene.create("2027-03-26T16:00")
         let old = try await scene.schedule(id)
         var planned = old
         planned.nextAt = old.nextAt?.advanced(by: .seconds(3_600 * hours))
         _ = try await scene.world.node.database.transact { try await $0.save(planned, replacing: old) }
-        try await scene.world.pass(.seconds(3_600), steps: 6)
+        try await scene.world.runReportJobs(after: .seconds(3_600), times: 6)
         try await scene.passDays(1)
         try await expectEqual(scene.reports(id).map { $0.slot?.description }, ["2027-03-27T16:00", "2027-03-28T16:00"])
     }
 
     /// Rewriting the stored zone has the effect of new rules: the same local time is an hour earlier.
     @Test func aSlotThatNewZoneRulesMakeEarlierIsOnTime() async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let id = try await scene.create("2027-03-26T16:00")
         var moved = try await scene.schedule(id)
         moved.timeZone = "Europe/Athens"
         scene.world.model.damage(ReportKeys.schedule(id).bytes, .bytes(moved.encoded))
-        try await scene.world.pass(.seconds(3_600))
+        try await scene.world.runReportJobs(after: .seconds(3_600))
         try await expectEqual(scene.schedule(id).nextAt, Instant(rfc3339: "2027-03-27T14:00:00Z"))
         expect(try await scene.reports(id).isEmpty)
-        try await scene.world.pass(.seconds(3_600))
+        try await scene.world.runReportJobs(after: .seconds(3_600))
         try await expectEqual(scene.reports(id).map { $0.slot?.description }, ["2027-03-27T16:00"])
         try await scene.passDays(1)
         try await expectEqual(scene.reports(id).count, 2)
@@ -160,7 +160,7 @@ import Testing
     }
 
     @Test func whatOlderNodesCannotRunWaitsForTheUpgrade() async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         scene.world.model.level = .realMoney
         let id = try await scene.create()
         var changes = [ReportSchedules.Change](repeating: .init(), count: 3)
@@ -175,9 +175,9 @@ import Testing
     }
 
     @Test func theLast31MissedSlotsAreCaughtUp() async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let id = try await scene.create()
-        try await scene.world.pass(.seconds(40 * 86_400))
+        try await scene.world.runReportJobs(after: .seconds(40 * 86_400))
         let reports = try await scene.reports(id)
         expectEqual(reports.count, 31)
         expectAll(reports) { $0.status == .ready }
@@ -187,20 +187,20 @@ import Testing
     }
 
     @Test func aNewTimeKeepsTheOverdueSlots() async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let id = try await scene.create()
         scene.world.model.advance(by: .seconds(2 * 86_400))
         var change = ReportSchedules.Change()
         change.start = LocalDateTime("2027-03-27T09:00")
         _ = try await scene.world.schedules.change(id, change, seen: nil, by: scene.manager)
-        try await scene.world.pass()
+        try await scene.world.runReportJobs()
         try await expectEqual(scene.reports(id).map { $0.slot?.description }, ["2027-03-28T09:00", "2027-03-29T09:00"])
     }
 
     /// Grant `report-schedules` ends with: block, hiding.
     @Test(arguments: [ReportSchedule.PauseReason.ownerLeft, .hidden])
     func moderationPausesASchedule(reason: ReportSchedule.PauseReason) async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let id = try await scene.create()
         if reason == .hidden {
             _ = try await scene.world.node.database.transact {
@@ -216,7 +216,7 @@ import Testing
 
     /// Grant `report-files` ends with: block, removal.
     @Test(arguments: [true, false]) func aWaitingMailDoesNotReachAFormerRecipient(isBlocked: Bool) async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let world = scene.world
         let id = try await scene.create()
         let former = scene.members[0]
@@ -227,7 +227,7 @@ import Testing
         } else {
             try await scene.organizations.remove(former, from: scene.organization, scene.founder)
         }
-        try await world.node.workers.drain()
+        try await world.runJobs()
         let mails = world.outside.mails.filter { MailPart($0.message[...]).value("Gala-Notice") == "report-ready" }
         expectEqual(mails.map(\.recipient), ["user4@example.org"])
         await expectThrows(DomainError.notFound) { try await world.reports.file(of: report, for: former) }
@@ -235,7 +235,7 @@ import Testing
 
     /// Grant `report-schedules` ends with: removal.
     @Test func eachRunChecksTheOwnerAndTheRecipients() async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let world = scene.world
         let id = try await scene.create()
         let leaver = scene.members[0]
@@ -265,13 +265,13 @@ import Testing
     }
 
     @Test func aLeaversSchedulesWaitForAnOwner() async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         let world = scene.world
         let ids = try await [scene.create(), scene.create()]
         let other = scene.members[0]
         _ = try await scene.organizations.setRole(.manager, of: other, in: scene.organization, scene.founder)
         try await scene.organizations.remove(scene.manager, from: scene.organization, scene.founder)
-        try await world.node.workers.drain()
+        try await world.runJobs()
         for id in ids {
             let schedule = try await scene.schedule(id)
             expectEqual(schedule.pauseReason, .ownerLeft)
@@ -290,7 +290,7 @@ import Testing
     }
 
     @Test func fiveFailuresInARowPauseASchedule() async throws {
-        let scene = try await Scene()
+        let scene = try await ScheduleFixture()
         // This node cannot print.
         let id = try await scene.create("2027-03-27T02:30", .pdf)
         func use(_ format: ReportFormat, days: Int) async throws {

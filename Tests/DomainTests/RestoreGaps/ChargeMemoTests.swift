@@ -16,7 +16,7 @@ import Testing
         let parts = (0..<Gift.allocationsLimit).map {
             Gift.Allocation(event: EventID(large - UInt64($0)), amount: Money.greatestAmount / 100)
         }
-        let gift = Gift(donor: UserID(large), allocations: parts, currency: TestPlatform.usd)
+        let gift = Gift(donor: UserID(large), allocations: parts, currency: TestDomain.usd)
         var order = CardOrder(payer: gift.donor, money: gift.total, source: "tok_ok", for: .init(.donation, id: large))
         order.details = Donation(Array(repeating: large, count: parts.count + 1), gift).encoded
         let memo = ChargeMemo(order, begun: .latest)
@@ -30,12 +30,12 @@ import Testing
 
     /// Staff can edit metadata in the gateway's dashboard.
     @Test func aDamagedMemoIsRefusedOrRebuildsTheChargedAmount() async throws {
-        let old = try await RestorablePlatform.make()
+        let old = try await PaymentFixture.make()
         let event = try await old.event()
         let type = try await old.ticketType(of: event, quantity: 5)
         let backup = try await old.backUp()
         try await old.giveWeekly(700, to: event)
-        try await old.pay(old.reserve(type, at: event, by: TestPlatform.donor), by: TestPlatform.donor, gift: 5)
+        try await old.pay(old.reserve(type, at: event, by: TestDomain.donor), by: TestDomain.donor, gift: 5)
         let new = old.boot(backup)
         let snapshot = try await new.services.database.snapshot()
         var random = SeededGenerator(seed: 1)
@@ -52,8 +52,8 @@ import Testing
                     let purpose = try new.payments.purpose(memo.purpose.kind) as? any RebuildablePurpose
                 else { continue }
                 let lost = LostCharge(
-                    payer: TestPlatform.donor,
-                    money: Money(charge.amount, TestPlatform.usd),
+                    payer: TestDomain.donor,
+                    money: Money(charge.amount, TestDomain.usd),
                     memo: memo
                 )
                 do {

@@ -11,14 +11,14 @@ import Testing
 
 /// Payments for tables and commitments that were made after the backup.
 @Suite struct LostDinnerTests {
-    private let old: RestorablePlatform
+    private let old: PaymentFixture
     private let event: EventID
     private let table: TicketTypeID
-    private let donor = TestPlatform.donor
-    private let host = TestPlatform.organizer
+    private let donor = TestDomain.donor
+    private let host = TestDomain.organizer
 
     init() async throws {
-        let platform = try await RestorablePlatform.make()
+        let platform = try await PaymentFixture.make()
         let dinner = try await platform.event()
         func details(_ event: Event) -> TicketTypeDetails {
             var details = TicketTypeDetails(name: "Table", price: 50_000)
@@ -28,11 +28,11 @@ import Testing
         }
         let made = try await platform.node.tickets.types.make(
             of: dinner,
-            by: TestPlatform.organizer,
+            by: TestDomain.organizer,
             once: nil,
             details
         ) {
-            FeePlatform.answer($0.id)
+            PaymentFixture.answer($0.id)
         }
         old = platform
         event = dinner
@@ -45,10 +45,10 @@ import Testing
         return id
     }
 
-    private func enter(_ amount: Int64, on platform: RestorablePlatform) async throws {
+    private func enter(_ amount: Int64, on platform: PaymentFixture) async throws {
         let commitments = platform.node.registry[Commitments.self]
         _ = try await commitments.enter(paddle: 101, amount: amount, at: event, by: host, once: nil) { entry, _ in
-            FeePlatform.answer(entry.commitment.id)
+            PaymentFixture.answer(entry.commitment.id)
         }
     }
 
@@ -73,8 +73,8 @@ import Testing
         }
         let key = try await old.key(donor)
         let commitments = old.node.registry[Commitments.self]
-        _ = try await commitments.pay(12_500, of: party, by: RestorablePlatform.card, as: nil, once: key) {
-            FeePlatform.answer($0.id)
+        _ = try await commitments.pay(12_500, of: party, by: PaymentFixture.card, as: nil, once: key) {
+            PaymentFixture.answer($0.id)
         }
         let new = try await old.restore(backups[steps])
         // A clerk repeats an entry from paper.

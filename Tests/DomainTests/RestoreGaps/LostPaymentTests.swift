@@ -11,13 +11,13 @@ import Testing
 
 /// Card payments that were made after the backup from which a cluster is restored.
 @Suite struct LostPaymentTests {
-    private let old: RestorablePlatform
+    private let old: PaymentFixture
     private let event: EventID
-    private let donor = TestPlatform.donor
-    private let admin = RestorablePlatform.admin
+    private let donor = TestDomain.donor
+    private let admin = PaymentFixture.admin
 
     init() async throws {
-        old = try await RestorablePlatform.make()
+        old = try await PaymentFixture.make()
         event = try await old.event()
     }
 
@@ -58,7 +58,7 @@ import Testing
 
     @Test(arguments: [false, true]) func aBackupFromBeforeTheFirstPaymentGetsLaterGifts(isScheduled: Bool) async throws
     {
-        let old = try await RestorablePlatform.make(hasMode: false)
+        let old = try await PaymentFixture.make(hasMode: false)
         let event = try await old.event()
         let backup = try await old.backUp()
         let unpaid = try await old.restore(backup)
@@ -90,7 +90,7 @@ import Testing
         let backup = try await old.backUp()
         let guest = try await old.guest("ada@example.org")
         for amount: Int64 in [700, 800] {
-            try await old.give(old.gift(amount, to: event, by: guest), by: RestorablePlatform.page)
+            try await old.give(old.gift(amount, to: event, by: guest), by: PaymentFixture.page)
         }
         try await old.payOnPages()
         let new = try await old.restore(backup)
@@ -102,9 +102,9 @@ import Testing
     /// The backup has the payment, but not its session. If the jobs run first, they give the payment up.
     @Test(arguments: [false, true]) func aPaymentWhoseSessionIsLostGetsItsCharge(jobsRunFirst: Bool) async throws {
         old.behaviors.set([.requestLost])
-        try await old.give(old.gift(700, to: event), by: RestorablePlatform.page)
+        try await old.give(old.gift(700, to: event), by: PaymentFixture.page)
         let backup = try await old.backUp()
-        try await old.pass(30)
+        try await old.runJobs(after: .seconds(30))
         try await old.payOnPages()
         let new = try await old.restore(backup, after: 3_600)
         if jobsRunFirst { try await new.releaseEffects() }
@@ -130,7 +130,7 @@ import Testing
         expectEqual(rebuilt.status, .paid)
         expectEqual(rebuilt.tickets?.count, 1)
         try await expectEqual(new.raised(by: event), 500)
-        try await expectNil(new.reserve(type, at: event, by: TestPlatform.organizer))
+        try await expectNil(new.reserve(type, at: event, by: TestDomain.organizer))
     }
 
     @Test func theDoorTellsALostTicketFromAForgery() async throws {
@@ -141,12 +141,12 @@ import Testing
         func verdict(_ code: String, by user: UserID) async throws -> DoorVerdict {
             try await new.node.tickets.doors.verdict(on: Scan(code: code, gate: "North", nonce: "1"), by: user)
         }
-        let genuine = try await verdict(code, by: TestPlatform.organizer)
+        let genuine = try await verdict(code, by: TestDomain.organizer)
         expectEqual(genuine.result, .unknown)
         expect(genuine.isSoldAfterBackup)
         var bytes = try require(Base64.decodeForAddresses(code))
         bytes[bytes.count - 1] ^= 1
-        expect(try await !verdict(Base64.encodeForAddresses(bytes), by: TestPlatform.organizer).isSoldAfterBackup)
+        expect(try await !verdict(Base64.encodeForAddresses(bytes), by: TestDomain.organizer).isSoldAfterBackup)
         expect(try await !verdict(code, by: donor).isSoldAfterBackup)
     }
 
@@ -158,7 +158,7 @@ import Testing
         try await old.pay(old.reserve(type, at: event, by: donor), by: donor)
         let charge = try old.lastCharge()
         let new = try await old.restore(backup)
-        try await new.pay(new.reserve(type, at: event, by: TestPlatform.organizer), by: TestPlatform.organizer)
+        try await new.pay(new.reserve(type, at: event, by: TestDomain.organizer), by: TestDomain.organizer)
         let listed = try await new.reconcile()
         expectEqual(listed.map(\.id), [charge])
         expectEqual(listed.first?.event, event)

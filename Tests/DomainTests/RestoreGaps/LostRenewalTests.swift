@@ -11,16 +11,16 @@ import Testing
 
 /// Recurring gifts in a cluster that has gone back to an earlier state.
 @Suite struct LostRenewalTests {
-    private static let day = RestorablePlatform.day
-    private let old: RestorablePlatform
+    private static let day = PaymentFixture.day
+    private let old: PaymentFixture
     private let event: EventID
     private let gift: RecurringGiftID
 
     init() async throws {
-        old = try await RestorablePlatform.make()
+        old = try await PaymentFixture.make()
         event = try await old.event()
         gift = try await old.giveWeekly(1_000, to: event)
-        try await old.pass(1)
+        try await old.runJobs(after: .seconds(1))
     }
 
     private var notices: Int {
@@ -29,38 +29,38 @@ import Testing
     }
 
     @Test func aBootedImageDoesNotChargeADateAgain() async throws {
-        try await old.pass(7 * Self.day - 60)
+        try await old.runJobs(after: .seconds(7 * Self.day - 60))
         let image = try await old.backUp()
-        try await old.pass(120)
+        try await old.runJobs(after: .seconds(120))
         let new = old.boot(image)
-        try await new.pass(20)
+        try await new.runJobs(after: .seconds(20))
         expectEqual(new.charges, [1_000, 1_000])
         try await expectEqual(new.donations().map(\.id), old.donations().map(\.id))
         try await expectEqual(new.reconcile(), [])
         try await expectEqual(new.reconciliation.report().gap?.rebuiltPayments, 1)
-        try await new.pass(7 * Self.day)
+        try await new.runJobs(after: .days(7))
         expectEqual(new.charges, [1_000, 1_000, 1_000])
         try await expectEqual(new.raised(by: event), 3_000)
     }
 
     @Test func anImageWithAnUnsentRenewalAdoptsItsCharge() async throws {
         old.behaviors.set([.healthy, .requestLost])
-        try await old.pass(7 * Self.day)
+        try await old.runJobs(after: .days(7))
         try await requireComparison(old.donations().last?.status, ==, .processing)
         let image = try await old.backUp()
-        try await old.pass(30)
+        try await old.runJobs(after: .seconds(30))
         try requireComparison(old.charges, ==, [1_000, 1_000])
         let new = old.boot(image)
-        try await new.pass(30)
+        try await new.runJobs(after: .seconds(30))
         expectEqual(new.charges, [1_000, 1_000])
         try await expectEqual(new.donations().map(\.status), [.succeeded, .succeeded])
         try await expectEqual(new.reconcile(), [])
     }
 
     @Test func aDateThatFellDueDuringTheOutageIsCharged() async throws {
-        try await old.pass(7 * Self.day - 300)
+        try await old.runJobs(after: .seconds(7 * Self.day - 300))
         let new = try await old.restore(old.backUp(), after: 600)
-        try await new.pass(10)
+        try await new.runJobs(after: .seconds(10))
         expectEqual(new.charges, [1_000])
         try await new.releaseEffects()
         expectEqual(new.charges, [1_000, 1_000])
@@ -70,23 +70,23 @@ import Testing
 
     @Test func aChargeOfAnEarlierReleaseCountsAsTheRenewal() async throws {
         old.model.level = .realMoney
-        try await old.pass(7 * Self.day - 60)
+        try await old.runJobs(after: .seconds(7 * Self.day - 60))
         let image = try await old.backUp()
-        try await old.pass(120)
+        try await old.runJobs(after: .seconds(120))
         try require(old.world.charges().last?.metadata["gala_memo_0"] == nil)
         let new = old.boot(image)
-        try await new.pass(20)
+        try await new.runJobs(after: .seconds(20))
         expectEqual(new.charges, [1_000, 1_000])
         try await expectEqual(new.reconcile().map(\.kind), [.unmatched])
-        try await new.pass(7 * Self.day)
+        try await new.runJobs(after: .days(7))
         expectEqual(new.charges, [1_000, 1_000, 1_000])
     }
 
     @Test func noCardIsChargedWhileTheGatewayDoesNotList() async throws {
         old.behaviors.set([.requestLost])
-        try await old.pass(7 * Self.day)
+        try await old.runJobs(after: .days(7))
         try await expectEqual(old.donations().count, 1)
-        try await old.pass(60)
+        try await old.runJobs(after: .seconds(60))
         expectEqual(old.charges, [1_000, 1_000])
     }
 
@@ -95,12 +95,12 @@ import Testing
         try await old.change(gift, .init(isActive: false))
         let new = try await old.restore(backup, after: Self.day)
         try await new.releaseEffects()
-        try await new.pass(6 * Self.day)
+        try await new.runJobs(after: .days(6))
         expectEqual(notices, 1)
         expectEqual(new.charges, [1_000])
-        try await new.pass(3 * Self.day)
+        try await new.runJobs(after: .days(3))
         expectEqual(new.charges, [1_000, 1_000])
-        try await new.pass(4 * Self.day)
+        try await new.runJobs(after: .days(4))
         expectEqual(notices, 1)
         expectEqual(new.charges, [1_000, 1_000, 1_000])
         try await expectEqual(new.reconcile(), [])
@@ -111,11 +111,11 @@ import Testing
         var change = RecurringGifts.Change(next: old.services.now.advanced(by: .seconds(60)))
         change.amount = 505
         try await old.change(gift, change)
-        try await old.pass(120)
+        try await old.runJobs(after: .seconds(120))
         let new = try await old.restore(backup)
         try await expectEqual(new.reconcile(), [])
-        let lost = try await old.gifts.gift(gift, for: TestPlatform.donor).record
-        let rebuilt = try await new.gifts.gift(gift, for: TestPlatform.donor).record
+        let lost = try await old.gifts.gift(gift, for: TestDomain.donor).record
+        let rebuilt = try await new.gifts.gift(gift, for: TestDomain.donor).record
         expectEqual(rebuilt.next, lost.next)
         expectEqual(rebuilt.gift.total.amount, 505)
     }
@@ -126,7 +126,7 @@ import Testing
         let new = try await old.restore(backup)
         try await expectEqual(new.reconcile(), [])
         try await new.releaseEffects()
-        try await new.pass(7 * Self.day)
+        try await new.runJobs(after: .days(7))
         expectEqual(new.charges.sorted(), [700, 700, 1_000, 1_000])
         try await expectEqual(new.reconcile(), [])
     }

@@ -10,12 +10,12 @@ import Testing
 @testable import DomainNotifications
 
 @Suite struct MailAfterRestoreTests {
-    private func mails(_ platform: RestorablePlatform, containing text: String) -> [String] {
+    private func mails(_ platform: PaymentFixture, containing text: String) -> [String] {
         platform.outside.mails.filter { String(decoding: $0.message, as: UTF8.self).contains(text) }.map(\.recipient)
     }
 
     @Test func adminsAreMailedEachErasureSoThatTheyCanRepeatIt() async throws {
-        let platform = try await RestorablePlatform.make()
+        let platform = try await PaymentFixture.make()
         let name = try require(Username("root"))
         let profile = Profile(name: "Root", email: "root@example.org")
         let admin = User(
@@ -27,15 +27,15 @@ import Testing
         )
         _ = try await platform.services.database.transact { txn in
             try await txn.insert(admin)
-            try txn.insert(Credentials(passwordHash: "hash"), at: .credentials(TestPlatform.donor))
+            try txn.insert(Credentials(passwordHash: "hash"), at: .credentials(TestDomain.donor))
         }
-        _ = try await platform.node.registry[PersonalData.self].beginErasure(of: TestPlatform.donor, by: admin.id)
-        for _ in 0..<2 { try await platform.pass(10) }
+        _ = try await platform.node.registry[PersonalData.self].beginErasure(of: TestDomain.donor, by: admin.id)
+        for _ in 0..<2 { try await platform.runJobs(after: .seconds(10)) }
         expectEqual(mails(platform, containing: "The data of user 7 were erased"), ["root@example.org"])
     }
 
     @Test func aNodeWithoutAMailServerKeepsReceiptsForOneThatHasIt() async throws {
-        let platform = try await RestorablePlatform.make()
+        let platform = try await PaymentFixture.make()
         try await platform.node.registry[MailSetup.self].synchronize()
         let gateway = try require(platform.payments.gateway)
         let joined = PaymentNode(platform.model, platform.services.ids, gateway: gateway) { _ in }
@@ -44,7 +44,7 @@ import Testing
         try await platform.give(platform.gift(700, to: platform.event()))
         try await joined.workers.drain()
         expectEmpty(platform.outside.mails)
-        try await platform.pass(600)
+        try await platform.runJobs(after: .seconds(600))
         expectEqual(platform.outside.mails.map(\.recipient), ["7@example.org"])
         platform.model.advance(by: .seconds(3 * 3_600))
         try await setup.synchronize()
@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func aMissingLinkKeyIsAnIncident(keepsOldKey: Bool) async throws {
-        let old = try await RestorablePlatform.make()
+        let old = try await PaymentFixture.make()
         try await old.node.registry[MailSetup.self].synchronize()
         let new = try await old.restore(old.backUp())
         let keys: [[UInt8]] = [Array(repeating: 8, count: 32)] + (keepsOldKey ? [Array(repeating: 7, count: 32)] : [])

@@ -15,7 +15,7 @@ import Testing
     }
 
     @Test(arguments: [0, 1]) func invoicesBeginANewSeriesAfterAGap(earlier: Int) async throws {
-        try await BillingWorld.run { world in
+        try await BillingFixture.run { world in
             for _ in 0..<earlier { try await world.maker.confirmCash(world.unpaid().id) }
             try await loseData(world.model)
             for _ in 0..<2 {
@@ -28,7 +28,7 @@ import Testing
     }
 
     @Test func goingLiveFromARehearsalLeavesNoGap() async throws {
-        let rehearsal = try await RestorablePlatform.make()
+        let rehearsal = try await PaymentFixture.make()
         let backup = try await rehearsal.backUp()
         var carryOver = CarryOver(Capabilities.all)
         for row in backup.entries { try carryOver.read(row) }
@@ -42,7 +42,7 @@ import Testing
     }
 
     @Test func supportCasesSkipTheNumbersOfAGap() async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         try await expectEqual(world.open("Before").number, 1_001)
         _ = try await world.database.transact { try await $0.recordGap(since: nil) }
         try await expectEqual(world.open("After").number, 101_002)

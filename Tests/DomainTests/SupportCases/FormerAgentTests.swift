@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct FormerAgentTests {
     @Test func theUpgradeReturnsTheCasesOfAgentsWhoLeftBefore() async throws {
-        let world = try await SupportWorld(isIndexed: false)
+        let world = try await SupportFixture(isIndexed: false)
         let services = world.registry.services
         let admin = Actor(user: UserID(1 << 40), roles: .admin)
         world.model.level = 6

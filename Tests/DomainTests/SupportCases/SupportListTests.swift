@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct SupportListTests {
     @Test(arguments: [false, true]) func theQueueIsMostUrgentFirstAcrossPages(isIndexed: Bool) async throws {
-        let world = try await SupportWorld(isIndexed: isIndexed)
+        let world = try await SupportFixture(isIndexed: isIndexed)
         var all: [SupportCase] = []
         for number in 0..<120 { all.append(try await world.open("\(number)")) }
         try await world.edit(all[60]) { $0.priority = .urgent }
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func tenTimesTheCasesCostTheSameReads() async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         let sender = SupportParty.chat("x")
         try await world.take(.claim, in: world.open("Q", "zyxwick receipt", by: sender))
         var costs: [[Int]] = []
@@ -71,7 +71,7 @@ import Testing
     }
 
     @Test func allOrganizationsOfAUserCount() async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         for number in 1...1_001 as ClosedRange<UInt64> {
             let id = OrganizationID(1_000_000 + number)
             let role = number > 1_000 ? OrganizationRole.manager : .member

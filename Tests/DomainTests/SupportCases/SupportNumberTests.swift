@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct SupportNumberTests {
     @Test func overlappingCasesDoNotConflict() async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         var numbers: [UInt64] = []
         _ = try await world.database.transact { txn in
             numbers.append(try await world.open("A", in: txn).number)
@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func concurrentCasesGetConsecutiveNumbers() async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         let numbers = try await withThrowingTaskGroup(of: UInt64.self) { group in
             for _ in 0..<20 { group.addTask { try await world.open("A").number } }
             return try await group.reduce(into: []) { $0.append($1) }
@@ -28,7 +28,7 @@ import Testing
     }
 
     @Test func aCaseThatOverlapsTheSwitchToTheCounterTakesAnotherNumber() async throws {
-        let world = try await SupportWorld(isIndexed: false)
+        let world = try await SupportFixture(isIndexed: false)
         try await world.open("Old")
         var attempts = 0
         let late = try await world.database.transact { txn in
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test func level3WritesNoNewTable() async throws {
-        let world = try await SupportWorld(isIndexed: false)
+        let world = try await SupportFixture(isIndexed: false)
         world.model.level = .realMoney
         try await world.backfill()
         try await world.merge(world.open("A"), into: world.open("B"))

@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct SupportSearchTests {
     @Test(arguments: [false, true]) func everyPartOfACaseIsSearched(isIndexed: Bool) async throws {
-        let world = try await SupportWorld(isIndexed: isIndexed)
+        let world = try await SupportFixture(isIndexed: isIndexed)
         let found = try await world.open("Benefizkonzert", "My receipt")
         try await world.open("Other", "My receipt", by: .mail("zoe@example.org"))
         for _ in 0..<101 { try await world.say("Well?", in: found) }
@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test func aNoteInAnAgentsOwnCaseChangesNoCursor() async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         let own = try await world.open("Own")
         try await world.open("fraud", by: .chat("x"))
         try await world.note("fraud", in: own)
@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func targetsAreFoundByTheMessagesOfMergedCases(isIndexed: Bool) async throws {
-        let world = try await SupportWorld(isIndexed: isIndexed)
+        let world = try await SupportFixture(isIndexed: isIndexed)
         let a = try await world.open("A")
         let b = try await world.open("B", "banana")
         let c = try await world.open("C", "cherry")
@@ -67,12 +67,12 @@ import Testing
             try await world.backfill()
             try await world.runJobs()
         }
-        let ofEmptyDesk = try await SupportWorld().cost(results: 0) { $0.words = "nowhere" }
+        let ofEmptyDesk = try await SupportFixture().cost(results: 0) { $0.words = "nowhere" }
         try await expectEqual(world.cost(results: 0) { $0.words = "nowhere" }, ofEmptyDesk)
     }
 
     @Test func aRenamedRequesterIsFoundByTheNewName() async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         for _ in 0...SupportIndexer.pageSize { try await world.open("A") }
         let accounts = Accounts(world.registry.services, secrets: SeededSecrets(), capabilities: Capabilities.all)
         let username = try require(Username("joanna"))
@@ -84,7 +84,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func erasureLeavesNoWord(isMergeIndexed: Bool) async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         let a = try await world.open("insolvency", "diagnosis")
         let b = try await world.open("B")
         try await world.note("gambling", in: a)
@@ -107,14 +107,14 @@ import Testing
     }
 
     @Test(arguments: [SearchTerms.maxEntries, 3_000]) func aLongMessageIsFoundByItsLastWord(count: Int) async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         try await world.open("Long", (1...count).map { "\($0)x" }.joined(separator: " "))
         try await expectEqual(world.search("\(count)x"), ["Long"])
         try await expectEqual(world.search("\(count)y"), [])
     }
 
     @Test func verificationFindsMissingAndStaleTexts() async throws {
-        let world = try await SupportWorld()
+        let world = try await SupportFixture()
         var found = try await world.open("A")
         let subject = SupportSearchText(subjectOf: found)
         _ = try await world.database.transact { try await $0.remove(subject) }

@@ -18,7 +18,7 @@ import Testing
     private static let response = RecordedResponse(status: 200, content: [])
 
     @Test func supportCases() async throws {
-        let world = try await DispatchWorld()
+        let world = try await DispatchFixture()
         let rows = RowDump(world.model)
         let cases = world.registry[SupportCases.self]
         let agent = Actor(user: world.mia, roles: [.donor, .agent])
@@ -47,8 +47,8 @@ import Testing
     }
 
     @Test func accountsAndOrganizations() async throws {
-        let fixture = Fixture()
-        let rows = RowDump(fixture.backend)
+        let fixture = TestDomain()
+        let rows = RowDump(fixture.model)
         let organizations = fixture.organizations
         let owner = try await rows.step { try await fixture.user("olga").actor }
         let member = try await rows.step { try await fixture.user("mona").actor.user }
@@ -61,14 +61,14 @@ import Testing
         try await rows.step { try await organizations.remove(member, from: id, owner) }
         let token = try await rows.step { try await fixture.session("olga").refreshToken }
         try await rows.step { try await fixture.accounts.refresh(token) }
-        fixture.backend.advance(by: .seconds(11))
+        fixture.model.advance(by: .seconds(11))
         let reused = try await rows.step { try? await fixture.accounts.refresh(token) }
         expectNil(reused)
         try rows.expect(matches: "accounts")
     }
 
     @Test func eventsAndTickets() async throws {
-        let platform = TicketPlatform()
+        let platform = TicketFixture()
         let rows = RowDump(platform.model)
         let event = try await rows.step { try await platform.event(capacity: 3) }
         let type = try await rows.step { try await platform.type(of: event, price: 100) }
@@ -81,10 +81,10 @@ import Testing
             }
         }
         try await rows.step {
-            try await platform.tickets.reservations.release(ReservationID(held.ids[0]), by: TicketPlatform.buyer)
+            try await platform.tickets.reservations.release(ReservationID(held.ids[0]), by: TicketFixture.buyer)
         }
         try await rows.step { try await platform.scan(bought.codes[0], nonce: "a") }
-        let key = TestPlatform.key("refund", TicketPlatform.organizer)
+        let key = TestDomain.key("refund", TicketFixture.organizer)
         try await rows.step {
             try await platform.tickets.reservations.refund(ReservationID(bought.ids[0]), RefundDraft(), once: key) {
                 _ in Self.response
@@ -96,17 +96,17 @@ import Testing
     }
 
     @Test func paymentsRefundsAndPayouts() async throws {
-        let platform = CardPlatform()
+        let platform = CardFixture()
         let rows = RowDump(platform.model)
         let cause = try await rows.step { try await platform.money.cause() }
         let gift = try await rows.step { try await platform.give([(cause, 1_000)], key: "a") }
         try await rows.step { try await platform.refund(gift.ids[0], [(cause, 300)], key: "b") }
         try await rows.step { try await platform.take(2_000, key: "c") }
         try await rows.step { try await platform.money.give([(cause, 2_000)], key: "d") }
-        let payouts = Payouts(platform.services, organizers: TestPlatform.OneOrganizer())
-        let order = PayoutOrder(from: .gifts, of: cause, 500, to: "DE00 1234", by: TestPlatform.organizer)
+        let payouts = Payouts(platform.services, organizers: TestDomain.OneOrganizer())
+        let order = PayoutOrder(from: .gifts, of: cause, 500, to: "DE00 1234", by: TestDomain.organizer)
         let payout = try await rows.step {
-            try await payouts.request(order, once: TestPlatform.key("e", TestPlatform.organizer)) {
+            try await payouts.request(order, once: TestDomain.key("e", TestDomain.organizer)) {
                 RecordedResponse(status: 201, content: Array($0.id.description.utf8))
             }
         }
@@ -116,13 +116,13 @@ import Testing
         }
         platform.behaviors.set([.responseLost])
         try await rows.step { try await platform.give([(cause, 700)], key: "f") }
-        try await rows.step { try await platform.pass(60) }
+        try await rows.step { try await platform.runJobsEachSecond(for: 60) }
         try rows.expect(matches: "payments")
     }
 
     /// The rows of level 6 must keep their formats, because its release reads them during an upgrade.
     @Test(arguments: [false, true]) func dispatchOrders(isUpgraded: Bool) async throws {
-        let world = try await DispatchWorld()
+        let world = try await DispatchFixture()
         if !isUpgraded { world.model.level = 6 }
         let rows = RowDump(world.model)
         let alan = try await rows.step { try await world.associate("alan") }
@@ -140,21 +140,21 @@ import Testing
     }
 
     @Test func reports() async throws {
-        let world = try await QueryWorld()
+        let world = try await QueryFixture()
         let rows = RowDump(world.model)
         try await rows.step { try await world.giveToEvents(2) }
         try await rows.step { try await world.request() }
-        for _ in 0..<4 { try await rows.step { try await world.pass() } }
-        try await rows.step { try await world.pass(.seconds(100 * 86_400)) }
+        for _ in 0..<4 { try await rows.step { try await world.runReportJobs() } }
+        try await rows.step { try await world.runReportJobs(after: .seconds(100 * 86_400)) }
         try rows.expect(matches: "reports")
     }
 
     @Test func meetings() async throws {
-        let world = try await MeetingWorld()
+        let world = try await MeetingFixture()
         let rows = RowDump(world.model)
         let id = try await rows.step { try await world.create("2027-03-09T10:00", "FREQ=WEEKLY;COUNT=2") }
         try await rows.step { try await world.invite(["berta", "guest@example.org"], to: id) }
-        try await rows.step { try await world.change(id) { $0.start = MeetingWorld.local("2027-03-09T11:00") } }
+        try await rows.step { try await world.change(id) { $0.start = MeetingFixture.local("2027-03-09T11:00") } }
         for time in ["2027-03-10T00:00", "2027-04-01T00:00"] {
             try await rows.step { try await world.advance(to: time) }
         }

@@ -11,8 +11,8 @@ import Testing
 
 /// Ticket sales by card, under every gateway behavior and delay.
 @Suite struct CardSaleTests {
-    private let platform = TicketPlatform(ModelBackend(), TicketSettings(holdSeconds: 10, paymentSeconds: 5))
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture(ModelBackend(), TicketSettings(holdSeconds: 10, paymentSeconds: 5))
+    private let buyer = TicketFixture.buyer
 
     /// One place at 100, and a reservation of it.
     private func sale() async throws -> (event: EventID, type: TicketTypeID, held: IdempotentResult) {
@@ -23,7 +23,7 @@ import Testing
 
     private func shown(
         _ reserved: IdempotentResult,
-        to user: UserID = TicketPlatform.buyer
+        to user: UserID = TicketFixture.buyer
     ) async throws -> VisibleReservation {
         try await platform.tickets.reservations.reservation(ReservationID(reserved.ids[0]), for: user)
     }
@@ -39,7 +39,7 @@ import Testing
         expectEqual(paid.status, first)
         expectEqual(paid.codes.count, first == 200 ? 1 : 0)
         try await expectEqual(platform.breaches().filter { !$0.hasPrefix("the gateway") }, [])
-        try await platform.pass(seconds: 6)
+        try await platform.runJobsAndCallbacks(for: 6)
         let seen = try await shown(held)
         expectEqual(seen.status, end)
         expectEqual(seen.tickets?.count, end == .paid ? 1 : 0)
@@ -49,7 +49,7 @@ import Testing
         expectEqual(again.conclusion, paid.conclusion)
         expectEqual(platform.charged(), end == .paid ? 99 : 0)
         // Only an unpaid hold expires.
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         try await expectEqual(platform.status(of: held), end == .paid ? .paid : .expired)
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.held, 0)
         try await expectEqual(platform.breaches(), [])
@@ -82,7 +82,7 @@ import Testing
         let (event, type, held) = try await sale()
         try await expectEqual(platform.pay(held, from: "tok_action", key: "a").status, 202)
         expect(try await shown(held).payment?.nextAction != nil)
-        let seen = try await shown(held, to: TicketPlatform.organizer).payment
+        let seen = try await shown(held, to: TicketFixture.organizer).payment
         expectEqual(seen?.status, .processing)
         expectNil(seen?.nextAction)
         try await platform.fund()
@@ -91,11 +91,11 @@ import Testing
         await expectThrows(DomainError.self) {
             try await platform.tickets.reservations.release(ReservationID(held.ids[0]), by: buyer)
         }
-        try await platform.pass(seconds: 12)
+        try await platform.runJobsAndCallbacks(for: 12)
         try await expectEqual(platform.status(of: held), .processing)
         try await expectEqual(platform.reserve([(type, 1)], at: event, by: UserID(8), key: "x").refusal, "sold-out")
         // The payer did not confirm in time: the places are free, and the card is not charged.
-        try await platform.pass(seconds: 5)
+        try await platform.runJobsAndCallbacks(for: 5)
         try await expectEqual(platform.status(of: held), .expired)
         try await expectEqual(platform.reserve([(type, 1)], at: event, by: UserID(8), key: "y").status, 201)
         try await expectEqual(shown(held).payment?.status, .declined)
@@ -112,14 +112,14 @@ import Testing
         try await expectEqual(platform.pay(held, from: card, key: "p").status, 202)
         platform.behaviors.set(Array(repeating: .requestLost, count: 1_000))
         platform.model.advance(by: .seconds(16))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.status(of: held), .expired)
         try await expectEqual(platform.breaches().filter { !$0.hasPrefix("the gateway") }, [])
         if isSoldToOthers {
             try await expectEqual(platform.reserve([(type, 1)], at: event, by: UserID(8), key: "x").status, 201)
         }
         platform.behaviors.set([])
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         let seen = try await shown(held)
         expectEqual(seen.status, isSoldToOthers ? .expired : .paid)
         expectEqual(seen.payment?.status, .succeeded)
@@ -142,7 +142,7 @@ import Testing
             held.append((user, reserved))
         }
         try await platform.bring(event, to: .cancelled)
-        try await platform.pass(seconds: 20)
+        try await platform.runJobsAndCallbacks(for: 20)
         for (user, reserved) in held {
             let seen = try await shown(reserved, to: user)
             expect(seen.status == .refunded || seen.status == .cancelled)
@@ -164,11 +164,11 @@ import Testing
     private func refund(
         _ bought: IdempotentResult,
         _ draft: RefundDraft = RefundDraft(),
-        by user: UserID = TicketPlatform.organizer,
+        by user: UserID = TicketFixture.organizer,
         key: String = "back"
     ) async throws -> TicketRefund {
         let id = ReservationID(bought.ids[0])
-        let key = TestPlatform.key(key, user, route: "POST /v1/reservations/\(id)/refunds")
+        let key = TestDomain.key(key, user, route: "POST /v1/reservations/\(id)/refunds")
         var found: TicketRefund?
         let concluded = try await platform.tickets.reservations.refund(id, draft, once: key) { refund in
             found = refund
@@ -199,7 +199,7 @@ import Testing
         try await expectEqual(platform.available(), 0)
         expectEqual(platform.charged(), -3)
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.available, 3)
-        let funds = try await platform.refunds.balance(of: event, for: TicketPlatform.organizer, isPrivileged: false)
+        let funds = try await platform.refunds.balance(of: event, for: TicketFixture.organizer, isPrivileged: false)
         expectEqual(funds.sales.received, 300)
         expectEqual(funds.sales.refunded, 300)
         expectEqual(funds.openRefunds, 0)
@@ -225,7 +225,7 @@ import Testing
         expectEqual(first.money?.status, .processing)
         expectEqual(first.part.tickets.count, 1)
         try await expectEqual(platform.status(of: bought), .refunded)
-        try await platform.pass(seconds: 10)
+        try await platform.runJobsAndCallbacks(for: 10)
         expectEqual(platform.charged(), -1)
         try await expectEqual(platform.breaches(), [])
     }
@@ -239,10 +239,10 @@ import Testing
         let doomed = PaymentNode(
             CrashingBackend(model, SeededScheduler(seed: 1, tasks: 1), 0, calls: calls),
             platform.services.ids,
-            gateway: SandboxClient(platform.sandbox, now: { Int64(model.estimatedNow.milliseconds) }),
+            gateway: SandboxClient(platform.world, now: { Int64(model.estimatedNow.milliseconds) }),
             sleep: { _ in }
         )
-        let key = TestPlatform.key("back", TicketPlatform.organizer)
+        let key = TestDomain.key("back", TicketFixture.organizer)
         var told: [UInt64] = []
         for reservations in [doomed.tickets.reservations, platform.tickets.reservations] {
             let draft = RefundDraft(amount: 10)
@@ -268,18 +268,18 @@ import Testing
         let bought = try await platform.reserve([(type, 2)], at: event, key: "r")
         let paid = try await platform.pay(bought, from: card, key: "p")
         try await expectEqual(platform.scan(paid.codes[0], nonce: "a").verdict, .valid)
-        try await platform.pass(seconds: 3)
+        try await platform.runJobsAndCallbacks(for: 3)
         try await expectEqual(shown(bought).tickets?.map(\.ticket.status), [.suspended, .suspended])
         try await expectEqual(platform.scan(paid.codes[1], nonce: "b").verdict, .cancelled(.disputed))
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.sold, 2)
-        let key = TestPlatform.key("back", TicketPlatform.organizer)
+        let key = TestDomain.key("back", TicketFixture.organizer)
         let id = ReservationID(bought.ids[0])
         let refused = try await platform.tickets.reservations.refund(id, RefundDraft(), once: key) { _ in
             RecordedResponse(status: 201, content: [])
         }
         expectEqual(refused.refusal, "disputed")
         try await expectEqual(platform.breaches(), [])
-        try await platform.pass(seconds: 3)
+        try await platform.runJobsAndCallbacks(for: 3)
         let isWon = card == "tok_dispute_won"
         try await expectEqual(
             shown(bought).tickets?.map(\.ticket.status),
@@ -298,9 +298,9 @@ import Testing
     func anEventIsCancelledWhileAPaymentIsDisputed(card: String) async throws {
         let (event, _, bought) = try await sale()
         _ = try await platform.pay(bought, from: card, key: "p")
-        try await platform.pass(seconds: 3)
+        try await platform.runJobsAndCallbacks(for: 3)
         try await platform.bring(event, to: .cancelled)
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         let seen = try await shown(bought)
         expectEqual(seen.status, .refunded)
         // The money of a won dispute belongs to the payer, and is refunded to their card.

@@ -10,19 +10,19 @@ import Testing
 
 /// Places that organizers give away.
 @Suite struct ComplimentaryTests {
-    private let platform = TicketPlatform()
-    private let organizer = TicketPlatform.organizer
+    private let platform = TicketFixture()
+    private let organizer = TicketFixture.organizer
     private let guest = UserID(30)
 
     private func give(
         _ items: [(TicketTypeID, Int64)],
         at event: EventID,
         to receiver: UserID? = nil,
-        by user: UserID = TicketPlatform.organizer,
+        by user: UserID = TicketFixture.organizer,
         key: String
     ) async throws -> IdempotentResult {
         let draft = ReservationDraft(event: event, items: items.map { .init(type: $0.0, quantity: $0.1) })
-        let key = TestPlatform.key(key, user, route: "POST /v1/reservations")
+        let key = TestDomain.key(key, user, route: "POST /v1/reservations")
         return try await platform.tickets.reservations.giveAway(draft, to: receiver, once: key) { shown in
             let codes = (shown.tickets ?? []).compactMap(\.code)
             let parts = [shown.reservation.id.description, shown.status.name] + codes
@@ -59,7 +59,7 @@ import Testing
         if let changed { try await platform.change(type, of: event) { $0.blocked = changed } }
         var carryOver = CarryOver(Capabilities.all)
         for row in platform.model.contents { try carryOver.read(row) }
-        let live = TicketPlatform()
+        let live = TicketFixture()
         for row in try carryOver.finish(newSigningKey: { ([1], [2]) }) { live.model.damage(row.key, row.entry.content) }
         let places = try await live.tickets.types.availability(of: event).types[0].places
         expectEqual(places.blocked, changed ?? 2)
@@ -76,14 +76,14 @@ import Testing
         let bought = try await platform.buy([(type, 1)], at: event, by: organizer)
         expectEqual(bought.status, 200)
         let id = ReservationID(given.ids[0])
-        let key = TestPlatform.key("back", organizer)
+        let key = TestDomain.key("back", organizer)
         let back = try await platform.tickets.reservations.refund(id, RefundDraft(), once: key) { refund in
             RecordedResponse(status: 201, content: Array("\(refund.part.amount)".utf8))
         }
         expectEqual(back.ids, [0])
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.available, 5)
         try await expectEqual(platform.breaches(), [])
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.breaches(), [])
     }
 

@@ -10,8 +10,8 @@ import Testing
 
 /// A ticket admits one person once, at any door, and every scan has one result.
 @Suite struct DoorTests {
-    private let platform = TicketPlatform()
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture()
+    private let buyer = TicketFixture.buyer
 
     private func code(_ organization: OrganizationID? = nil) async throws -> (event: EventID, code: String) {
         let event = try await platform.event(organization: organization)
@@ -69,7 +69,7 @@ import Testing
             return try await accounts.signUp(.init(username: username, passwordHash: "", profile: profile)).record.id
         }
         let helper = try await user("helper")
-        let organizer = Actor(user: TicketPlatform.organizer, roles: .donor)
+        let organizer = Actor(user: TicketFixture.organizer, roles: .donor)
         let made = try await organizations.create(name: "Clean Water", organizer, once: nil) { organization in
             RecordedResponse(status: 201, content: Array(organization.id.description.utf8))
         }
@@ -93,7 +93,7 @@ import Testing
             let given = try await platform.tickets.holders.give(
                 ticket,
                 to: try require(Username("grace")),
-                once: TestPlatform.key("give", buyer)
+                once: TestDomain.key("give", buyer)
             ) { shown in RecordedResponse(status: 200, content: Array((shown.code ?? "no code").utf8)) }
             expectEqual(given.conclusion, .answered(RecordedResponse(status: 200, content: Array("no code".utf8))))
         }
@@ -101,22 +101,22 @@ import Testing
         let new = try require(try await platform.tickets.holders.ticket(ticket, for: grace).code)
         try await expectEqual(platform.scan(code, nonce: "a").verdict, .cancelled(.transferred))
         try await expectEqual(platform.scan(new, nonce: "b").verdict, .valid)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         let notices = try await platform.notifications.inbox.list(of: grace, PageRequest()).items
         expectEqual(notices.first?.kind, "ticket-transferred")
         let again = try await platform.tickets.holders.give(
             ticket,
             to: try require(Username("grace")),
-            once: TestPlatform.key("back", grace)
+            once: TestDomain.key("back", grace)
         ) { _ in RecordedResponse(status: 200, content: []) }
         expectEqual(again.refusal, "not-transferable")
         try await expectEqual(
-            platform.tickets.doors.list(of: event, for: TicketPlatform.organizer, PageRequest()).tickets
+            platform.tickets.doors.list(of: event, for: TicketFixture.organizer, PageRequest()).tickets
                 .items[0].revision,
             2
         )
         try await platform.bring(event, to: .cancelled)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         let kinds = try await platform.notifications.inbox.list(of: grace, PageRequest()).items.map(\.kind)
         expectContains(kinds, "ticket-cancelled")
         expectNotContains(kinds, "ticket-ended")
@@ -132,7 +132,7 @@ import Testing
         expectEqual(second.verdict, .alreadyRedeemed(gate: "North"))
         // An online scan is rejected immediately, so it is not flagged.
         _ = try await platform.scan(code, gate: "West", nonce: "w")
-        let staff = TicketPlatform.organizer
+        let staff = TicketFixture.organizer
         let all = try await platform.tickets.doors.checkIns(at: event, isFlagged: false, for: staff, PageRequest())
         let flagged = try await platform.tickets.doors.checkIns(at: event, isFlagged: true, for: staff, PageRequest())
         expectEqual(all.items.map(\.gate), ["West", "South", "North"])

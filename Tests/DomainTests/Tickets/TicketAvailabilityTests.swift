@@ -9,7 +9,7 @@ import Testing
 
 /// Waitlisted users keep their turn, and refusals give their reason.
 @Suite struct TicketAvailabilityTests {
-    private let platform = TicketPlatform()
+    private let platform = TicketFixture()
     private let waiter = UserID(11)
 
     /// An event whose only place is held, with one user on the waitlist.
@@ -34,13 +34,13 @@ import Testing
             $0.quantity = 3
             $0.saleStarts = starts
         }
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(statuses(), [.waiting])
         platform.model.advance(by: .seconds(61))
         // Newcomers are there before the timer has run, and get only the other place.
         try await expectEqual(platform.reserve([(type, 2)], at: event, by: UserID(12), key: "b").refusal, "sold-out")
         try await expectEqual(platform.reserve([(type, 1)], at: event, by: UserID(12), key: "c").status, 201)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(statuses(), [.offered])
         try await expectEqual(platform.breaches(), [])
     }
@@ -49,7 +49,7 @@ import Testing
         let event = try await platform.event()
         let type = try await platform.type(of: event, price: 1_000)
         let code = PromoCode("HALF", for: event, discount: .percent(50), budget: 1_000)
-        _ = try await platform.tickets.promoCodes.make(code, by: TicketPlatform.organizer, once: nil) { _ in
+        _ = try await platform.tickets.promoCodes.make(code, by: TicketFixture.organizer, once: nil) { _ in
             RecordedResponse(status: 201, content: [])
         }
         func detail(_ places: Int64, key: String) async throws -> String? {

@@ -9,14 +9,14 @@ import Testing
 @testable import DomainTickets
 
 @Suite struct TicketListTests {
-    private let platform = TicketPlatform()
+    private let platform = TicketFixture()
 
     private func move(_ event: EventID, toHour hours: Int64) async throws {
         let start = Instant(milliseconds: UInt64(Int64(platform.services.now.milliseconds) + hours * 3_600_000))
         _ = try await platform.events.change(
             event,
             seen: platform.events.event(event).version,
-            by: TicketPlatform.organizer
+            by: TicketFixture.organizer
         ) { event in
             var details = event.details
             details.starts = start
@@ -46,26 +46,26 @@ import Testing
             )
             try await move(event, toHour: hours)
             events.append(event)
-            if hours == 10 { try await platform.workers.drain() }
+            if hours == 10 { try await platform.runJobs() }
         }
         try await expectEqual(listed(ada), [8, 9, 4, 5, 0, 1, 7, 6, 3, 2].map { sold[$0] })
         try await move(events[1], toHour: 20)
         try await expectEqual(listed(ada).sorted(), sold.sorted())
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await platform.transfer(sold[4], from: ada, to: "bob")
-        _ = try await platform.tickets.doors.admit(sold[8], gate: "A", nonce: "1", by: TicketPlatform.organizer)
+        _ = try await platform.tickets.doors.admit(sold[8], gate: "A", nonce: "1", by: TicketFixture.organizer)
         for _ in 0..<2 {
             try await expectEqual(listed(ada), [9, 5, 2, 3, 0, 1, 8, 7, 6].map { sold[$0] })
             try await expectEqual(listed(bob), [sold[4]])
             try await expectEqual(platform.breaches(), [])
-            try await platform.workers.drain()
+            try await platform.runJobs()
         }
     }
 
     @Test func aHolderOfOverAThousandTicketsIsListedOnceWithAllOfAnEvent() async throws {
         let event = try await platform.event()
         let other = try await platform.event()
-        let user = TicketPlatform.buyer
+        let user = TicketFixture.buyer
         func register(_ count: Int64, at event: EventID) async throws -> [TicketID] {
             try await platform.register(user, count, of: platform.type(of: event) { $0.placesPerUser = 100 }, at: event)
         }
@@ -89,7 +89,7 @@ import Testing
             try await platform.tickets.reservations.reserve(
                 ReservationDraft(event: event, items: [.init(type: type, quantity: 1)]),
                 as: GuestMark(visit: visit),
-                once: TestPlatform.key(key, guest)
+                once: TestDomain.key(key, guest)
             ) { _ in RecordedResponse(status: 201, content: []) }.refusal
         }
         for visit: UInt64 in 0...200 { try await expectNil(reserve(visit: visit, key: "\(visit)")) }

@@ -12,8 +12,8 @@ import Testing
 
 /// Ticket money between the buyer's rights, chargebacks and payouts.
 @Suite struct TicketMoneyTests {
-    private let platform = TicketPlatform()
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture()
+    private let buyer = TicketFixture.buyer
 
     private struct Sale {
         let event: EventID
@@ -38,10 +38,10 @@ import Testing
     private func refund(
         _ bought: IdempotentResult,
         _ draft: RefundDraft = RefundDraft(),
-        by user: UserID = TicketPlatform.buyer
+        by user: UserID = TicketFixture.buyer
     ) async throws -> IdempotentResult {
         let id = ReservationID(bought.ids[0])
-        return try await platform.tickets.reservations.refund(id, draft, once: TestPlatform.key("\(id)", user)) { _ in
+        return try await platform.tickets.reservations.refund(id, draft, once: TestDomain.key("\(id)", user)) { _ in
             RecordedResponse(status: 201, content: [])
         }
     }
@@ -49,7 +49,7 @@ import Testing
     private func setEnd(of event: EventID, inSeconds seconds: Int) async throws {
         let end = try await now().advanced(by: .seconds(seconds))
         let version = try await platform.events.event(event).version
-        _ = try await platform.events.change(event, seen: version, by: TicketPlatform.organizer) { event in
+        _ = try await platform.events.change(event, seen: version, by: TicketFixture.organizer) { event in
             var details = event.details
             details.ends = end
             return details
@@ -154,7 +154,7 @@ import Testing
         try await platform.bring(sale.event, to: .cancelled)
         expect(try await platform.payout(requested).isVoided)
         try await expectEqual(platform.decide(requested, step), "illegal-transition")
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         try await expectEqual(platform.gatewayRefunds().map(\.money?.amount), [200])
         try await expectEqual(platform.listedDebts(), [:])
         try await expectEqual(platform.breaches(), [])
@@ -166,7 +166,7 @@ import Testing
         try await platform.payOut(150, of: sale.event, .sales)
         try await expectEqual(outlook(of: sale.event).debtIfCancelled, 150)
         try await platform.bring(sale.event, to: .cancelled)
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         try await expectEqual(platform.gatewayRefunds().map(\.money?.amount), [200])
         try await expectEqual(platform.status(of: sale.bought), .refunded)
         try await expectEqual(platform.listedDebts(), [.event(sale.event): 150])
@@ -209,12 +209,12 @@ import Testing
     @Test func cancellingDoesNotDeductAChargebackThatARefundHasPaidFor() async throws {
         let sale = try await sale()
         let dispute = try await platform.dispute(40)
-        _ = try await refund(sale.bought, RefundDraft(amount: 100), by: TicketPlatform.organizer)
+        _ = try await refund(sale.bought, RefundDraft(amount: 100), by: TicketFixture.organizer)
         try await platform.hear(dispute)
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)
         try await platform.bring(sale.event, to: .cancelled)
-        try await platform.pass(seconds: 2)
+        try await platform.runJobsAndCallbacks(for: 2)
         try await expectEqual([platform.wallet(), platform.funds(of: sale.event)], [160, 0])
         try await expectEqual(platform.breaches(), [])
     }
@@ -222,8 +222,8 @@ import Testing
     @Test func giftsCoverTheSalesThatACancelledEventOwes() async throws {
         let sale = try await sale(isRefundable: false)
         try await platform.fund(buyer, 500)
-        let gift = Gift(donor: buyer, allocations: [.init(event: sale.event, amount: 500)], currency: TestPlatform.usd)
-        _ = try await Donations(platform.services).give(gift, once: TestPlatform.key("g")) { _ in
+        let gift = Gift(donor: buyer, allocations: [.init(event: sale.event, amount: 500)], currency: TestDomain.usd)
+        _ = try await Donations(platform.services).give(gift, once: TestDomain.key("g")) { _ in
             RecordedResponse(status: 201, content: [])
         }
         try await platform.bring(sale.event, to: .closed)
@@ -301,7 +301,7 @@ import Testing
         let until = try await now().advanced(by: .seconds(600))
         try await platform.change(sale.type, of: sale.event) { $0.refundableUntil = until }
         try await expectEqual(platform.decide(requested, .approve), "payout-uncovered")
-        try await expectEqual(refund(sale.bought, by: TicketPlatform.organizer).refusal, "insufficient-funds")
+        try await expectEqual(refund(sale.bought, by: TicketFixture.organizer).refusal, "insufficient-funds")
         try await expectEqual(platform.decide(requested, .reject), "rejected")
         try await expectEqual(refund(sale.bought).status, 201)
         try await platform.runJobs()
@@ -326,7 +326,7 @@ import Testing
         let sale = try await sale()
         let old = try require(try await platform.tickets.holders.list(of: buyer, PageRequest()).items.first).ticket
         var ticket = old
-        ticket.holder = TicketPlatform.organizer
+        ticket.holder = TicketFixture.organizer
         _ = try await platform.services.database.transact { [ticket] txn in
             try await txn.save(ticket, replacing: old)
         }

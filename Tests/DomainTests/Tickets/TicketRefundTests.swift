@@ -9,9 +9,9 @@ import Testing
 
 /// A refund returns money and places together, exactly once.
 @Suite struct TicketRefundTests {
-    private let platform = TicketPlatform()
-    private let buyer = TicketPlatform.buyer
-    private let organizer = TicketPlatform.organizer
+    private let platform = TicketFixture()
+    private let buyer = TicketFixture.buyer
+    private let organizer = TicketFixture.organizer
 
     private func refund(
         _ bought: IdempotentResult,
@@ -20,7 +20,7 @@ import Testing
         key: String
     ) async throws -> IdempotentResult {
         let id = ReservationID(bought.ids[0])
-        let key = TestPlatform.key(key, user, route: "POST /v1/reservations/\(id)/refunds")
+        let key = TestDomain.key(key, user, route: "POST /v1/reservations/\(id)/refunds")
         return try await platform.tickets.reservations.refund(id, draft, once: key) { refund in
             RecordedResponse(status: 201, content: Array("\(refund.part.amount) \(refund.part.tickets.count)".utf8))
         }
@@ -57,7 +57,7 @@ import Testing
         try await expectEqual(platform.tickets.types.availability(of: event).capacity.available, 4)
         try await expectEqual(platform.status(of: bought), .refunded)
         try await expectEqual(platform.breaches(), [])
-        try await platform.workers.drain()
+        try await platform.runJobs()
     }
 
     @Test func oneConcurrentRefundSucceeds() async throws {
@@ -129,7 +129,7 @@ import Testing
         }
         try await platform.bring(event, to: .cancelled)
         try await expectEqual(platform.reserve([(free, 1)], at: event, key: "late").refusal, "event-closed")
-        try await platform.workers.drain()
+        try await platform.runJobs()
         for number in 1...130 as ClosedRange<UInt64> {
             let user = UserID(1_000 + number)
             try await expectEqual(platform.available(user), 25)
@@ -152,7 +152,7 @@ import Testing
         }
         try await platform.bring(event, to: .cancelled)
         platform.model.advance(by: .seconds(61))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         let places = try await platform.tickets.types.availability(of: event).capacity
         expectEqual(places.held, 0)
         expectEqual(places.available, 100)
@@ -167,7 +167,7 @@ import Testing
         }
         try await expectEqual(refund(bought, part, by: organizer, key: "more").refusal, "not-refundable")
         try await platform.bring(event, to: .cancelled)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.available(), 1_000)
         try await expectEqual(platform.status(of: bought), .refunded)
         try await expectEqual(platform.breaches(), [])
@@ -255,7 +255,7 @@ import Testing
         try await expectEqual(reserve(1, "c").status, 201)
         try await expectEqual(reserve(1, "d").refusal, "promo-exhausted")
         // An expired hold returns its share of the budget.
-        try await platform.pass(.seconds(700))
+        try await platform.runJobsNowAndAfter(.seconds(700))
         try await expectEqual(reserve(1, "e").status, 201)
         let used = try await platform.tickets.promoCodes.list(of: event, for: organizer, PageRequest()).items[0]
         expectEqual(used.discount, 99)

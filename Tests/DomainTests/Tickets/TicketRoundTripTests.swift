@@ -12,8 +12,8 @@ import Testing
 
 /// A sale avoids reads, and the cache that allows this never changes a result.
 @Suite struct TicketRoundTripTests {
-    private let platform = TicketPlatform()
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture()
+    private let buyer = TicketFixture.buyer
 
     private func hold() async throws -> IdempotentResult {
         let event = try await platform.event(capacity: 10)
@@ -103,7 +103,7 @@ import Testing
             counts.append(platform.model.reads - before)
         }
         expectEqual(counts[0], counts[1])
-        try await platform.workers.drain()
+        try await platform.runJobs()
         let notices = try await platform.notifications.inbox.list(of: user, PageRequest()).items
             .filter { $0.subject.type == "reservation" }
         expectEqual(Set(notices.map(\.subject)).count, 8)

@@ -9,8 +9,8 @@ import Testing
 
 /// Places are never oversold, and money and tickets are written atomically.
 @Suite struct TicketSaleTests {
-    private let platform = TicketPlatform()
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture()
+    private let buyer = TicketFixture.buyer
 
     @Test func aPaidReservationHasItsTicketsAndItsMoney() async throws {
         let event = try await platform.event(capacity: 10)
@@ -108,9 +108,9 @@ import Testing
         let type = try await platform.type(of: event, price: 5)
         try await platform.fund()
         let reserved = try await platform.reserve([(type, 2)], at: event, key: "a") { $0.holdSeconds = 60 }
-        try await platform.pass(.seconds(58))
+        try await platform.runJobsNowAndAfter(.seconds(58))
         try await expectEqual(platform.reserve([(type, 1)], at: event, by: UserID(8), key: "b").refusal, "sold-out")
-        try await platform.pass(.seconds(3))
+        try await platform.runJobsNowAndAfter(.seconds(3))
         try await expectEqual(platform.status(of: reserved), .expired)
         let late = await expectThrows(DomainError.self) { try await platform.pay(reserved, key: "late") }
         expectEqual(late?.code, "hold-expired")
@@ -145,11 +145,11 @@ import Testing
                 group.addTask { try? await platform.tickets.reservations.release(id, by: buyer) }
                 group.addTask {
                     platform.model.advance(by: .milliseconds(10))
-                    try? await platform.workers.drain()
+                    try? await platform.runJobs()
                 }
             }
         }
-        try await platform.pass(.seconds(2))
+        try await platform.runJobsNowAndAfter(.seconds(2))
         let places = try await platform.tickets.types.availability(of: event).capacity
         expectEqual(places.held, 0)
         expectEqual(places.available, 40 - places.sold)
@@ -165,7 +165,7 @@ import Testing
         await expectThrows(DomainError.notFound) {
             try await platform.tickets.reservations.release(id, by: UserID(8))
         }
-        for user in [buyer, buyer, TicketPlatform.organizer] {
+        for user in [buyer, buyer, TicketFixture.organizer] {
             try await platform.tickets.reservations.release(id, by: user)
         }
         try await expectEqual(platform.status(of: reserved), .released)
@@ -236,7 +236,7 @@ import Testing
         let late = try await platform.type(of: event) { $0.saleEnds = now.advanced(by: .seconds(30)) }
         try await expectEqual(platform.reserve([(early, 1)], at: event, key: "a").refusal, "not-on-sale")
         try await expectEqual(platform.reserve([(late, 1)], at: event, key: "b").status, 201)
-        try await platform.pass(.seconds(60))
+        try await platform.runJobsNowAndAfter(.seconds(60))
         try await expectEqual(platform.reserve([(early, 1)], at: event, key: "c").status, 201)
         try await expectEqual(platform.reserve([(late, 1)], at: event, key: "d").refusal, "not-on-sale")
         try await platform.bring(event, to: .closed)
@@ -309,7 +309,7 @@ import Testing
     /// Buyers retry until the outcome is known, while the store fails in every way.
     @Test(arguments: 1...12 as ClosedRange<UInt64>)
     func placesAndMoneyAddUpDespiteFailures(seed: UInt64) async throws {
-        let platform = TicketPlatform(ModelBackend(seed: seed))
+        let platform = TicketFixture(ModelBackend(seed: seed))
         let event = try await platform.event(capacity: 12)
         let type = try await platform.type(of: event, price: 10)
         let users = (1...10 as ClosedRange<UInt64>).map { UserID(200 + $0) }
@@ -341,7 +341,7 @@ import Testing
         }
         platform.model.failures = .none
         platform.model.settle()
-        try await platform.pass(.seconds(700))
+        try await platform.runJobsNowAndAfter(.seconds(700))
         let places = try await platform.tickets.types.availability(of: event).capacity
         expectEqual(places.sold, paid)
         expectEqual(places.held, 0)

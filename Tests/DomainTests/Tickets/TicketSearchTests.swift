@@ -9,7 +9,7 @@ import Testing
 @testable import DomainTickets
 
 @Suite struct TicketSearchTests {
-    private let platform = TicketPlatform()
+    private let platform = TicketFixture()
     private let event: EventID
     private let lawn: TicketTypeID
 
@@ -24,7 +24,7 @@ import Testing
 
     private func search(_ text: String, pageSize: Int = 2) async throws -> [TicketID] {
         try await ListCursor(pageSize: pageSize) {
-            try await platform.tickets.guests.entries(of: event, matching: text, for: TicketPlatform.organizer, $0)
+            try await platform.tickets.guests.entries(of: event, matching: text, for: TicketFixture.organizer, $0)
         }.collect().map(\.ticket.id)
     }
 
@@ -32,7 +32,7 @@ import Testing
         try await platform.tickets.attendees.setAttendee(
             TicketAttendee(name: name),
             of: ticket,
-            by: TicketPlatform.organizer
+            by: TicketFixture.organizer
         )
     }
 
@@ -55,7 +55,7 @@ import Testing
             }
         }
         func compare() async throws {
-            let all = try await platform.tickets.guests.entries(of: event, for: TicketPlatform.organizer, PageRequest())
+            let all = try await platform.tickets.guests.entries(of: event, for: TicketFixture.organizer, PageRequest())
             for text in [
                 "ann", "MULLER ann", "li", "r", "oneil", "明", "lawn", "law pass", "ann lawn", "bo more",
                 "user13@example.org", "wolfeschlegelsteinhausen", "nobody", "?",
@@ -78,7 +78,7 @@ import Testing
         platform.model.level = .realMoney
         try await sell(2)
         try await compare()
-        try await platform.workers.drain()
+        try await platform.runJobs()
         expect(try await platform.services.database.snapshot().pendingTickets(of: event).isEmpty)
         try await compare()
     }
@@ -88,16 +88,16 @@ import Testing
         let ada = try await platform.signUp("ada", name: "Ada Byron")
         _ = try await platform.signUp("bob", name: "Bob Stone")
         let sold = try await platform.register(ada, 30, of: lawn, at: event)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await name(sold[1], "Grace")
         try await expectEqual(search("grace"), [sold[1]])
         try await platform.transfer(sold[1], from: ada, to: "bob")
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(search("grace") + search("stone"), [])
         let version = try await platform.accounts.user(ada).version
         _ = try await platform.accounts.update(ada, ifVersion: version) { $0.name = "Ada Lovelace" }
         try await platform.change(lawn, of: event) { $0.name = "Meadow" }
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(search("lovelace meadow"), sold)
         expect(!platform.model.contents.contains { $0.key.contains(Array("byron".utf8)) })
         try await expectEqual(platform.breaches(), [])
@@ -105,11 +105,11 @@ import Testing
 
     @Test func aRebuildFromAnOlderSnapshotKeepsANewerName() async throws {
         try await platform.completeListings()
-        let sold = try await platform.register(TicketPlatform.buyer, of: lawn, at: event)
+        let sold = try await platform.register(TicketFixture.buyer, of: lawn, at: event)
         let database = platform.services.database
         let stale = try await ListingWriter.plan([TicketIndexEntry(sold[0], of: event)], database.snapshot())
         try await name(sold[0], "Grace")
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await ListingWriter(database).commit(stale)
         try await expectEqual(search("grace"), sold)
         try await expectEqual(platform.breaches(), [])
@@ -119,14 +119,14 @@ import Testing
         try await platform.completeListings()
         let user = try await platform.signUp("long", name: (100..<150).map { "x\($0)" }.joined())
         let sold = try await platform.register(user, ReservationDraft.placesLimit, of: lawn, at: event)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         expect(try await platform.services.database.snapshot().pendingTickets(of: event).isEmpty)
         try await expectEqual(search("x148x149", pageSize: 60), sold)
     }
 
     @Test func verificationFindsATicketThatIsNeitherListedNorPending() async throws {
         platform.model.level = .realMoney
-        let sold = try await platform.register(TicketPlatform.buyer, of: lawn, at: event)
+        let sold = try await platform.register(TicketFixture.buyer, of: lawn, at: event)
         let backfill = TicketListing.backfill
         platform.model.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: true)))
         try await expectEqual(
@@ -146,7 +146,7 @@ import Testing
                 try await platform.register(user, 100, of: lawn, at: event)
             }
             let last = try await platform.register(platform.signUp(name, name: "Li " + name), of: lawn, at: event)
-            try await platform.workers.drain()
+            try await platform.runJobs()
             let before = platform.model.rowsRead
             for text in [name, "li " + name, "lawn " + name] { try await expectEqual(search(text, pageSize: 50), last) }
             try await expectEqual(search("nobody"), [])

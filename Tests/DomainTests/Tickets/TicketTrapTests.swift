@@ -31,8 +31,8 @@ import Testing
 /// | currency mismatch | API: `aTicketTypeUpdateRequiresTheCurrentVersion` |
 /// | totals drifting from lists | `TicketVerificationTests`; every test here compares them |
 @Suite struct TicketTrapTests {
-    private let platform = TicketPlatform(ModelBackend(), TicketSettings(holdSeconds: 10, paymentSeconds: 5))
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture(ModelBackend(), TicketSettings(holdSeconds: 10, paymentSeconds: 5))
+    private let buyer = TicketFixture.buyer
 
     @Test func fiftyCopiesOfAPaymentAreOneCharge() async throws {
         let event = try await platform.event(capacity: 2)
@@ -45,7 +45,7 @@ import Testing
         expectEqual(Set(concluded.map(\.conclusion)).count, 1)
         // A copy that finds another's confirmation in flight records 202 as the response of all.
         expect(concluded[0].status == 202 || concluded[0].codes.count == 2)
-        try await platform.pass(seconds: 4)
+        try await platform.runJobsAndCallbacks(for: 4)
         try await expectEqual(platform.status(of: held), .paid)
         try await expectEqual(platform.tickets.holders.list(of: buyer, PageRequest()).items.count, 2)
         expectEqual(platform.charged(), 198)
@@ -73,7 +73,7 @@ import Testing
 
     private func promo(_ event: EventID, budget: Int64) async throws {
         let code = PromoCode("Half", for: event, discount: .percent(50), budget: budget, ticketLimit: nil)
-        _ = try await platform.tickets.promoCodes.make(code, by: TicketPlatform.organizer, once: nil) { _ in
+        _ = try await platform.tickets.promoCodes.make(code, by: TicketFixture.organizer, once: nil) { _ in
             RecordedResponse(status: 201, content: [])
         }
     }
@@ -84,7 +84,7 @@ import Testing
         try await expectEqual(platform.pay(held, from: "tok_ok", key: "late").status, 202)
         platform.behaviors.set(Array(repeating: .requestLost, count: 1_000))
         platform.model.advance(by: .seconds(16))
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(platform.status(of: held), .expired)
         platform.behaviors.set([])
     }
@@ -99,7 +99,7 @@ import Testing
             $0.promoCode = "half"
         }
         expectEqual(other.status, 201)
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         try await expectEqual(platform.status(of: held), .expired)
         expectEqual(platform.charged(), 0)
         try await expectEqual(platform.breaches(), [])
@@ -114,7 +114,7 @@ import Testing
         let second = try await platform.reserve([(type, 1)], at: event, key: "b")
         let paid = try await platform.pay(second, from: "tok_ok", key: "p")
         expectEqual(paid.status, 200)
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         try await expectEqual(platform.status(of: first), .expired)
         try await expectEqual(platform.status(of: second), .paid)
         try await expectEqual(platform.scan(paid.codes[0], nonce: "a").verdict, .valid)
@@ -131,7 +131,7 @@ import Testing
         let refunded = try await withThrowingTaskGroup(of: Int64.self) { group in
             for number in 0..<10 {
                 group.addTask {
-                    let key = TestPlatform.key("\(number)", TicketPlatform.organizer)
+                    let key = TestDomain.key("\(number)", TicketFixture.organizer)
                     let reservations = platform.tickets.reservations
                     // A refund that keeps losing conflicts is rejected as overloaded, and retried.
                     for _ in 0..<20 {
@@ -161,7 +161,7 @@ import Testing
         let type = try await platform.type(of: event, price: 100)
         let held = try await platform.reserve([(type, 1)], at: event, by: ada, key: "r")
         try await expectEqual(platform.pay(held, from: "tok_twice", by: ada, key: "p").status, 202)
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         func kinds() async throws -> [String] {
             let all = try await platform.notifications.inbox.list(of: ada, PageRequest()).items.map(\.kind)
             return all.filter { $0.hasPrefix("tickets") || $0 == "refund" }
@@ -170,9 +170,9 @@ import Testing
         _ = try await platform.tickets.reservations.refund(
             ReservationID(held.ids[0]),
             RefundDraft(),
-            once: TestPlatform.key("back", TicketPlatform.organizer)
+            once: TestDomain.key("back", TicketFixture.organizer)
         ) { _ in RecordedResponse(status: 201, content: []) }
-        try await platform.pass(seconds: 8)
+        try await platform.runJobsAndCallbacks(for: 8)
         try await expectEqual(kinds(), ["tickets-refunded", "tickets"])
     }
 
@@ -182,12 +182,12 @@ import Testing
         let type = try await platform.type(of: event, price: 100)
         let held = try await platform.reserve([(type, 1)], at: event, key: "r") { $0.holdSeconds = 4 }
         _ = try await platform.pay(held, from: "tok_late_declined", key: "a")
-        try await platform.pass(seconds: 3)
+        try await platform.runJobsAndCallbacks(for: 3)
         try await expectEqual(platform.status(of: held), .held)
         try await expectEqual(platform.pay(held, from: "tok_late", key: "b").status, 202)
-        try await platform.pass(seconds: 5)
+        try await platform.runJobsAndCallbacks(for: 5)
         try await expectEqual(platform.status(of: held), .paid)
-        try await platform.pass(seconds: 10)
+        try await platform.runJobsAndCallbacks(for: 10)
         try await expectEqual(platform.status(of: held), .paid)
         try await expectEqual(platform.breaches(), [])
     }

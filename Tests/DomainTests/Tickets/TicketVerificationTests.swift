@@ -10,17 +10,17 @@ import Testing
 
 /// `galactl verify` finds violations of the invariants of places and tickets.
 @Suite struct TicketVerificationTests {
-    private let platform = TicketPlatform()
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture()
+    private let buyer = TicketFixture.buyer
 
-    private struct Scene {
+    private struct Records {
         let event: EventID
         let type: TicketTypeID
         let reservation: Reservation
         var ticket: TicketID { reservation.tickets[0] }
     }
 
-    private func scene() async throws -> Scene {
+    private func scene() async throws -> Records {
         let event = try await platform.event(capacity: 10)
         let type = try await platform.type(of: event, price: 100)
         try await platform.fund()
@@ -29,7 +29,7 @@ import Testing
         try await expectEqual(platform.breaches(), [])
         let id = ReservationID(bought.ids[0])
         let reservation = try await platform.tickets.reservations.reservation(id, for: buyer).reservation
-        return Scene(event: event, type: type, reservation: reservation)
+        return Records(event: event, type: type, reservation: reservation)
     }
 
     private func rules() async throws -> Set<String> {

@@ -10,24 +10,24 @@ import Testing
 
 /// A ticket for 15,000 with a gift of 5,000. Pairs of amounts are those of the sales and of the gifts.
 @Suite struct TwoPartChargeTests {
-    private let platform: FeePlatform
+    private let platform: PaymentFixture
     private let event: EventID
     private let id: ReservationID
-    private let buyer = TestPlatform.donor
+    private let buyer = TestDomain.donor
 
     private var reservations: Reservations { platform.node.tickets.reservations }
 
     init() async throws {
-        platform = FeePlatform()
+        platform = PaymentFixture.withFees()
         event = try await platform.event()
         let tickets = platform.node.tickets
         func details(_ event: Event) -> TicketTypeDetails { TicketTypeDetails(name: "Seat", price: 15_000) }
-        let type = try await tickets.types.make(of: event, by: TestPlatform.organizer, once: nil, details) {
-            FeePlatform.answer($0.id)
+        let type = try await tickets.types.make(of: event, by: TestDomain.organizer, once: nil, details) {
+            PaymentFixture.answer($0.id)
         }
         let draft = ReservationDraft(event: event, items: [.init(type: TicketTypeID(type.ids[0]), quantity: 1)])
         let held = try await tickets.reservations.reserve(draft, once: platform.key()) {
-            FeePlatform.answer($0.reservation.id)
+            PaymentFixture.answer($0.reservation.id)
         }
         id = ReservationID(held.ids[0])
         try await setGift(5_000)
@@ -41,7 +41,7 @@ import Testing
     @discardableResult
     private func pay(_ card: String? = "tok_ok") async throws -> IdempotentResult {
         let key = try await platform.key()
-        let answer = FeePlatform.answer(id)
+        let answer = PaymentFixture.answer(id)
         guard let card else { return try await reservations.pay(id, fromWallet: true, once: key) { _ in answer } }
         return try await reservations.pay(id, fromCard: card, once: key) { _ in answer }
     }
@@ -71,8 +71,8 @@ import Testing
         )
         try await expectEqual(platform.refund(gift().id).status, 201)
         try await expectEqual(reservation().status, .paid)
-        _ = try await reservations.refund(id, RefundDraft(), once: platform.key(TestPlatform.organizer)) { _ in
-            FeePlatform.answer(id)
+        _ = try await reservations.refund(id, RefundDraft(), once: platform.key(TestDomain.organizer)) { _ in
+            PaymentFixture.answer(id)
         }
         try await expectEqual(both(\.refunded), [15_000, 5_000])
         try await expectEqual(platform.breaches(), [])
@@ -116,7 +116,7 @@ import Testing
         platform.behaviors.set([.healthy, .responseLost])
         try await pay()
         try await platform.bring(event, to: .cancelled)
-        try await platform.pass(60)
+        try await platform.runJobs(after: .seconds(60))
         try await expectEqual(gift().status, .declined)
         expectEqual(platform.world.charges().map(\.refunded), [20_000])
         try await expectEqual(both { $0.received + $0.fees }, [0, 0])

@@ -8,8 +8,8 @@ import Testing
 @testable import DomainTickets
 
 @Suite struct WaitlistTests {
-    private let platform = TicketPlatform()
-    private let buyer = TicketPlatform.buyer
+    private let platform = TicketFixture()
+    private let buyer = TicketFixture.buyer
 
     private func join(
         _ event: EventID,
@@ -51,21 +51,21 @@ import Testing
         try await platform.tickets.reservations.release(held, by: buyer)
         // No other buyer gets them in between.
         try await expectEqual(platform.reserve([(type, 1)], at: event, key: "b").refusal, "sold-out")
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(statuses(first), [.waiting])
         try await expectEqual(statuses(second), [.offered])
         try await expectEqual(statuses(third), [.offered])
         let offer = try require(try await platform.tickets.reservations.list(of: second, PageRequest()).items.first)
         expectEqual(offer.reservation.expires.duration(since: offer.reservation.made), .seconds(86_400))
         try await platform.fund(second)
-        let key = TestPlatform.key("pay", second)
+        let key = TestDomain.key("pay", second)
         _ = try await platform.tickets.reservations.pay(offer.reservation.id, fromWallet: true, once: key) { _ in
             RecordedResponse(status: 200, content: [])
         }
         try await expectEqual(statuses(second), [.accepted])
         try await expectEqual(platform.breaches(), [])
         // The place of the expired offer fits no entry, and goes on sale.
-        try await platform.pass(.seconds(86_401))
+        try await platform.runJobsNowAndAfter(.seconds(86_401))
         try await expectEqual(statuses(third), [.ended])
         let places = try await platform.tickets.types.availability(of: event).capacity
         expectEqual(places.available, 1)
@@ -79,10 +79,10 @@ import Testing
         let entry = WaitlistEntryID(try await join(event, type, 2, by: UserID(11)).ids[0])
         _ = try await join(event, type, 2, by: UserID(12))
         try await platform.tickets.reservations.release(held, by: buyer)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(statuses(UserID(11)), [.offered])
         for _ in 0..<2 { try await platform.tickets.waitlist.leave(entry, by: UserID(11)) }
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(statuses(UserID(11)), [.ended])
         try await expectEqual(statuses(UserID(12)), [.offered])
         await expectThrows(DomainError.notFound) {
@@ -97,9 +97,9 @@ import Testing
         let user = UserID(11)
         let entry = WaitlistEntryID(try await join(event, type, by: user).ids[0])
         try await platform.tickets.reservations.release(held, by: buyer)
-        try await platform.workers.drain()
+        try await platform.runJobs()
         let offer = try require(try await platform.tickets.reservations.list(of: user, PageRequest()).items.first)
-        let key = TestPlatform.key("pay", user)
+        let key = TestDomain.key("pay", user)
         let id = offer.reservation.id
         let paying = try await platform.tickets.reservations.pay(id, fromCard: "tok_late", once: key) { _ in
             RecordedResponse(status: 202, content: [])
@@ -110,7 +110,7 @@ import Testing
         }
         expectEqual(refused?.code, "payment-in-progress")
         try await expectEqual(statuses(user), [.offered])
-        try await platform.pass(seconds: 6)
+        try await platform.runJobsAndCallbacks(for: 6)
         try await expectEqual(statuses(user), [.accepted])
         try await expectEqual(platform.breaches(), [])
     }
@@ -120,7 +120,7 @@ import Testing
         _ = try await join(event, type, 2, by: UserID(11))
         try await platform.changeCapacity(of: event, to: 5)
         try await expectEqual(platform.reserve([(type, 1)], at: event, key: "b").refusal, "sold-out")
-        try await platform.workers.drain()
+        try await platform.runJobs()
         try await expectEqual(statuses(UserID(11)), [.offered])
         try await expectEqual(platform.reserve([(type, 1)], at: event, key: "c").status, 201)
         try await expectEqual(platform.breaches(), [])
@@ -137,7 +137,7 @@ import Testing
         }
         _ = try await join(event, type, by: UserID(11))
         try await platform.tickets.reservations.release(ReservationID(held.ids[0]), by: buyer)
-        try await platform.pass(.seconds(1))
+        try await platform.runJobsNowAndAfter(.seconds(1))
         try await expectEqual(statuses(UserID(11)), [.offered])
         try await expectEqual(platform.breaches(), [])
     }
@@ -148,16 +148,16 @@ import Testing
         let bought = try await platform.buy([(type, 1)], at: event)
         _ = try await join(event, type, by: UserID(11))
         let id = ReservationID(bought.ids[0])
-        let back = TestPlatform.key("back", TicketPlatform.organizer)
+        let back = TestDomain.key("back", TicketFixture.organizer)
         _ = try await platform.tickets.reservations.refund(id, RefundDraft(), once: back) { _ in
             RecordedResponse(status: 201, content: [])
         }
-        try await platform.workers.drain()
+        try await platform.runJobs()
         let offer = try require(
             try await platform.tickets.reservations.list(of: UserID(11), PageRequest()).items.first
         )
         expectEqual(offer.status, .held)
-        let key = TestPlatform.key("take", UserID(11))
+        let key = TestDomain.key("take", UserID(11))
         let taken = try await platform.tickets.reservations.pay(offer.reservation.id, fromWallet: false, once: key) {
             shown in
             RecordedResponse(status: 200, content: Array("\(shown.tickets?.count ?? 0)".utf8))
@@ -170,7 +170,7 @@ import Testing
         let (event, type, _) = try await soldOut()
         for number in 1...50 as ClosedRange<UInt64> { _ = try await join(event, type, by: UserID(100 + number)) }
         try await platform.bring(event, to: .closed)
-        try await platform.pass(.seconds(5))
+        try await platform.runJobsNowAndAfter(.seconds(5))
         for number in 1...50 as ClosedRange<UInt64> { try await expectEqual(statuses(UserID(100 + number)), [.ended]) }
         await expectEqual(code { try await join(event, type, by: UserID(11)) }, "event-closed")
         try await expectEqual(platform.breaches(), [])
@@ -179,7 +179,7 @@ import Testing
     /// Users join and leave while places are offered and the store fails.
     @Test(arguments: 1...8 as ClosedRange<UInt64>)
     func placesAddUpDespiteFailures(seed: UInt64) async throws {
-        let platform = TicketPlatform(ModelBackend(seed: seed), TicketSettings(holdSeconds: 5, offerSeconds: 20))
+        let platform = TicketFixture(ModelBackend(seed: seed), TicketSettings(holdSeconds: 5, offerSeconds: 20))
         let event = try await platform.event(capacity: 6)
         let types = [try await platform.type(of: event, price: 1), try await platform.type(of: event, quantity: 4)]
         let users = (1...12 as ClosedRange<UInt64>).map { UserID(300 + $0) }
@@ -205,14 +205,14 @@ import Testing
                             _ = try? await platform.pay(reserved, by: user, key: "\(number)")
                         }
                         platform.model.advance(by: .seconds(2))
-                        try? await platform.workers.drain()
+                        try? await platform.runJobs()
                     }
                 }
             }
         }
         platform.model.failures = .none
         platform.model.settle()
-        for _ in 0..<20 { try await platform.pass(.seconds(30)) }
+        for _ in 0..<20 { try await platform.runJobsNowAndAfter(.seconds(30)) }
         try await expectEqual(platform.breaches(), [])
         let places = try await platform.tickets.types.availability(of: event).capacity
         expectEqual(places.held, 0)

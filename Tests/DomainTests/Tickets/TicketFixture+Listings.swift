@@ -8,7 +8,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainTickets
 
-extension TicketPlatform {
+extension TicketFixture {
     var accounts: Accounts { Accounts(services, secrets: SeededSecrets(), capabilities: [TicketsCapability.self]) }
 
     func signUp(_ username: String, name: String, email: String? = nil) async throws -> UserID {
@@ -36,7 +36,7 @@ extension TicketPlatform {
     }
 
     func transfer(_ ticket: TicketID, from user: UserID, to username: String) async throws {
-        let key = TestPlatform.key("\(ticket)", user)
+        let key = TestDomain.key("\(ticket)", user)
         let result = try await tickets.holders.give(ticket, to: require(Username(username)), once: key) { _ in
             RecordedResponse(status: 200, content: [])
         }

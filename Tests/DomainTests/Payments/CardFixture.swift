@@ -10,7 +10,7 @@ import PaymentSandbox
 @testable import DomainPayments
 
 /// The money services with the sandbox gateway, and shortcuts for common requests.
-struct CardPlatform: Sendable {
+struct CardFixture: BooksFixture {
     let model: ModelBackend
     let world: SandboxWorld
     let behaviors = BehaviorQueue()
@@ -20,7 +20,7 @@ struct CardPlatform: Sendable {
     let donations: Donations
     let refunds: Refunds
     let disputes: Disputes
-    let money: TestPlatform
+    let money: TestDomain
     let workers: JobWorkers
 
     /// The behaviors of the next gateway requests. Later requests are healthy.
@@ -34,16 +34,33 @@ struct CardPlatform: Sendable {
         func take() -> SandboxClient.Behavior {
             next.withLockedValue { $0.isEmpty ? .healthy : $0.removeFirst() }
         }
+
+        /// Returns a client of the sandbox that takes its behaviors from this queue, and its time from `model`.
+        func client(
+            of sandbox: SandboxWorld,
+            _ model: ModelBackend,
+            callBack: @escaping @Sendable (SandboxEvent) async -> Void = { _ in }
+        ) -> SandboxClient {
+            SandboxClient(
+                sandbox,
+                now: { Int64(model.estimatedNow.milliseconds) },
+                behavior: { self.take() },
+                callBack: callBack
+            )
+        }
     }
 
     /// - Parameters:
     ///   - backend: This node's view of the store of `money`; nil to use the model directly.
     ///   - more: Purposes besides top-ups and donations.
+    ///   - gateway: Wraps the sandbox's client, or returns nil to leave only the built-in gateway.
     init(
-        _ money: TestPlatform = TestPlatform(),
+        _ money: TestDomain = TestDomain(),
         world: SandboxWorld = SandboxWorld(),
         backend: (any TransactionBackend)? = nil,
-        more: [any PaymentPurpose] = []
+        more: [any PaymentPurpose] = [],
+        policy: SecurityPolicy = SecurityPolicy(),
+        gateway: (SandboxClient) -> (any PaymentGateway)? = { $0 }
     ) {
         self.money = money
         self.world = world
@@ -53,31 +70,26 @@ struct CardPlatform: Sendable {
         self.services = services
         let purposes: [any PaymentPurpose] = [TopUpPurpose(services), DonationPurpose(services)]
         let heard = NIOLockedValueBox<Payments?>(nil)
-        let gateway = SandboxClient(
-            world,
-            now: { Int64(model.estimatedNow.milliseconds) },
-            behavior: { [behaviors] in behaviors.take() },
-            callBack: { event in
-                guard case .intent(let intent) = event.object else { return }
-                let payment = intent.metadata["payment"].flatMap { PaymentID($0) }
-                try? await heard.withLockedValue { $0 }?.heard(ofIntent: intent.id, payment: payment)
-            }
-        )
-        payments = Payments(services, gateway: gateway, purposes: purposes + more)
+        let client = behaviors.client(of: world, model) { event in
+            guard case .intent(let intent) = event.object else { return }
+            let payment = intent.metadata["payment"].flatMap { PaymentID($0) }
+            try? await heard.withLockedValue { $0 }?.heard(ofIntent: intent.id, payment: payment)
+        }
+        var payments = Payments(services, gateway: gateway(client), purposes: purposes + more)
+        payments.cardTesting = CardTesting(services, policy: policy, mode: payments.ledger.gatewayMode)
+        self.payments = payments
         heard.withLockedValue { [payments] in $0 = payments }
         topUps = TopUps(services, gateway: SandboxGateway(), payments: payments)
         donations = Donations(services, payments: payments)
         disputes = Disputes(services, payments: payments)
-        refunds = Refunds(services, payments: payments, organizers: TestPlatform.OneOrganizer())
-        workers = JobWorkers(services, JobHandlers(payments.handlers + refunds.handlers), .init(sleep: { _ in }))
+        refunds = Refunds(services, payments: payments, organizers: TestDomain.OneOrganizer())
+        let payouts = Payouts(services, organizers: TestDomain.OneOrganizer())
+        let handlers = JobHandlers(payments.handlers + refunds.handlers + payouts.handlers)
+        workers = JobWorkers(services, handlers, .init(sleep: { _ in }))
     }
 
-    /// Advances the clock a second at a time, and runs due jobs.
-    func pass(_ seconds: Int) async throws {
-        for _ in 0..<seconds {
-            model.advance(by: .seconds(1))
-            try await workers.drain()
-        }
+    func runJobsEachSecond(for seconds: Int) async throws {
+        try await runJobs(after: .seconds(seconds), steps: seconds)
     }
 
     /// Delivers the callbacks that are due, each as often as the gateway sends it.
@@ -104,16 +116,16 @@ struct CardPlatform: Sendable {
         _ allocations: [(EventID, Int64)],
         from source: String = "tok_ok",
         returnURL: String? = nil,
-        by user: UserID = TestPlatform.donor,
+        by user: UserID = TestDomain.donor,
         key: String
     ) async throws -> IdempotentResult {
         let gift = Gift(
             donor: user,
             allocations: allocations.map { Gift.Allocation(event: $0.0, amount: $0.1) },
-            currency: TestPlatform.usd,
+            currency: TestDomain.usd,
             message: "Good luck"
         )
-        let key = TestPlatform.key(key, user, route: "POST /v1/donations")
+        let key = TestDomain.key(key, user, route: "POST /v1/donations")
         return try await donations.give(gift, from: source, returnURL: returnURL, once: key) { donation in
             let ids = [donation.id.rawValue] + donation.legs.map(\.transfer.rawValue)
             return RecordedResponse(
@@ -125,8 +137,8 @@ struct CardPlatform: Sendable {
 
     @discardableResult
     func take(_ amount: Int64, from source: String = "tok_ok", key: String) async throws -> IdempotentResult {
-        let key = TestPlatform.key(key, route: "POST /v1/wallet/top-ups")
-        return try await topUps.take(Money(amount, TestPlatform.usd), from: source, once: key) { topUp in
+        let key = TestDomain.key(key, route: "POST /v1/wallet/top-ups")
+        return try await topUps.take(Money(amount, TestDomain.usd), from: source, once: key) { topUp in
             RecordedResponse(
                 status: topUp.status == .succeeded ? 201 : 202,
                 content: Array(topUp.id.description.utf8)
@@ -138,7 +150,7 @@ struct CardPlatform: Sendable {
     func refund(
         _ donation: UInt64,
         _ parts: [(EventID, Int64)]? = nil,
-        by user: UserID = TestPlatform.organizer,
+        by user: UserID = TestDomain.organizer,
         key: String
     ) async throws -> IdempotentResult {
         try await refunds.refund(
@@ -147,7 +159,7 @@ struct CardPlatform: Sendable {
             reason: "Rained off",
             by: user,
             isPrivileged: false,
-            once: TestPlatform.key(key, user, route: "POST refunds")
+            once: TestDomain.key(key, user, route: "POST refunds")
         ) { refund in
             RecordedResponse(
                 status: refund.status == .succeeded ? 201 : 202,
@@ -156,7 +168,7 @@ struct CardPlatform: Sendable {
         }
     }
 
-    func status(of donation: UInt64, by user: UserID = TestPlatform.donor) async throws -> Donation.Status {
+    func status(of donation: UInt64, by user: UserID = TestDomain.donor) async throws -> Donation.Status {
         try await donations.donation(DonationID(donation), for: user, isPrivileged: false).record.status
     }
 
@@ -168,7 +180,7 @@ struct CardPlatform: Sendable {
         let snapshot = try await services.database.snapshot()
         var clearing: Int64 = 0
         for home in try await snapshot.homesInUse() {
-            clearing += try await snapshot.balance(of: .platform(.gatewayClearing, home), TestPlatform.usd)
+            clearing += try await snapshot.balance(of: .platform(.gatewayClearing, home), TestDomain.usd)
         }
         let now = Int64(model.estimatedNow.milliseconds)
         let balance = world.with { $0.balance(at: now) }.reduce(0) { $0 + $1.amount }

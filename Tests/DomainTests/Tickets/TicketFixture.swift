@@ -16,7 +16,7 @@ import Testing
 @testable import DomainTickets
 
 /// The ticket services and job workers on a model store, with shortcuts for common requests.
-struct TicketPlatform: Sendable {
+struct TicketFixture: BooksFixture {
     let model: ModelBackend
     let services: Services
     let tickets: Tickets
@@ -24,9 +24,9 @@ struct TicketPlatform: Sendable {
     let wallets: Wallets
     let notifications: Notifications
     let workers: JobWorkers
-    let outside = TestTransport()
-    let sandbox = SandboxWorld()
-    let behaviors = CardPlatform.BehaviorQueue()
+    let outside: TestTransport
+    let world = SandboxWorld()
+    let behaviors = CardFixture.BehaviorQueue()
     let payments: Payments
     let refunds: Refunds
     let disputes: Disputes
@@ -37,19 +37,17 @@ struct TicketPlatform: Sendable {
     static let buyer = UserID(7)
 
     init(_ model: ModelBackend = ModelBackend(), _ settings: TicketSettings = TicketSettings()) {
+        let base = TestDomain(model, settings: NotificationSettings(hasMail: true, linkKeys: [TestDomain.linkKey]))
         self.model = model
-        let services = Services(database: Database(model), ids: CountingIDs())
-        self.services = services
-        let notices = NotificationSettings(hasMail: true, linkKeys: [TestJobs.linkKey])
+        services = base.services
+        wallets = base.wallets
+        topUps = base.topUps
+        notifications = base.notifications
+        outside = base.outside
         let organizers = Organizations(services)
-        let gateway = SandboxClient(
-            sandbox,
-            now: { Int64(model.estimatedNow.milliseconds) },
-            behavior: { [behaviors] in behaviors.take() }
-        )
         payments = Payments(
             services,
-            gateway: gateway,
+            gateway: behaviors.client(of: world, model),
             purposes: [TopUpPurpose(services), ReservationPurpose(services)]
         )
         refunds = Refunds(services, payments: payments, organizers: organizers)
@@ -62,23 +60,14 @@ struct TicketPlatform: Sendable {
             secrets: SeededSecrets(),
             payments: payments,
             refunds: refunds,
-            notifications: notices
+            notifications: base.settings
         )
-        notifications = Notifications(
-            services,
-            notices,
-            organizers: organizers,
-            secrets: SeededSecrets(),
-            outside: outside,
-            bodies: TestBodies()
-        )
+        let payouts = Payouts(services, organizers: organizers)
         let handlers = JobHandlers(
-            notifications.handlers + payments.handlers + refunds.handlers + tickets.handlers
+            notifications.handlers + payments.handlers + refunds.handlers + payouts.handlers + tickets.handlers
         )
         workers = JobWorkers(services, handlers, .init(sleep: { _ in }))
         events = Events(services, organizers: organizers)
-        wallets = Wallets(services)
-        topUps = TopUps(services, gateway: SandboxGateway())
     }
 
     // MARK: Organizers
@@ -89,7 +78,7 @@ struct TicketPlatform: Sendable {
         let draft = Events.Draft(
             owner: Self.organizer,
             organization: organization,
-            currency: TestPlatform.usd,
+            currency: TestDomain.usd,
             details: details
         )
         let made = try await events.make(draft, once: nil) { event in
@@ -146,8 +135,8 @@ struct TicketPlatform: Sendable {
     // MARK: Buyers
 
     func fund(_ user: UserID = buyer, _ amount: Int64 = 100_000, key: String = "fund") async throws {
-        let key = TestPlatform.key(key, user, route: "POST /v1/wallet/top-ups")
-        _ = try await topUps.take(Money(amount, TestPlatform.usd), from: "tok_ok", once: key) { _ in
+        let key = TestDomain.key(key, user, route: "POST /v1/wallet/top-ups")
+        _ = try await topUps.take(Money(amount, TestDomain.usd), from: "tok_ok", once: key) { _ in
             RecordedResponse(status: 201, content: [])
         }
         funded.withLockedValue { $0[key] = amount }
@@ -168,13 +157,13 @@ struct TicketPlatform: Sendable {
     ) async throws -> IdempotentResult {
         var draft = ReservationDraft(event: event, items: items.map { .init(type: $0.0, quantity: $0.1) })
         change(&draft)
-        let key = TestPlatform.key(key, user, route: "POST /v1/reservations")
+        let key = TestDomain.key(key, user, route: "POST /v1/reservations")
         return try await tickets.reservations.reserve(draft, once: key) { Self.answer($0, 201) }
     }
 
     func pay(_ reserved: IdempotentResult, by user: UserID = buyer, key: String) async throws -> IdempotentResult {
         let id = ReservationID(try require(reserved.ids.first))
-        let key = TestPlatform.key(key, user, route: "POST /v1/reservations/\(id)/payment")
+        let key = TestDomain.key(key, user, route: "POST /v1/reservations/\(id)/payment")
         return try await tickets.reservations.pay(id, fromWallet: true, once: key) { Self.answer($0, 200) }
     }
 
@@ -185,7 +174,7 @@ struct TicketPlatform: Sendable {
         key: String
     ) async throws -> IdempotentResult {
         let id = ReservationID(try require(reserved.ids.first))
-        let key = TestPlatform.key(key, user, route: "POST /v1/reservations/\(id)/payment")
+        let key = TestDomain.key(key, user, route: "POST /v1/reservations/\(id)/payment")
         let page = "https://example.org"
         return try await tickets.reservations.pay(id, fromCard: card, returnURL: page, once: key) {
             Self.answer($0, $0.status == .paid ? 200 : 202)
@@ -226,21 +215,14 @@ struct TicketPlatform: Sendable {
         return try await tickets.doors.scan(scan, by: user)
     }
 
-    /// Runs due jobs before and after advancing the clock.
-    func pass(_ duration: Duration) async throws {
-        try await workers.drain()
-        model.advance(by: duration)
-        try await workers.drain()
-    }
-
     /// Advances a second at a time, and delivers each gateway callback twice.
-    func pass(seconds: Int) async throws {
+    func runJobsAndCallbacks(for seconds: Int) async throws {
         for _ in 0..<seconds {
-            try await pass(.seconds(1))
+            try await runJobsNowAndAfter(.seconds(1))
             let now = Int64(model.estimatedNow.milliseconds)
-            for event in sandbox.with({ $0.dueEvents(at: now) }) {
+            for event in world.with({ $0.dueEvents(at: now) }) {
                 for _ in 0..<2 { try await handleCallback(event) }
-                _ = sandbox.with { $0.perform(.delivered(event: event.id), at: now) }
+                _ = world.with { $0.perform(.delivered(event: event.id), at: now) }
             }
         }
     }
@@ -269,7 +251,7 @@ struct TicketPlatform: Sendable {
     /// The gateway's balance in minor units, net of fees.
     func charged() -> Int64 {
         let now = Int64(model.estimatedNow.milliseconds)
-        return sandbox.with { $0.balance(at: now) }.reduce(0) { $0 + $1.amount }
+        return world.with { $0.balance(at: now) }.reduce(0) { $0 + $1.amount }
     }
 }
 

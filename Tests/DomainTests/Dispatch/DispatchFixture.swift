@@ -9,65 +9,36 @@ import Testing
 @testable import DomainDispatch
 
 /// All domain services on a model store. Mia manages the organization, which is her personal one, and Rita requests.
-struct DispatchWorld: Sendable {
+struct DispatchFixture: DomainFixture {
     let model: ModelBackend
     let registry: ServiceRegistry
     let mia: UserID
     let rita: UserID
-    private let workers: JobWorkers
+    let workers: JobWorkers
 
     /// Runs a script, and then verifies the store.
-    static func run(_ script: (DispatchWorld) async throws -> Void) async throws {
-        let world = try await DispatchWorld()
+    static func run(_ script: (DispatchFixture) async throws -> Void) async throws {
+        let world = try await DispatchFixture()
         try await script(world)
-        try await expectEqual(world.breaches(), [])
+        try await world.verify()
     }
 
-    init(seed: UInt64 = 1) async throws {
-        model = ModelBackend(seed: seed)
+    init() async throws {
+        model = ModelBackend()
         let services = Services(database: Database(model), ids: CountingIDs())
-        let outside = SimulatedOutbound(seed: seed)
-        registry = ServiceRegistry(
-            services,
-            organizers: Organizations(services),
-            secrets: outside,
-            outside: outside,
-            bodies: TestBodies(),
-            signer: PlainSigner(),
-            notifications: NotificationSettings(),
-            payments: PaymentSettings(gateway: nil, builtInGateway: SandboxGateway(), limits: MoneyNode.limits),
-            tickets: TicketSettings()
-        )
+        registry = ServiceRegistry(testing: services)
         workers = JobWorkers(services, JobHandlers(registry.jobHandlers), .init(sleep: { _ in }))
-        mia = try await Self.signUp("mia", registry)
-        rita = try await Self.signUp("rita", registry)
+        mia = try await registry.signUp("mia")
+        rita = try await registry.signUp("rita")
     }
 
-    var database: Database { registry.services.database }
-    var services: DispatchServices { registry[DispatchServices.self] }
+    var services: Services { registry.services }
+    var dispatchServices: DispatchServices { registry[DispatchServices.self] }
     var associates: Associates { registry[Associates.self] }
     var requests: DispatchRequests { registry[DispatchRequests.self] }
     var offers: DispatchOffers { registry[DispatchOffers.self] }
     var organization: OrganizationID { .personal(mia) }
     var now: Instant { registry.services.now }
-
-    func breaches() async throws -> [String] { try await Verification(database).run().breaches.map(\.detail) }
-
-    /// Advances the clock, and runs the jobs that are due. Positions expire after 120 seconds.
-    func pass(seconds: Int = 0) async throws {
-        model.advance(by: .seconds(seconds))
-        try await workers.drain()
-    }
-
-    /// Returns the code with which an operation is refused, or nil if it succeeds.
-    func refusal<Value>(_ operation: () async throws -> Value) async throws -> String? {
-        do {
-            _ = try await operation()
-            return nil
-        } catch let error as DomainError {
-            return error.code
-        }
-    }
 
     /// Runs an operation without an idempotency key, and returns the value that it would respond with.
     func result<Value>(
@@ -83,14 +54,7 @@ struct DispatchWorld: Sendable {
 
     // MARK: People and places
 
-    func user(_ name: String) async throws -> UserID { try await Self.signUp(name, registry) }
-
-    private static func signUp(_ name: String, _ registry: ServiceRegistry) async throws -> UserID {
-        let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
-        let username = try require(Username(name))
-        let request = Accounts.SignUp(username: username, passwordHash: "none", profile: profile, roles: .donor)
-        return try await Accounts(registry.services, secrets: SeededSecrets()).signUp(request).record.id
-    }
+    func user(_ name: String) async throws -> UserID { try await registry.signUp(name) }
 
     /// Returns the point that is so far north of the place of requests.
     static func point(_ meters: Int = 0) throws -> GeoPoint {
@@ -127,7 +91,7 @@ struct DispatchWorld: Sendable {
         var details = DispatchService.Details(name: "Cheer", zones: [zone], terms: terms)
         change(&details)
         let made: DispatchService = try await result {
-            try await services.create(details, in: organization, by: mia, once: nil, answer: $0)
+            try await dispatchServices.create(details, in: organization, by: mia, once: nil, answer: $0)
         }
         return made.id
     }

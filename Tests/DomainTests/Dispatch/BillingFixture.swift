@@ -29,19 +29,19 @@ struct InterruptibleIDs: IdentifierSource {
 }
 
 /// All domain services with the sandbox as their gateway, one organization and its requester Rita.
-struct BillingWorld: Sendable {
+struct BillingFixture: DomainFixture {
     let maker: OrderMaker
     let rita: UserID
     let sandbox = SandboxWorld()
-    let behaviors = CardPlatform.BehaviorQueue()
+    let behaviors = CardFixture.BehaviorQueue()
     let ids = InterruptibleIDs()
-    private let workers: JobWorkers
+    let workers: JobWorkers
 
     /// Runs a script, and then verifies the store and reconciles it with the gateway.
-    static func run(start: UInt64 = 1_780_000_000_000, _ script: (BillingWorld) async throws -> Void) async throws {
-        let world = try await BillingWorld(start: start)
+    static func run(start: UInt64 = 1_780_000_000_000, _ script: (BillingFixture) async throws -> Void) async throws {
+        let world = try await BillingFixture(start: start)
         try await script(world)
-        try await expectEqual(world.breaches(), [])
+        try await world.verify()
         for currency in try await LedgerBooks(world.services).balances().balances.map(\.money.currency) {
             let clearing = try await world.balance(.gatewayClearing, currency)
             expectEqual(-clearing, world.sandbox.balance(currency, at: world.now))
@@ -51,26 +51,10 @@ struct BillingWorld: Sendable {
     init(start: UInt64) async throws {
         let model = ModelBackend(startMilliseconds: start)
         let services = Services(database: Database(model), ids: ids)
-        let outside = SimulatedOutbound(seed: 1)
-        let gateway = SandboxClient(
-            sandbox,
-            now: { Int64(model.estimatedNow.milliseconds) },
-            behavior: { [behaviors] in behaviors.take() }
-        )
-        let registry = ServiceRegistry(
-            services,
-            organizers: Organizations(services),
-            secrets: outside,
-            outside: outside,
-            bodies: TestBodies(),
-            signer: PlainSigner(),
-            notifications: NotificationSettings(),
-            payments: PaymentSettings(gateway: gateway, builtInGateway: SandboxGateway()),
-            tickets: TicketSettings()
-        )
+        let registry = ServiceRegistry(testing: services, gateway: behaviors.client(of: sandbox, model), limits: .usual)
         workers = JobWorkers(services, JobHandlers(registry.jobHandlers), .init(sleep: { _ in }))
-        maker = try await OrderMaker(registry, model, manager: OrderMaker.signUp("mia", registry))
-        rita = try await OrderMaker.signUp("rita", registry)
+        maker = try await OrderMaker(registry, model, manager: registry.signUp("mia"))
+        rita = try await registry.signUp("rita")
     }
 
     var registry: ServiceRegistry { maker.registry }
@@ -83,29 +67,12 @@ struct BillingWorld: Sendable {
 
     static func card(_ card: SandboxCard) -> OrderPaymentSource { .card(.token(card.rawValue, returnURL: nil)) }
 
-    func breaches() async throws -> [String] { try await Verification(services.database).run().breaches.map(\.detail) }
-
-    func pass(seconds: Int = 0) async throws {
-        maker.model.advance(by: .seconds(seconds))
-        try await workers.drain()
-    }
-
-    /// Returns the code with which an operation is refused, or nil if it succeeds.
-    func refusal<Value>(_ operation: () async throws -> Value) async throws -> String? {
-        do {
-            _ = try await operation()
-            return nil
-        } catch let error as DomainError {
-            return error.code
-        }
-    }
-
     /// Returns an unpaid order of 15.00 USD plus 1.50 tax, with a commission of 2.25.
     func unpaid(promo: String? = nil) async throws -> Order {
         try await maker.finished(maker.service(), for: rita, promo: promo)
     }
 
-    func topUp(_ amount: Int64, _ currency: Currency = TestPlatform.usd, of user: UserID? = nil) async throws {
+    func topUp(_ amount: Int64, _ currency: Currency = TestDomain.usd, of user: UserID? = nil) async throws {
         let key = maker.key(user ?? rita)
         let result = try await maker.registry[TopUps.self].take(
             Money(amount, currency),
@@ -123,7 +90,7 @@ struct BillingWorld: Sendable {
         _ reduction: PromoTerms.Reduction,
         max: Int64,
         budget: Int64,
-        in currency: Currency = TestPlatform.usd
+        in currency: Currency = TestDomain.usd
     ) async throws -> DispatchPromo {
         let draft = DispatchPromoDraft(code: code, currency: currency, reduction, maxDiscount: max, budget: budget)
         return try await maker.result {
@@ -159,14 +126,14 @@ struct BillingWorld: Sendable {
     // MARK: Balances
 
     func earnings() async throws -> Int64 {
-        try await services.database.snapshot().associateBalance(of: maker.associate, in: TestPlatform.usd)
+        try await services.database.snapshot().associateBalance(of: maker.associate, in: TestDomain.usd)
     }
 
     func wallet() async throws -> Int64 {
-        try await services.database.snapshot().balance(of: .wallet(rita), TestPlatform.usd)
+        try await services.database.snapshot().balance(of: .wallet(rita), TestDomain.usd)
     }
 
-    func balance(_ account: LedgerAccount.Platform, _ currency: Currency = TestPlatform.usd) async throws -> Int64 {
+    func balance(_ account: LedgerAccount.Platform, _ currency: Currency = TestDomain.usd) async throws -> Int64 {
         let all = try await LedgerBooks(services).balances().balances
         return all.first { $0.account == account && $0.money.currency == currency }?.money.amount ?? 0
     }

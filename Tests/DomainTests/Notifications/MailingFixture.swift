@@ -10,7 +10,7 @@ import Testing
 @testable import DomainNotifications
 
 /// Nodes with running job workers and one mail server, in virtual time.
-struct MailingWorld: Sendable {
+struct MailingFixture: Sendable {
     enum Templates: NotificationProvider {
         static let invitation = Notice(253, "invitation", .meetings, [.english: .init("Come", "")]).exempt(.reserved)
         static let receipt = Notice(254, "receipt", .receipts, [.english: .init("Thanks", "")]).exempt(.reserved)
@@ -58,7 +58,7 @@ struct MailingWorld: Sendable {
     let server: Server
     let services: Services
     private(set) var nodes: [(notifications: Notifications, workers: JobWorkers)] = []
-    private var settings = NotificationSettings(hasMail: true, linkKeys: [TestJobs.linkKey])
+    private var settings = NotificationSettings(hasMail: true, linkKeys: [TestDomain.linkKey])
 
     init(nodes count: Int = 1, perMinute: Int = 0) {
         server = Server(time)

@@ -12,38 +12,27 @@ import Testing
 
 /// The meetings service on a model store whose clock starts at midnight UTC on Monday, 1 March 2027. Facts are collected
 /// instead of being turned into notifications.
-struct MeetingWorld: Sendable {
+struct MeetingFixture: DomainFixture {
     let model: ModelBackend
     let registry: ServiceRegistry
     let meetings: Meetings
     let ada: UserID
     let berta: UserID
     let carl: UserID
-    private let workers: JobWorkers
+    let workers: JobWorkers
     private let collected = NIOLockedValueBox<[MeetingFact]>([])
 
     /// Runs a script, and then verifies the store.
-    static func run(_ script: (MeetingWorld) async throws -> Void) async throws {
-        let world = try await MeetingWorld()
+    static func run(_ script: (MeetingFixture) async throws -> Void) async throws {
+        let world = try await MeetingFixture()
         try await script(world)
-        try await expectEqual(world.breaches(), [])
+        try await world.verify()
     }
 
     init() async throws {
         model = ModelBackend(startMilliseconds: Self.instant("2027-03-01T00:00").milliseconds)
         let services = Services(database: Database(model), ids: CountingIDs())
-        let outside = SimulatedOutbound(seed: 1)
-        registry = ServiceRegistry(
-            services,
-            organizers: Organizations(services),
-            secrets: outside,
-            outside: outside,
-            bodies: TestBodies(),
-            signer: PlainSigner(),
-            notifications: NotificationSettings(),
-            payments: PaymentSettings(gateway: nil, builtInGateway: SandboxGateway(), limits: MoneyNode.limits),
-            tickets: TicketSettings()
-        )
+        registry = ServiceRegistry(testing: services)
         meetings = registry[Meetings.self]
         let collector = JobHandler.commit(MeetingFact.self) { [collected] fact, _ in
             collected.withLockedValue { $0.append(fact) }
@@ -57,19 +46,12 @@ struct MeetingWorld: Sendable {
             ]),
             .init(sleep: { _ in })
         )
-        var users: [UserID] = []
-        for name in ["ada", "berta", "carl"] {
-            let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
-            let username = try require(Username(name))
-            let request = Accounts.SignUp(username: username, passwordHash: "none", profile: profile, roles: .donor)
-            _ = try await Accounts(services, secrets: outside).signUp(request)
-            let entry = try await services.database.snapshot().record(UsernameEntry.self, at: .username(username))
-            users.append(try require(entry).record.user)
-        }
-        ada = users[0]
-        berta = users[1]
-        carl = users[2]
+        ada = try await registry.signUp("ada")
+        berta = try await registry.signUp("berta")
+        carl = try await registry.signUp("carl")
     }
+
+    var services: Services { registry.services }
 
     static func local(_ text: String) -> LocalDateTime { LocalDateTime(text) ?? LocalDateTime(minutesSince1970: 0) }
 
@@ -77,31 +59,16 @@ struct MeetingWorld: Sendable {
 
     static func respond(_: MeetingView) -> RecordedResponse { RecordedResponse(status: 200, content: []) }
 
-    /// Returns the code with which a request is refused, or nil if it succeeds.
-    func refusal<Value>(_ request: () async throws -> Value) async throws -> String? {
-        do {
-            _ = try await request()
-            return nil
-        } catch let error as DomainError {
-            return error.code
-        }
-    }
-
-    func breaches() async throws -> [String] {
-        try await Verification(registry.services.database).run().breaches.map(\.detail)
-    }
-
     // MARK: Time
 
     /// Advances the clock to a time in UTC, and runs the jobs that are due.
     func advance(to time: String) async throws {
-        model.advance(by: Self.instant(time).duration(since: model.estimatedNow.instant))
-        try await workers.drain()
+        try await runJobs(after: Self.instant(time).duration(since: model.estimatedNow.instant))
     }
 
     /// Returns the facts that were written since the last call.
     func facts() async throws -> [MeetingFact.Change] {
-        try await workers.drain()
+        try await runJobs()
         return collected.withLockedValue { facts in
             defer { facts = [] }
             return facts.sorted { $0.number < $1.number }.map(\.change)

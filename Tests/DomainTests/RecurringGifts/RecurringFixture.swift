@@ -9,8 +9,8 @@ import ModelStore
 @testable import DomainRecurringGifts
 
 /// The money services with recurring gifts, and shortcuts for common requests.
-struct RecurringPlatform: Sendable {
-    let cards: CardPlatform
+struct RecurringFixture: DomainFixture {
+    let cards: CardFixture
     let gifts: RecurringGifts
     let notifications: Notifications
     let workers: JobWorkers
@@ -19,20 +19,21 @@ struct RecurringPlatform: Sendable {
     /// The requests for earlier charges, which precede a renewal's intent.
     static let lookups: [SandboxClient.Behavior] = [.healthy, .healthy]
 
-    var money: TestPlatform { cards.money }
+    var money: TestDomain { cards.money }
     var model: ModelBackend { cards.model }
+    var services: Services { cards.services }
 
     /// - Parameters:
     ///   - start: The initial cluster time.
     ///   - cluster: The cluster name for the effects setting; nil to ignore the setting.
     init(start: Instant? = nil, cluster: String? = nil) {
         let model = start.map { ModelBackend(startMilliseconds: $0.milliseconds) } ?? ModelBackend()
-        self.init(CardPlatform(TestPlatform(model)), cluster: cluster)
+        self.init(CardFixture(TestDomain(model)), cluster: cluster)
     }
 
     /// - Parameter sleep: Throws if the node has crashed.
     init(
-        _ cards: CardPlatform,
+        _ cards: CardFixture,
         cluster: String? = nil,
         sleep: @escaping @Sendable (Duration) async throws -> Void = { _ in }
     ) {
@@ -42,7 +43,7 @@ struct RecurringPlatform: Sendable {
         notifications = Notifications(
             cards.services,
             settings,
-            organizers: TestPlatform.OneOrganizer(),
+            organizers: TestDomain.OneOrganizer(),
             secrets: SeededSecrets(),
             outside: AcceptingTransport(),
             bodies: TestBodies()
@@ -58,18 +59,10 @@ struct RecurringPlatform: Sendable {
 
     /// Notifications need a user record.
     func createDonor() async throws {
-        try await MoneyNode(model, cards.services.ids).createUser(TestPlatform.donor)
+        try await MoneyNode(model, cards.services.ids).createUser(TestDomain.donor)
     }
 
-    /// Advances the clock in steps, and runs due jobs after each.
-    func pass(_ seconds: Int, steps: Int = 1) async throws {
-        for _ in 0..<steps {
-            model.advance(by: .seconds(seconds / steps))
-            try await workers.drain()
-        }
-    }
-
-    func passDays(_ days: Int) async throws { try await pass(days * Self.day, steps: days) }
+    func runJobsEachDay(for days: Int) async throws { try await runJobs(after: .days(days), steps: days) }
 
     /// - Parameter card: Nil for the wallet.
     @discardableResult
@@ -81,12 +74,12 @@ struct RecurringPlatform: Sendable {
         key: String = "r"
     ) async throws -> IdempotentResult {
         let gift = Gift(
-            donor: TestPlatform.donor,
+            donor: TestDomain.donor,
             allocations: allocations.map { Gift.Allocation(event: $0.0, amount: $0.1) },
-            currency: TestPlatform.usd
+            currency: TestDomain.usd
         )
         let source = card.map { RecurringGiftDraft.Card(source: $0, returnURL: returnURL) }
-        let key = TestPlatform.key(key, route: "POST /v1/recurring-gifts")
+        let key = TestDomain.key(key, route: "POST /v1/recurring-gifts")
         return try await gifts.make(RecurringGiftDraft(gift, interval, from: source), once: key) { gift in
             RecordedResponse(
                 status: gift.status == .processing ? 202 : 201,
@@ -96,27 +89,27 @@ struct RecurringPlatform: Sendable {
     }
 
     func gift(_ made: IdempotentResult) async throws -> RecurringGift {
-        try await gifts.gift(RecurringGiftID(made.ids[0]), for: TestPlatform.donor).record
+        try await gifts.gift(RecurringGiftID(made.ids[0]), for: TestDomain.donor).record
     }
 
     @discardableResult
     func change(_ made: IdempotentResult, _ change: RecurringGifts.Change) async throws -> RecurringGift {
         let id = RecurringGiftID(made.ids[0])
-        let version = try await gifts.gift(id, for: TestPlatform.donor).version
-        return try await gifts.change(id, change, seen: version, by: TestPlatform.donor).record
+        let version = try await gifts.gift(id, for: TestDomain.donor).version
+        return try await gifts.change(id, change, seen: version, by: TestDomain.donor).record
     }
 
     /// The statuses of the donor's donations, oldest first.
     func outcomes() async throws -> [Donation.Status] {
         let history = try await MoneyNode.everything {
-            try await cards.donations.history(of: TestPlatform.donor, $0)
+            try await cards.donations.history(of: TestDomain.donor, $0)
         }
         return history.reversed().map(\.record.status)
     }
 
     /// The kinds of the donor's notifications, oldest first, without receipts.
     func notices() async throws -> [String] {
-        let all = try await MoneyNode.everything { try await notifications.inbox.list(of: TestPlatform.donor, $0) }
+        let all = try await MoneyNode.everything { try await notifications.inbox.list(of: TestDomain.donor, $0) }
         return all.reversed().map(\.kind).filter { $0 != "donation-receipt" }
     }
 

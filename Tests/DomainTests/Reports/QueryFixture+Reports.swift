@@ -9,7 +9,7 @@ import Testing
 @testable import DomainReports
 
 /// Shortcuts for reports and schedules.
-extension QueryWorld {
+extension QueryFixture {
     static let gifts = "select amount, currency, donor, message from gifts"
 
     var reports: Reports { node.registry[Reports.self] }
@@ -30,13 +30,16 @@ extension QueryWorld {
         return events
     }
 
-    /// Lets time pass, and runs the due jobs of reports after each step.
-    func pass(_ duration: Duration = .seconds(1), steps: Int = 1, on other: PaymentNode? = nil) async throws {
+    /// Advances the clock by `duration` a number of times, and runs only the due jobs of reports after each.
+    func runReportJobs(
+        after duration: Duration = .seconds(1),
+        times: Int = 1,
+        on other: PaymentNode? = nil
+    ) async throws {
         let registry = (other ?? node).registry
         let handlers = JobHandlers(registry.jobHandlers.filter { $0.kind.name.hasPrefix("report") })
-        for _ in 0..<steps {
-            model.advance(by: duration)
-            try await JobWorkers(registry.services, handlers, .init(sleep: { _ in })).drain()
+        for _ in 0..<times {
+            try await runJobs(after: duration, with: JobWorkers(registry.services, handlers, .init(sleep: { _ in })))
         }
     }
 
@@ -86,5 +89,6 @@ extension QueryWorld {
         return all.filter { $0.record.notice == notice.rawValue }.map { ReportID($0.record.subject.id) }.sorted()
     }
 
+    /// Verifies the store, and returns the rule of each breach.
     func breaches() async throws -> [String] { try await Verification(node.database).run().breaches.map(\.rule) }
 }

@@ -10,9 +10,11 @@ import Testing
 @testable import DomainSupport
 
 /// Support cases on a model store that counts the rows read, with the requester Jo and the agent Gil.
-struct SupportWorld: Sendable {
+struct SupportFixture: DomainFixture {
     let model: ModelBackend
     let registry: ServiceRegistry
+    /// Run the jobs that index, and drop notifications.
+    let workers: JobWorkers
     let jo: Actor
     let gil: Actor
     private let backend: CountingBackend
@@ -20,40 +22,25 @@ struct SupportWorld: Sendable {
     static let response = RecordedResponse(status: 200, content: [])
 
     var cases: SupportCases { registry[SupportCases.self] }
-    var database: Database { registry.services.database }
+    var services: Services { registry.services }
 
     init(isIndexed: Bool = true) async throws {
-        let fixture = Fixture()
-        model = fixture.backend
+        let fixture = TestDomain()
+        model = fixture.model
         backend = CountingBackend(model: model)
         let services = Services(database: Database(backend), ids: fixture.services.ids)
-        let outside = SimulatedOutbound(seed: 1)
-        registry = ServiceRegistry(
-            services,
-            organizers: Organizations(services),
-            secrets: outside,
-            outside: outside,
-            bodies: TestBodies(),
-            signer: PlainSigner(),
-            notifications: NotificationSettings(),
-            payments: PaymentSettings(gateway: nil, builtInGateway: SandboxGateway(), limits: MoneyNode.limits),
-            tickets: TicketSettings()
-        )
+        registry = ServiceRegistry(testing: services)
+        let dropped = JobHandler.commit(SupportFact.self) { _, _ in { _ in } }
+        let indexing = [
+            SupportMergeIndexing.handler(services.database), SupportRenameIndexing.handler(services.database),
+        ]
+        workers = JobWorkers(services, JobHandlers(indexing + [dropped]), .init(sleep: { _ in }))
         jo = try await fixture.user("joanna").actor
         gil = try await fixture.user("gil", roles: [.donor, .agent]).actor
         if isIndexed { try await backfill() }
     }
 
     func backfill() async throws { try await Backfills(database, capabilities: [SupportCapability.self]).complete() }
-
-    /// Runs the jobs that index, and drops notifications.
-    func runJobs() async throws {
-        let dropped = JobHandler.commit(SupportFact.self) { _, _ in { _ in } }
-        let handlers = [SupportMergeIndexing.handler(database), SupportRenameIndexing.handler(database), dropped]
-        try await JobWorkers(registry.services, JobHandlers(handlers), .init(sleep: { _ in })).drain()
-    }
-
-    func breaches() async throws -> [String] { try await Verification(database).run().breaches.map(\.detail) }
 
     @discardableResult
     func open(_ subject: String, _ text: String = "Hi", by requester: SupportParty? = nil) async throws -> SupportCase {

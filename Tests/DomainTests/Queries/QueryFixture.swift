@@ -8,7 +8,7 @@ import TestAssertions
 import Testing
 
 /// A node with all services on a model store, and shortcuts that fill the tables.
-struct QueryWorld: Sendable {
+struct QueryFixture: DomainFixture {
     let model: ModelBackend
     let node: PaymentNode
     let sandbox: SandboxWorld
@@ -19,7 +19,7 @@ struct QueryWorld: Sendable {
     let donors: [UserID]
     private let keys = NIOLockedValueBox(0)
 
-    static let usd = TestPlatform.usd
+    static let usd = TestDomain.usd
     static let yen = Currency("JPY") ?? usd
 
     /// The clock starts at 2027-03-27 12:00 UTC, a Saturday. Berlin changes to summer time that night.
@@ -46,6 +46,9 @@ struct QueryWorld: Sendable {
         stranger = users[1]
         donors = Array(users[2...])
     }
+
+    var services: Services { node.registry.services }
+    var workers: JobWorkers { node.workers }
 
     // MARK: Querying
 
@@ -88,7 +91,7 @@ struct QueryWorld: Sendable {
             number += 1
             return number
         }
-        let result = try await request(TestPlatform.key("k\(number)", user)) {
+        let result = try await request(TestDomain.key("k\(number)", user)) {
             RecordedResponse(status: 201, content: Array(String($0).utf8))
         }
         return try require(result.ids.first, "\(result.conclusion)")

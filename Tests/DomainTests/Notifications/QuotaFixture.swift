@@ -10,7 +10,7 @@ import Testing
 @testable import DomainNotifications
 
 /// The mail service with a scratch capability, whose mails Sam causes. Only Rita's address is confirmed.
-struct QuotaWorld {
+struct QuotaFixture: DomainFixture {
     /// A capability that knows nothing of quotas but the cause of its mails.
     enum Raffles: NotificationProvider {
         static let tables: [any DeclaredTables] = []
@@ -29,36 +29,26 @@ struct QuotaWorld {
 
     enum Addressee: CaseIterable { case user, address }
 
-    let jobs: TestJobs
-    let notifications: Notifications
+    let jobs: TestDomain
     let sam: UserID
     let rita: UserID
-    private let workers: JobWorkers
 
     init(mailsPerDay: Int = 2) async throws {
-        var settings = NotificationSettings(hasMail: true, linkKeys: [TestJobs.linkKey])
+        var settings = NotificationSettings(hasMail: true, linkKeys: [TestDomain.linkKey])
         settings.quotas.unconfirmed.mailsPerDay = mailsPerDay
-        let jobs = TestJobs(settings: settings)
-        self.jobs = jobs
-        notifications = Notifications(
-            jobs.services,
-            settings,
-            organizers: Organizations(jobs.services),
-            secrets: SimulatedOutbound(seed: 1),
-            outside: jobs.outside,
-            encoder: MessageEncoder(TestBodies()),
-            capabilities: [NotificationsCapability.self, Raffles.self]
-        )
-        workers = JobWorkers(jobs.services, JobHandlers(notifications.handlers), .init(sleep: { _ in }))
+        jobs = TestDomain(settings: settings, capabilities: [NotificationsCapability.self, Raffles.self])
         sam = try await jobs.user("sam").record.id
         rita = try await jobs.user("rita").record.id
         try await jobs.accounts.confirm(FoldedAddress("rita@example.org"), of: rita)
-        try await workers.drain()
+        try await runJobs()
     }
 
-    var database: Database { jobs.services.database }
+    var model: ModelBackend { jobs.model }
+    var services: Services { jobs.services }
+    var workers: JobWorkers { jobs.workers }
+    var notifications: Notifications { jobs.notifications }
 
-    /// Commits a mail as a job would, with the tracking `number`. Nothing is sent before ``run(after:)``.
+    /// Commits a mail as a job would, with the tracking `number`. Nothing is sent before the jobs run.
     func queue(
         _ number: UInt64,
         to addressee: Addressee,
@@ -102,13 +92,8 @@ struct QuotaWorld {
     @discardableResult
     func send(_ number: UInt64, to addressee: Addressee, _ cause: MailCause? = nil) async throws -> MailFate? {
         try await queue(number, to: addressee, cause)
-        try await run()
+        try await runJobs()
         return try await status(number)?.fate
-    }
-
-    func run(after duration: Duration = .zero) async throws {
-        jobs.model.advance(by: duration)
-        try await workers.drain()
     }
 
     func status(_ number: UInt64) async throws -> MailStatus? {
@@ -123,6 +108,4 @@ struct QuotaWorld {
     func failures() async throws -> Int64 {
         try await database.transact { try await $0.counter(Raffles.failures) }.value
     }
-
-    func verify() async throws { try await expectEqual(Verification(database).run().breaches, []) }
 }

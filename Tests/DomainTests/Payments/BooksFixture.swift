@@ -11,40 +11,22 @@ import Testing
 @testable import DomainPayments
 
 /// Actions of banks, the gateway's dashboard and administrators on paid donations and tickets.
-protocol BooksPlatform: Sendable {
-    var model: ModelBackend { get }
-    var services: Services { get }
+protocol BooksFixture: DomainFixture {
     var payments: Payments { get }
     var refunds: Refunds { get }
     var disputes: Disputes { get }
     var world: SandboxWorld { get }
-    var workers: JobWorkers { get }
 }
 
-extension CardPlatform: BooksPlatform {}
-
-extension TicketPlatform: BooksPlatform {
-    var world: SandboxWorld { sandbox }
-}
-
-extension BooksPlatform {
+extension BooksFixture {
     static var admin: UserID { UserID(1) }
 
     var payouts: Payouts { Payouts(services, organizers: refunds.organizers) }
     var debts: Debts { Debts(services) }
 
-    /// Runs the jobs that are due, including those of payouts.
-    func runJobs() async throws {
-        let ofPayouts = JobWorkers(services, JobHandlers(payouts.handlers), .init(sleep: { _ in }))
-        for _ in 0..<2 {
-            try await workers.drain()
-            try await ofPayouts.drain()
-        }
-    }
-
     /// The donor's newest payment.
     func lastPayment() async throws -> Payment {
-        try require(try await payments.history(of: TestPlatform.donor, PageRequest()).items.first).record
+        try require(try await payments.history(of: TestDomain.donor, PageRequest()).items.first).record
     }
 
     // MARK: At the gateway
@@ -90,8 +72,8 @@ extension BooksPlatform {
     // MARK: Balances
 
     /// The donor's balance; negative for a debt.
-    func wallet(_ currency: Currency = TestPlatform.usd) async throws -> Int64 {
-        let balance = try await Wallets(services).balances(of: TestPlatform.donor).first {
+    func wallet(_ currency: Currency = TestDomain.usd) async throws -> Int64 {
+        let balance = try await Wallets(services).balances(of: TestDomain.donor).first {
             $0.available.currency == currency
         }
         return balance.map { $0.available.amount - $0.debt } ?? 0
@@ -107,7 +89,7 @@ extension BooksPlatform {
         return [balance.gifts, balance.sales].reduce(0) { $0 + $1.available - $1.overdrawn }
     }
 
-    func balance(of account: LedgerAccount.Platform, _ currency: Currency = TestPlatform.usd) async throws -> Int64 {
+    func balance(of account: LedgerAccount.Platform, _ currency: Currency = TestDomain.usd) async throws -> Int64 {
         try await LedgerBooks(services).balances().balances.first {
             $0.account == account && $0.money.currency == currency
         }?
@@ -127,12 +109,12 @@ extension BooksPlatform {
     ) async throws -> IdempotentResult {
         let order = DebtSettlement.Order(
             kind,
-            currency: TestPlatform.usd,
+            currency: TestDomain.usd,
             amount: amount,
             reason: "Gone",
             by: Self.admin
         )
-        return try await debts.settle(debtor, order, once: TestPlatform.key(key, Self.admin)) {
+        return try await debts.settle(debtor, order, once: TestDomain.key(key, Self.admin)) {
             RecordedResponse(status: 201, content: Array(String($0.money.amount).utf8))
         }
     }
@@ -145,8 +127,8 @@ extension BooksPlatform {
         _ fund: Fund = .gifts,
         key: String
     ) async throws -> IdempotentResult {
-        let order = PayoutOrder(from: fund, of: event, amount, to: "DE02 1203", by: TestPlatform.organizer)
-        return try await payouts.request(order, once: TestPlatform.key(key, TestPlatform.organizer)) {
+        let order = PayoutOrder(from: fund, of: event, amount, to: "DE02 1203", by: TestDomain.organizer)
+        return try await payouts.request(order, once: TestDomain.key(key, TestDomain.organizer)) {
             RecordedResponse(status: 201, content: Array($0.id.description.utf8))
         }
     }
