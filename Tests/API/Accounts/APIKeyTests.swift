@@ -244,7 +244,7 @@ import Testing
     @Test func anAdminsKeyHasOnlyTheirRoleInTheOrganization() async throws {
         try await CharityWorld.run { world in
             let carl = try await world.add("carl", as: "manager")
-            try await world.setRole("admin", of: carl)
+            try await world.client.setRoles("admin", of: carl.id)
             let admin = try await world.client.again("carl", id: carl.id)
             let key = try await world.client.apiKey(of: world.organization, APIKeyScope.ofOrganizations, as: admin)
             try await world.put("/members/\(carl.id)", #"{"role": "member"}"#)

@@ -92,7 +92,7 @@ import Testing
     @Test(arguments: [true, false]) func aFormerManagersWebhooksArePausedAndOwnersAreNotified(
         isRemoved: Bool
     ) async throws {
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             let client = site.client
             let olga = site.olga

@@ -35,7 +35,7 @@ import Testing
             }
             let carl = try await world.client.user("carl")
             try await expectEqual(create(#"["metrics"]"#, as: carl), 403)
-            try await world.setRole("admin", of: carl)
+            try await world.client.setRoles("admin", of: carl.id)
             let admin = try await world.client.again("carl", id: carl.id)
             try await expectEqual(create(#"["metrics", "cluster"]"#, as: admin), 201)
             try await expectEqual(create(#"["metrics", "backup"]"#, as: admin), 403)

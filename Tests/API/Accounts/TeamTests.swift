@@ -76,7 +76,7 @@ import Testing
         try await CharityWorld.run { world in
             let berta = try await world.client.user("berta")
             let carl = try await world.client.user("carl")
-            try await world.setRole("admin", of: carl)
+            try await world.client.setRoles("admin", of: carl.id)
             let login = #"{"username": "carl", "password": "\#(carl.password)"}"#
             let session = try await world.client.send(.post, "/v1/sessions", [.authorization: ""], body: login)
             let access = try require(session.json["accessToken"].string)
@@ -92,7 +92,7 @@ import Testing
             if isOperator {
                 world.server.operators.replace(try AccountFile([]))
             } else {
-                try await world.setRole("donor", of: carl)
+                try await world.client.setRoles("donor", of: carl.id)
             }
             try await expectEqual(browser.open("/invitation?code=\(token)").status, 410)
             try await expectEqual(Self.accept(token, as: berta, world).code, "invitation-ended")

@@ -99,7 +99,7 @@ import Testing
     }
 
     @Test func aRefusalDoesNotIdentifyAnAnonymousDonor() async throws {
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             try await site.runJobs()
             outside.mailResult.withLockedValue { $0 = .refusedForNow(reason: "554 <dora@example.org>: Relay denied") }
@@ -115,7 +115,7 @@ import Testing
     }
 
     @Test func aTestEmailShowsTheServersReply() async throws {
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             let admin = try await site.browser("admin", "secret")
             let form = try await admin.open("/console/mail-test").form()

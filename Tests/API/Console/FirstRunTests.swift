@@ -74,7 +74,7 @@ import Testing
     @Test(arguments: [true, false]) func aLinkEndsWithItsAuthorsRight(isBlocked: Bool) async throws {
         try await CharityWorld.run { world in
             let berta = try await world.client.user("berta")
-            try await world.setRole("admin", of: berta)
+            try await world.client.setRoles("admin", of: berta.id)
             let admin = try await world.browser(berta)
             let link = try await admin.send(admin.open("/console/site").form("/console/site/first-run")).address
             let browser = try await world.browser(world.owner)
@@ -82,7 +82,7 @@ import Testing
             if isBlocked {
                 try await expectComparison(world.client.send(.post, "/v1/users/\(berta.id)/block").status, <, 300)
             } else {
-                try await world.setRole("donor", of: berta)
+                try await world.client.setRoles("donor", of: berta.id)
             }
             try await expectEqual(browser.open(link).status, 403)
         }

@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test func doctorAndMetricsSayWhyMailWaitsOnEveryNode() async throws {
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             try await site.runJobs()
             try await expectEqual(Self.mailCheck(site.client)["status"].string, "ok")
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func aMistypedAddressDoesNotFailDoctor() async throws {
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             try await site.runJobs()
             let reason = MailDeferral.recipientPrefix + "450 4.1.2 Domain not found"
@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func aTestMailReportsItsResultAndMarksNobody() async throws {
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             let body = #"{"address": "dora@example.org"}"#
             try await expectEqual(site.post("/v1/mail/test", body, as: nil).json["result"].string, "accepted")
@@ -87,7 +87,7 @@ import Testing
 
     @Test(arguments: ["user", "admin", "settings", "console"]) func aBounceMarkCanBeCleared(by way: String) async throws
     {
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         outside.mailResult.withLockedValue { $0 = .refusedForGood(reason: "550 5.1.1 unknown", isRecipient: true) }
         try await Site.test(outside: outside) { site async throws in
             let client = site.client

@@ -19,7 +19,7 @@ import Testing
 /// Test mode, reconciliation, the payout queue and debts, through the API and the console.
 @Suite struct MoneyConsoleTests {
     /// A cluster with an organizer's event, a donor, and an administrator who has signed in.
-    private struct Site {
+    private struct ConsoleScene: ServerScene {
         let server: TestServer
         let world: SandboxWorld
         let client: TestServer.Client
@@ -27,9 +27,8 @@ import Testing
         let organizer: TestUser
         let donor: TestUser
         let event: String
-        private let keys = NIOLockedValueBox(0)
 
-        static func run(_ mode: GatewayMode, _ script: @Sendable (Site) async throws -> Void) async throws {
+        static func run(_ mode: GatewayMode, _ script: @Sendable (ConsoleScene) async throws -> Void) async throws {
             let world = SandboxWorld()
             world.mode = mode
             let server = try await TestServer(sandbox: world)
@@ -42,7 +41,7 @@ import Testing
                     try await client.send(.post, "/v1/events", as: organizer, body: body).json["id"].string
                 )
                 try await script(
-                    Site(
+                    ConsoleScene(
                         server: server,
                         world: world,
                         client: client,
@@ -57,16 +56,7 @@ import Testing
 
         @discardableResult
         func post(_ path: String, as user: TestUser, _ body: String) async throws -> APIResponse {
-            let key = keys.withLockedValue { key in
-                key += 1
-                return "\(key)"
-            }
-            return try await client.send(
-                .post,
-                path,
-                [.authorization: user.authorization, .idempotencyKey: key],
-                body: body
-            )
+            try await client.postOnce(path, body, as: user)
         }
 
         @discardableResult
@@ -114,7 +104,7 @@ import Testing
 
     @Test(arguments: [GatewayMode.test, .live])
     func everyPageAndTheClusterSayWhetherMoneyIsReal(mode: GatewayMode) async throws {
-        try await Site.run(mode) { site in
+        try await ConsoleScene.run(mode) { site in
             for address in ["/", "/causes/\(site.event)", "/console", "/nothing-here", "/password-reset"] {
                 let text = try await site.admin.open(address).text
                 expectEqual(text.contains("Test mode: no real money moves."), mode == .test, "\(address)")
@@ -128,7 +118,7 @@ import Testing
     }
 
     @Test func aLiveKeyOnATestLedgerRefusesPaymentsAndDoctorFails() async throws {
-        try await Site.run(.live) { site in
+        try await ConsoleScene.run(.live) { site in
             try await LedgerIdentity(site.server.platform.services, gateway: nil).requireMatchingMode()
             let answer = try await site.give(1_000)
             expectEqual(answer.status, 503)
@@ -141,7 +131,7 @@ import Testing
     }
 
     @Test func aRunOfDeclinedCardsEndsIn429() async throws {
-        try await Site.run(.live) { site in
+        try await ConsoleScene.run(.live) { site in
             var statuses: [Int] = []
             for _ in 0..<12 {
                 statuses.append(try await site.give(500, #"{"type": "card", "token": "tok_declined"}"#).status)
@@ -155,7 +145,7 @@ import Testing
     }
 
     @Test func thePagesSayWhyACardIsNotAskedFor() async throws {
-        try await Site.run(.live) { site in
+        try await ConsoleScene.run(.live) { site in
             for _ in 0..<10 { try await site.give(500, #"{"type": "card", "token": "tok_declined"}"#) }
             let browser = Browser(site.client.client)
             let credentials = ["username": site.donor.username, "password": site.donor.password]
@@ -194,7 +184,7 @@ import Testing
     }
 
     @Test func declinesOnTheHostedPageCountOnceEachAndCloseIt() async throws {
-        try await Site.run(.live) { site in
+        try await ConsoleScene.run(.live) { site in
             let checkout = #"{"type": "checkout", "returnUrl": "https://example.org/back"}"#
             try await expectEqual(site.give(500, checkout).status, 202)
             let payments = site.server.platform.payments
@@ -217,7 +207,7 @@ import Testing
     }
 
     @Test func declinesOnACardChangesPageCountAndCloseIt() async throws {
-        try await Site.run(.live) { site in
+        try await ConsoleScene.run(.live) { site in
             let source = #""source": {"type": "checkout", "returnUrl": "https://example.org/back"}"#
             let gift = #""allocations": [{"eventId": "\#(site.event)", "amount": 500}], "currency": "USD""#
             let made = try await site.post(
@@ -247,7 +237,7 @@ import Testing
     }
 
     @Test func callbacksBookADashboardRefundAndAPayoutSooner() async throws {
-        try await Site.run(.test) { site in
+        try await ConsoleScene.run(.test) { site in
             try await site.give(10_000)
             let monitor = LedgerMonitor(
                 site.server.platform,
@@ -272,7 +262,7 @@ import Testing
     }
 
     @Test func anUnmatchedChargeShowsEverywhereUntilItIsAccepted() async throws {
-        try await Site.run(.test) { site in
+        try await ConsoleScene.run(.test) { site in
             try await site.give(10_000)
             let ledger = try await site.server.platform.payments.ledger.id()
             let usd = try require(Currency("USD"))
@@ -303,7 +293,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func anAdminAssignsOrRefundsUnmatchedCharges(usesPage: Bool) async throws {
-        try await Site.run(.test) { site in
+        try await ConsoleScene.run(.test) { site in
             try await site.give(10_000)
             let ledger = try await site.server.platform.payments.ledger.id()
             let usd = try require(Currency("USD"))
@@ -338,7 +328,7 @@ import Testing
     }
 
     @Test func payoutsWarnOfEarlierTestMoneyUntilItIsWrittenOff() async throws {
-        try await Site.run(.live) { site in
+        try await ConsoleScene.run(.live) { site in
             site.server.backend.level = 2
             let key = RequestKey(
                 caller: try require(UserID(site.donor.id)),
@@ -369,7 +359,7 @@ import Testing
     }
 
     @Test func anAdminApprovesAndPaysAndThenWritesOffTheChargeback() async throws {
-        try await Site.run(.test) { site in
+        try await ConsoleScene.run(.test) { site in
             try await site.give(10_000)
             let rejected = try await site.requestPayout(1_000)
             let paid = try await site.requestPayout(9_000)
@@ -399,7 +389,7 @@ import Testing
     }
 
     @Test func aFlaggedPayoutNeedsTheOverride() async throws {
-        try await Site.run(.test) { site in
+        try await ConsoleScene.run(.test) { site in
             try await site.post(
                 "/v1/wallet/top-ups",
                 as: site.donor,
@@ -409,9 +399,7 @@ import Testing
             site.world.dispute(try require(site.world.charges().first).id)
             _ = try await site.client.send(.post, "/v1/ledger/reconciliation")
             site.server.advance(seconds: 1)
-            let platform = site.server.platform
-            try await JobWorkers(platform.services, JobHandlers(platform.registry.jobHandlers), .init(sleep: { _ in }))
-                .drain()
+            try await site.runJobs()
             let payout = try await site.requestPayout(5_000)
             let refused = try await site.submit(payout, ["step": "approve"])
             expectEqual(refused.status, 409, "\(refused.text)")

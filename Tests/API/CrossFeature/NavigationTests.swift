@@ -88,7 +88,7 @@ import Testing
         try await CharityWorld.run { world in
             let berta = try await world.client.user("berta")
             try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
-            try await world.setRole("agent", of: berta)
+            try await world.client.setRoles("agent", of: berta.id)
             let page = try await world.browser(berta).open("/organizations/\(world.organization)")
             expectContains(Self.sections(of: page), "Support")
         }
@@ -105,7 +105,7 @@ import Testing
     @Test func anAdminOutsideTheTeamIsLedToPublicPagesAndBackToTheConsole() async throws {
         try await CharityWorld.run { world in
             let berta = try await world.client.user("berta")
-            try await world.setRole("admin", of: berta)
+            try await world.client.setRoles("admin", of: berta.id)
             let page = try await world.browser(berta).open("/organizations/\(world.organization)")
             expectEqual(page.menu("Main").first?.address, "/console")
             expectContains(page.html, "/events/\(world.event)")

@@ -18,8 +18,7 @@ import Testing
     @Test(arguments: [true, false]) func theBoardPutsWhatNeedsAttentionFirst(isIndexed: Bool) async throws {
         try await DispatchAPI.run { api in
             if isIndexed {
-                try await Backfills(api.server.platform.services.database, capabilities: [DispatchCapability.self])
-                    .complete()
+                try await api.server.backfill([DispatchCapability.self])
             }
             let service = try await api.service()
             _ = try await api.booking(service, inMinutes: 1_440)

@@ -83,8 +83,7 @@ extension DispatchAPI {
     {
         try await DispatchAPI.run { api in
             if target == "service" {
-                try await Backfills(api.server.platform.services.database, capabilities: [DispatchCapability.self])
-                    .complete()
+                try await api.server.backfill([DispatchCapability.self])
             }
             let service = try await api.service()
             for day in 1...7 { try await api.confirmedBooking(service, inMinutes: day * 1_440) }

@@ -4,11 +4,8 @@ import Testing
 @testable import APITestSupport
 
 extension DispatchAPI {
-    func browser(_ name: String, password: String? = nil) async throws -> Browser {
-        let browser = Browser(client.client)
-        let fields = ["username": name, "password": password ?? "password of \(name)"]
-        _ = try await browser.send(browser.open("/sign-in").form(), fields)
-        return browser
+    func browser(_ username: String, password: String? = nil) async throws -> Browser {
+        try await Browser(client.client, username: username, password: password ?? "password of \(username)")
     }
 
     var scene: String { organization.replacing("/v1/organizations", with: "/dispatch") }

@@ -110,7 +110,7 @@ import Testing
             try await api.pass(seconds: 100 * Self.day)
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), [])
             api.server.backend.level = .newest
-            try await Backfills(api.server.platform.services.database, capabilities: Capabilities.all).complete()
+            try await api.server.backfill()
             try await expectEqual(api.notifications("order-reminder", of: api.rita), [])
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), ["unpaid"])
         }
@@ -237,7 +237,7 @@ import Testing
         server.backend.level = 6
         try await server.test { client async throws in
             try await script(DispatchAPI(server, client))
-            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
+            try await server.verify()
         }
     }
 }

@@ -18,10 +18,10 @@ import Testing
 
     /// A live server with verified tokens, an event and a funded wallet.
     private func withServer(
-        _ script: @Sendable (MoneyServer, MoneyServer.Client, _ event: String) async throws -> Void
+        _ script: @Sendable (TestServer, OperatorClient, _ event: String) async throws -> Void
     ) async throws {
-        let server = try await MoneyServer()
-        try await server.test(.live) { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators(.live) { client async throws in
             let event = try await client.event()
             try await expectEqual(client.topUp(1_000, key: "money").status, 201)
             try await script(server, client, event)
@@ -34,14 +34,14 @@ import Testing
 
     /// Uses a separate idempotency key for each path, and returns the fast path's response.
     private func sendOnBothPaths(
-        _ server: MoneyServer,
-        _ client: MoneyServer.Client,
+        _ server: TestServer,
+        _ client: OperatorClient,
         key: String,
         body: String
     ) async throws -> APIResponse {
-        let before = server.model.directCommits
+        let before = server.backend.directCommits
         let direct = try await client.send(.post, "/v1/donations", key: "direct \(key)", body: body)
-        expectEqual(server.model.directCommits, before + 1)
+        expectEqual(server.backend.directCommits, before + 1)
         // An explicit request id bypasses the fast path.
         let routed = try await client.send(
             .post,
@@ -50,7 +50,7 @@ import Testing
             [.requestID: "named"],
             body: body
         )
-        expectEqual(server.model.directCommits, before + 1)
+        expectEqual(server.backend.directCommits, before + 1)
         expectEqual(direct.status, routed.status)
         expectEqual(direct.code, routed.code)
         expectEqual(Self.common(direct), Self.common(routed))
@@ -115,11 +115,11 @@ import Testing
     ])
     func failuresMatchOnBothPaths(odds: FailureOdds, status: Int, code: String) async throws {
         try await withServer { server, client, event async throws in
-            server.model.failures = odds
+            server.backend.failures = odds
             let failed = try await sendOnBothPaths(server, client, key: "1", body: Self.body(event, 4))
             expectEqual(failed.status, status)
             expectEqual(failed.code, code)
-            server.model.failures = .none
+            server.backend.failures = .none
             if let place = failed.headers[.location] {
                 try await expectEqual(client.send(.get, place).json["status"].string, "absent")
             }
@@ -137,10 +137,10 @@ import Testing
                 FailureOdds(unknownWithLateEffect: 300), .each(perMille: 100),
             ].enumerated() {
                 for gift in 0..<20 {
-                    server.model.failures = odds
+                    server.backend.failures = odds
                     let key = "\(number)-\(gift)"
                     var answer = try await client.send(.post, "/v1/donations", key: key, body: Self.body(event, 1))
-                    server.model.failures = .none
+                    server.backend.failures = .none
                     // A retry resolves the first attempt, after any error.
                     if answer.status != 201 {
                         answer = try await client.send(.post, "/v1/donations", key: key, body: Self.body(event, 1))
@@ -148,7 +148,7 @@ import Testing
                     expectEqual(answer.status, 201)
                 }
             }
-            server.model.settle()
+            server.backend.settle()
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["count"].int, 80)
             try await expectEqual(client.send(.post, "/v1/verify", as: .admin).json["holds"], .bool(true))
         }
@@ -167,9 +167,9 @@ import Testing
             try await expectEqual(status(Self.body(event, 0)), 422)
             try await expectEqual(status(String(repeating: " ", count: 65 << 10) + body), 413)
             try await expectEqual(client.send(.get, "/v1/donations", key: "k").status, 405)
-            expectEqual(server.model.directCommits, 0)
+            expectEqual(server.backend.directCommits, 0)
             try await expectEqual(status(body, [.contentType: "application/json; charset=utf-8"]), 201)
-            expectEqual(server.model.directCommits, 1)
+            expectEqual(server.backend.directCommits, 1)
         }
     }
 

@@ -43,8 +43,7 @@ extension RawConnection.Conversation {
         try await DispatchAPI.run(.live) { api in
             let service = try await api.service()
             let order = try await api.closedOrder(service)
-            let alan = Browser(api.client.client)
-            _ = try await alan.send(alan.open("/sign-in").form(), ["username": "alan", "password": "password of alan"])
+            let alan = try await Browser(api.client.client, username: "alan", password: "password of alan")
             let page = try await alan.open(String(order.dropFirst("/v1".count)))
             let feed = try require(page.html.firstMatch(of: #/data-feed="([^"]*)"/#)?.1)
             let headers = "Host: a\r\nAccept-Language: de\r\nCookie: gala=\(try require(alan.session))"

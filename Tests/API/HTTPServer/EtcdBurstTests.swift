@@ -54,12 +54,12 @@ import Testing
     }
 
     @Test func aLargeJSONBodyWaitsInItsClient() async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
             let view = try await etcd.service.open("etcd")
             let held = try await view.shares.waitForBodyCredit(bytes: .max)
             let body = #"{"key": "YQ==", "value": "\#(String(repeating: "v", count: 1 << 20))"}"#
             let request = "POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
-            let response = try await EtcdScene.serve(etcd, scene) { port, _ in
+            let response = try await scene.serve(etcd) { port, _ in
                 try await RawConnection.with(port: port, sending: request) { connection in
                     while view.load.queuedRequests == 0 { try await RawConnection.awaitEventLoops() }
                     held.shrink(to: 0)
@@ -89,7 +89,7 @@ import Testing
     }
 
     @Test func onlyARangeInTheReadSetMakesContendersTakeTurns() async throws {
-        try await EtcdScene.run(namespace: "etcd") { _, etcd in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { _, etcd in
             let view = try await etcd.service.open("etcd")
             let mutex = try Self.step(Self.contender("lock/1"))
             expectEqual(DeferredRange(mutex, in: view)?.transaction.contendedKey, Array("lock/1".utf8))
@@ -147,9 +147,9 @@ import Testing
     }
 
     private static func run(_ script: @Sendable (GRPCTestClient, NamespaceView) async throws -> Void) async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
             let view = try await etcd.service.open("etcd")
-            try await EtcdScene.serve(etcd, scene) { port, _ in
+            try await scene.serve(etcd) { port, _ in
                 try await GRPCTestClient.with(port: port) { try await script($0, view) }
             }
         }

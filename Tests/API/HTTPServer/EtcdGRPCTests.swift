@@ -65,8 +65,8 @@ import Testing
     }
 
     @Test func aShutdownEndsStreamsAndFinishesAcceptedCalls() async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, group in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
+            try await scene.serve(etcd) { port, group in
                 try await GRPCTestClient.with(port: port) { client in
                     let watch = client.start("Watch/Watch", .watch(.key("a")))
                     let put = client.open("KV/Put")
@@ -84,8 +84,8 @@ import Testing
     // MARK: Keys
 
     @Test func aLargeResponseIsStreamedFromOneRevision() async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, _ in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
+            try await scene.serve(etcd) { port, _ in
                 try await GRPCTestClient.with(port: port, windowBytes: 1_000) { client in
                     let value = String(repeating: "v", count: ServiceLimits.largeValueBytes)
                     let keys = (10..<24).map { "k\($0)" }
@@ -211,8 +211,8 @@ import Testing
     }
 
     @Test func noProgressIsReportedAcrossARecovery() async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, _ in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
+            try await scene.serve(etcd) { port, _ in
                 try await GRPCTestClient.with(port: port) { client in
                     let stream = client.open("Watch/Watch")
                     client.send(.watch(.key("a")), on: stream)
@@ -260,9 +260,9 @@ import Testing
     }
 
     @Test func aStreamNeedsAKeyAndEndsWithItOrWithAReset() async throws {
-        try await EtcdScene.run { scene, etcd in
+        try await NamespaceScene.runWithEtcd { scene, etcd in
             let key = try await scene.key("read", "write", prefix: "a/", of: "etcd")
-            try await EtcdScene.serve(etcd, scene) { port, _ in
+            try await scene.serve(etcd) { port, _ in
                 try await GRPCTestClient.with(port: port) { client in
                     try await expectEqual(client.end(of: client.open("Watch/Watch")), .noUser)
                     client.token = try await client.call("Auth/Authenticate", .key("name", key.secret)).text(2)
@@ -287,8 +287,8 @@ import Testing
     }
 
     private static func run(_ script: @Sendable (GRPCTestClient) async throws -> Void) async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, _ in try await GRPCTestClient.with(port: port, script)
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
+            try await scene.serve(etcd) { port, _ in try await GRPCTestClient.with(port: port, script)
             }
         }
     }

@@ -21,7 +21,7 @@ import Testing
     private static let everything = #"{"key": "AA==", "range_end": "AA=="}"#
 
     @Test func aLoginIsAnAPIKeyWithItsScopesAndPrefix() async throws {
-        try await EtcdScene.run { scene, etcd in
+        try await NamespaceScene.runWithEtcd { scene, etcd in
             let key = try await scene.key("read", "write", prefix: "a/", of: "etcd")
             let reader = try await scene.key("read", of: "etcd")
             let writer = try await scene.key("write", of: "etcd")
@@ -36,7 +36,7 @@ import Testing
             await expectNil(etcd.send(.put, Self.inside, as: key.secret).error)
             await expectNil(etcd.send(.put, Self.outside, as: writer.secret).error)
             await expectEqual(etcd.send(.range, Self.everything, as: key.secret).json["count"].string, "1")
-            let refused: [(EtcdEndpoint, String, NamespaceScene.Key)] = [
+            let refused: [(EtcdEndpoint, String, TestAPIKey)] = [
                 (.put, Self.outside, key), (.range, Self.outside, key), (.deleteRange, Self.outside, key),
                 (.watch, #"{"create_request": \#(Self.outside)}"#, key), (.put, Self.inside, reader),
                 (.grant, #"{"TTL": 5}"#, reader),
@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test func nothingIsSilentlyIgnored() async throws {
-        try await EtcdScene.run(namespace: "etcd") { _, etcd in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { _, etcd in
             let unimplemented: [(EtcdEndpoint?, String)] = [
                 (nil, "{}"), (.put, #"{"key": "Yg==", "ttl": 5}"#), (.grant, #"{"TTL": 5, "ID": 7}"#),
                 (.transaction, #"{"success": [{"request_put": {"key": "Yg==", "ttl": 5}}]}"#),
@@ -77,7 +77,7 @@ import Testing
     }
 
     @Test func aRecoveryCompactsAllEarlierRevisions() async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
             let revision = try require(await etcd.send(.put, Self.inside).json["header"]["revision"].string)
             scene.server.backend.recoveredAt = try await etcd.service.database.snapshot().timestamp
             await expectEqual(etcd.send(.range, #"{"key": "YS8x", "revision": \#(revision)}"#).error, .compacted)
@@ -91,7 +91,7 @@ import Testing
     }
 
     @Test func aWatchHasAChunkForEachMessageAndEndsWithItsKey() async throws {
-        try await EtcdScene.run { scene, etcd in
+        try await NamespaceScene.runWithEtcd { scene, etcd in
             let key = try await scene.key("read", of: "etcd")
             let writer = try await scene.key("write", of: "etcd")
             let request = Self.post(
@@ -99,7 +99,7 @@ import Testing
                 #"{"create_request": \#(Self.everything)}"#,
                 "Authorization: \(key.secret)"
             )
-            let stream = try await EtcdScene.serve(etcd, scene) { port, _ in
+            let stream = try await scene.serve(etcd) { port, _ in
                 try await RawConnection.with(port: port, sending: request) { connection in
                     _ = try await connection.receive(until: "\"created\":true}}\n\r\n")
                     _ = await etcd.send(.put, Self.inside, as: writer.secret)
@@ -116,8 +116,8 @@ import Testing
     }
 
     @Test func withoutALoginBrowsersAreRefusedAndAShutdownEndsWatches() async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, group in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
+            try await scene.serve(etcd) { port, group in
                 let request = Self.post("/v3/kv/put", Self.inside, "Origin: https://example.org")
                 let refusal = try await RawConnection.with(port: port, sending: request) {
                     try await $0.receive(until: "}")

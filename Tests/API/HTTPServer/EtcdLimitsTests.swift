@@ -3,6 +3,7 @@ import NIOHTTP2
 import TestAssertions
 import Testing
 
+@testable import APITestSupport
 @testable import EtcdGateway
 
 /// Requests that etcd does not limit.
@@ -65,8 +66,8 @@ import Testing
     }
 
     private static func run(_ script: @Sendable (GRPCTestClient) async throws -> Void) async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, _ in try await GRPCTestClient.with(port: port, script)
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
+            try await scene.serve(etcd) { port, _ in try await GRPCTestClient.with(port: port, script)
             }
         }
     }

@@ -84,13 +84,13 @@ import Testing
     }
 
     @Test func aLockNeedsBothScopesOnAllItsKeys() async throws {
-        try await EtcdScene.run { scene, etcd in
+        try await NamespaceScene.runWithEtcd { scene, etcd in
             let refused = [
                 try await scene.key("read", of: "etcd"), try await scene.key("write", of: "etcd"),
                 try await scene.key("read", "write", prefix: "job/1", of: "etcd"),
             ]
             let allowed = try await scene.key("read", "write", prefix: "job/", of: "etcd")
-            try await EtcdScene.serve(etcd, scene) { port, _ in
+            try await scene.serve(etcd) { port, _ in
                 try await GRPCTestClient.with(port: port) { client in
                     for key in refused {
                         client.token = key.secret
@@ -108,8 +108,8 @@ import Testing
     private static func run(
         _ script: @Sendable (GRPCTestClient, EtcdAPI, ServiceGroup) async throws -> Void
     ) async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, group in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
+            try await scene.serve(etcd) { port, group in
                 try await GRPCTestClient.with(port: port) { try await script($0, etcd, group) }
             }
         }

@@ -5,6 +5,7 @@ import ServiceLifecycle
 import TestAssertions
 import Testing
 
+@testable import APITestSupport
 @testable import EtcdGateway
 
 /// What a load balancer needs: health checks, and JSON on the connection that carries gRPC.
@@ -14,8 +15,8 @@ import Testing
     @Test func healthFollowsTheNodesReadinessWithoutALogin() async throws {
         let isReady = NIOLockedValueBox(true)
         let readiness = { @Sendable in [ReadinessCheck("disk", holds: isReady.withLockedValue { $0 })] }
-        try await EtcdScene.run(readiness: readiness) { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, _ in
+        try await NamespaceScene.runWithEtcd(readiness: readiness) { scene, etcd in
+            try await scene.serve(etcd) { port, _ in
                 try await GRPCTestClient.with(port: port) { client in
                     let check = "/grpc.health.v1.Health/Check"
                     let watch = client.start("/grpc.health.v1.Health/Watch", Answer())
@@ -47,8 +48,8 @@ import Testing
     }
 
     @Test func jsonAndGRPCShareAConnection() async throws {
-        try await EtcdScene.run(namespace: "etcd") { scene, etcd in
-            try await EtcdScene.serve(etcd, scene) { port, group in
+        try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
+            try await scene.serve(etcd) { port, group in
                 try await GRPCTestClient.with(port: port) { client in
                     let watch = client.start("POST", "/v3/watch", json: #"{"create_request": {"key": "YQ=="}}"#)
                     try await expectContains(client.response(on: watch, upTo: "\n").body, #""created":true"#)

@@ -15,19 +15,17 @@ import Testing
 
 /// The cluster knows which backups it expects, and tells its admins when one fails them.
 @Suite struct BackupDestinationTests {
-    private struct Scene: Sendable {
+    private struct BackupScene: Sendable {
         let server: TestServer
         let client: TestServer.Client
         let admin: UserID
 
-        static func run(_ script: @Sendable (Scene) async throws -> Void) async throws {
+        static func run(_ script: @Sendable (BackupScene) async throws -> Void) async throws {
             let server = try await TestServer()
             try await server.test { client async throws in
                 let user = try await client.user("adam")
-                let path = "/v1/users/\(user.id)"
-                let tag = try require(try await client.send(.get, path).headers[.eTag])
-                _ = try await client.send(.put, path + "/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
-                try await script(Scene(server: server, client: client, admin: try require(UserID(user.id))))
+                try await client.setRoles("admin", of: user.id)
+                try await script(BackupScene(server: server, client: client, admin: try require(UserID(user.id))))
             }
         }
 
@@ -78,7 +76,7 @@ import Testing
     private static let late = "The continuous backup is late"
 
     @Test func aContinuousBackupThatStoresButCannotVerifyIsAnIncident() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             for minute in 0...12 {
                 if minute == 10 { await expectEqual(scene.incidents(), []) }
                 try await scene.report("a", #", "restorable": "NOW", "error": "the key file has changed""#)
@@ -94,7 +92,7 @@ import Testing
     }
 
     @Test func aSingleBackupWithoutItsSettingsIsAnIncidentUntilOneHasThem() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             for (member, checks) in [(#", "error": "too large""#, ["warning"]), ("", [])] {
                 let body = #"{"destination": "/etc/gala", "settings": true\#(member)}"#
                 _ = try await scene.client.send(.post, "/v1/backup/drills", body: body)
@@ -104,7 +102,7 @@ import Testing
     }
 
     @Test func onlyALongStopBesideAContinuousBackupMayBeADiskImage() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             let platform = scene.server.platform
             func mayBeImage(afterSeconds seconds: Int) async throws -> Bool {
                 let node = DiskImageGuard(platform, startedAt: platform.services.now.advanced(by: .seconds(seconds)))
@@ -121,7 +119,7 @@ import Testing
     }
 
     @Test func aStoppedContinuousBackupIsUnverifiedAndThenAnIncidentWhileAnotherGoesOn() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             for id in ["a", "b"] { try await scene.report(id) }
             try await expectEqual(scene.checks(), ["ok", "ok"])
             try await scene.pass(0)
@@ -147,7 +145,7 @@ import Testing
     }
 
     @Test func aContinuousBackupThatCatchesUpAfterAnOutageOfTheClusterCausesNoIncident() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             try await scene.report("a")
             scene.server.backend.advance(by: .seconds(3_600))
             try await scene.server.platform.backupMonitor.refresh()
@@ -158,7 +156,7 @@ import Testing
     }
 
     @Test func aLongFullBackupIsLateOnlyIfItFailsOrTakesADay() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             for (seconds, error, state) in [
                 (0, "", "unverified"), (3_600, "", "unverified"), (1, #", "error": "no space""#, "late"),
                 (1, "", "unverified"), (86_400, "", "late"),
@@ -171,7 +169,7 @@ import Testing
     }
 
     @Test func damageIsNotifiedEvenIfItIsRepairedAtOnce() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             try await scene.report("a", #", "damage": "a checkpoint is missing""#)
             try await expectEqual(scene.states(), ["damaged"])
             try await scene.report("a")
@@ -181,7 +179,7 @@ import Testing
     }
 
     @Test func aRecoveredClusterMissesItsContinuousBackupOnceEffectsRun() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             let backend = scene.server.backend
             let platform = scene.server.platform
             try await scene.report("")
@@ -206,7 +204,7 @@ import Testing
     }
 
     @Test func anOlderCopyHasOneGapWhateverTheNumberOfItsDestinations() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             for id in ["a", "b", "a"] { try await scene.report(id) }
             try await expectEqual(scene.status()["holdsEffects"], .bool(false))
             try await scene.report("a", #", "behind": true"#)
@@ -219,7 +217,7 @@ import Testing
     }
 
     @Test func unfollowingEndsExpectationsAndTheirIncidents() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             for id in [""] + (1..<ContinuousBackups.maxDestinations).map(String.init) { try await scene.report(id) }
             try await expectEqual(scene.report("more").code, "too-many-destinations")
             try await scene.pass(601)
@@ -232,7 +230,7 @@ import Testing
     }
 
     @Test func aRequestForAFullBackupOutlivesTheContinuousBackupsReports() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             let path = "/v1/backup/full-requests"
             let body = #"{"id": "b"}"#
             try await expectEqual(scene.client.send(.post, path, body: body).code, "no-destination")
@@ -244,7 +242,7 @@ import Testing
     }
 
     @Test func aFailedDrillIsAnIncidentUntilOneOfThatDestinationPasses() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             for (members, expected) in [(#""a", "error": "cut""#, ["warning"]), (#""b""#, ["warning"]), (#""a""#, [])] {
                 let body = #"{"destination": \#(members)}"#
                 try await expectEqual(scene.client.send(.post, "/v1/backup/drills", body: body).status, 204)
@@ -255,7 +253,7 @@ import Testing
     }
 
     @Test func anOldOrdinaryBackupIsAnIncidentUnlessAContinuousBackupIsExpected() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             try await scene.pass(3 * 86_400)
             let body = #"{"timestamp": "\#(try require(try await scene.status()["timestamp"].string))"}"#
             try await expectEqual(scene.client.send(.put, "/v1/backup/latest", body: body).status, 204)
@@ -271,7 +269,7 @@ import Testing
     }
 
     @Test func level4HasOneDestinationAndNoneOfItsState() async throws {
-        try await Scene.run { scene async throws in
+        try await BackupScene.run { scene async throws in
             scene.server.backend.level = .continuousBackup
             try await expectEqual(scene.report("a").code, "upgrade-not-finished")
             try await scene.report("", #", "restorable": "NOW", "damage": "cut""#)

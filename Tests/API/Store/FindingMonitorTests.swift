@@ -16,24 +16,22 @@ import Testing
 
 @Suite struct FindingMonitorTests {
     /// Two nodes with scripted findings, and one admin.
-    private struct Scene: Sendable {
+    private struct MonitorScene: Sendable {
         let server: TestServer
-        let outside: Site.RecordingTransport
+        let outside: RecordingTransport
         let checks = NIOLockedValueBox<[UInt64: [SetupCheck]]>([:])
         let isAvailable = NIOLockedValueBox(true)
 
-        static func run(_ script: @Sendable (Scene, [FindingMonitor]) async throws -> Void) async throws {
-            let outside = Site.RecordingTransport()
+        static func run(_ script: @Sendable (MonitorScene, [FindingMonitor]) async throws -> Void) async throws {
+            let outside = RecordingTransport()
             let server = try await TestServer(hasMail: true, outside: outside)
             try await server.test { client async throws in
                 let id = try await client.user("adam").id
                 let admin = try require(UserID(id))
                 // An unconfirmed address gets only ten mails a day.
                 try await server.users.accounts.confirm(server.users.accounts.user(admin).record.address, of: admin)
-                let path = "/v1/users/\(admin)"
-                let tag = try require(try await client.send(.get, path).headers[.eTag])
-                _ = try await client.send(.put, path + "/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
-                let scene = Scene(server: server, outside: outside)
+                try await client.setRoles("admin", of: id)
+                let scene = MonitorScene(server: server, outside: outside)
                 try await script(scene, [scene.monitor(on: 1), scene.monitor(on: 2)])
             }
         }
@@ -69,7 +67,7 @@ import Testing
     private static let lostNode = SetupCheck("peers", .failed, "it is silent").about(node: 3)
 
     @Test func eachDeclaredIncidentIsSentOnceAndEnds() async throws {
-        try await Scene.run { scene, monitors async throws in
+        try await MonitorScene.run { scene, monitors async throws in
             let rules = CheckCatalog.rules
             let others = CheckCatalog.advice + CheckCatalog.newSettings + CheckCatalog.reportedElsewhere
             let all = rules.flatMap(\.checks) + others
@@ -84,7 +82,7 @@ import Testing
     }
 
     @Test func aRestartOfANodeOrAWarningAboutTheModeIsNoIncident() async throws {
-        try await Scene.run { scene, monitors async throws in
+        try await MonitorScene.run { scene, monitors async throws in
             for _ in 0..<2 {
                 await scene.play([1: [Self.lostNode]], rounds: 5, on: monitors)
                 await scene.play([1: [SetupCheck("mode", .warning, "test mode")]], on: monitors)
@@ -94,7 +92,7 @@ import Testing
     }
 
     @Test func accessSettingsMayDifferDuringARotation() async throws {
-        try await Scene.run { scene, monitors async throws in
+        try await MonitorScene.run { scene, monitors async throws in
             let differing = [SetupCheck("access-settings", .warning, "the token keys differ")]
             await scene.play([1: differing, 2: differing], rounds: 30, on: monitors)
             await expectEqual(scene.incidents(), [])
@@ -104,7 +102,7 @@ import Testing
     }
 
     @Test func aDiskIsMailedAgainWhenItIsFullAndOnlyItsOwnNodeEndsThat() async throws {
-        try await Scene.run { scene, monitors async throws in
+        try await MonitorScene.run { scene, monitors async throws in
             for (status, count) in [(SetupCheck.Status.warning, 1), (.failed, 2)] {
                 let disk = SetupCheck("disk-space", status, "little is free").about(node: 2)
                 await scene.play([1: [disk], 2: [disk]], on: monitors)
@@ -118,7 +116,7 @@ import Testing
     }
 
     @Test func withoutTheStoreOneNodeSendsUntilTheMailIsAccepted() async throws {
-        try await Scene.run { scene, monitors async throws in
+        try await MonitorScene.run { scene, monitors async throws in
             await scene.play([:], rounds: 1, on: monitors)
             let stored = scene.server.backend.contents
             scene.isAvailable.withLockedValue { $0 = false }
@@ -132,7 +130,7 @@ import Testing
     }
 
     @Test func aCopyOfTheDataStaysSilent() async throws {
-        try await Scene.run { scene, monitors async throws in
+        try await MonitorScene.run { scene, monitors async throws in
             try await scene.server.platform.effects.hold("A copy.")
             for isAvailable in [true, false] {
                 scene.isAvailable.withLockedValue { $0 = isAvailable }
@@ -144,7 +142,7 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func anAdminsHoldDelaysOnlyTheMail(isAvailable: Bool) async throws {
-        try await Scene.run { scene, monitors async throws in
+        try await MonitorScene.run { scene, monitors async throws in
             let effects = scene.server.platform.effects
             for (mode, messages) in [(Effects.Mode.hold, [0, 1]), (.run, [1, 1])] {
                 _ = try await effects.set(mode, nil, ifVersion: effects.setting().version, by: nil)

@@ -16,15 +16,15 @@ import Testing
 /// The effects of background maintenance, observed through the API.
 @Suite struct MaintenanceRouteTests {
     @Test func aLateTopUpIsCreditedWithoutPolling() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let first = try await client.topUp(5, "tok_late", key: "a")
             expectEqual(first.status, 202)
             await server.platform.maintenance.round()
             try await expectEqual(client.send(.get, "/v1/wallet").json["balances"].array?.first?["incoming"].int, 5)
             let waiting = try await Exposition(client.send(.get, "/metrics", as: nil).text)
             expectEqual(waiting.value("gala_top_ups_processing"), 1)
-            server.model.advance(by: .seconds(5))
+            server.backend.advance(by: .seconds(5))
             await server.platform.maintenance.round()
             let balance = try await client.send(.get, "/v1/wallet").json["balances"].array?.first
             expectEqual(balance?["amount"].int, 5)
@@ -39,60 +39,60 @@ import Testing
     }
 
     @Test func aLateTopUpIsFoundAfterManyRounds() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             _ = try await client.topUp(5, "tok_ok", key: "a")
             for _ in 0..<2 * ReconciledSince.looks { await server.platform.maintenance.round() }
             try await expectEqual(client.topUp(7, "tok_late", key: "b").status, 202)
             await server.platform.maintenance.round()
             expectEqual(server.platform.maintenance.counts.topUpsProcessing, 1)
-            server.model.advance(by: .seconds(5))
+            server.backend.advance(by: .seconds(5))
             await server.platform.maintenance.round()
             expectEqual(server.platform.maintenance.counts.topUpsSettled, 1)
         }
     }
 
     @Test func onlyTheLeaseHolderRunsMaintenance() async throws {
-        let server = try await MoneyServer()
-        expect(try await MaintenanceLease(Database(server.model), holder: 1).hold())
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        expect(try await MaintenanceLease(Database(server.backend), holder: 1).hold())
+        try await server.testAsOperators { client async throws in
             _ = try await client.topUp(5, "tok_late", key: "a")
-            server.model.advance(by: .seconds(5))
+            server.backend.advance(by: .seconds(5))
             await server.platform.maintenance.round()
             expectEqual(server.platform.maintenance.counts, MaintenanceCounts())
             // The lease holder has crashed.
-            server.model.advance(by: MaintenanceLease.length)
+            server.backend.advance(by: MaintenanceLease.length)
             await server.platform.maintenance.round()
             expectEqual(server.platform.maintenance.counts.topUpsSettled, 1)
         }
     }
 
     @Test func maintenanceResumesAfterAStoreOutage() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             _ = try await client.topUp(5, "tok_late", key: "a")
-            server.model.advance(by: .seconds(5))
-            server.model.failures = FailureOdds(noLeader: 1_000)
+            server.backend.advance(by: .seconds(5))
+            server.backend.failures = FailureOdds(noLeader: 1_000)
             await server.platform.maintenance.round()
             expectEqual(server.platform.maintenance.counts.failures, 1)
-            server.model.failures = .none
+            server.backend.failures = .none
             await server.platform.maintenance.round()
             expectEqual(server.platform.maintenance.counts.topUpsSettled, 1)
         }
     }
 
     @Test func anUnavailableHomeBlocksNoOthers() async throws {
-        let server = try await MoneyServer()
-        let donor = MoneyServer.Person.donor
-        let stranger = MoneyServer.Person.stranger
+        let server = try await TestServer.withOperators()
+        let donor = OperatorClient.Person.donor
+        let stranger = OperatorClient.Person.stranger
         expectComparison(Home(of: donor.id), <, Home(of: stranger.id))
-        try await server.test { client async throws in
+        try await server.testAsOperators { client async throws in
             for person in [donor, stranger] {
                 try await expectEqual(client.topUp(5, "tok_late", as: person, key: "a").status, 202)
             }
-            server.model.advance(by: .seconds(5))
-            let store = DegradedBackend(server.model, at: Home(of: donor.id))
-            let services = Services(database: Database(store), ids: server.services.ids)
+            server.backend.advance(by: .seconds(5))
+            let store = DegradedBackend(server.backend, at: Home(of: donor.id))
+            let services = Services(database: Database(store), ids: server.platform.services.ids)
             let topUps = TopUps(services, gateway: SandboxGateway())
             let maintenance = MaintenanceService(services, tasks: Maintenance.tasks(services, topUps: topUps))
             await maintenance.round()
@@ -103,29 +103,29 @@ import Testing
         }
         // All homes are available again.
         await server.platform.maintenance.round()
-        server.model.advance(by: MaintenanceLease.length)
+        server.backend.advance(by: MaintenanceLease.length)
         await server.platform.maintenance.round()
         expectEqual(server.platform.maintenance.counts.topUpsSettled, 1)
     }
 
     @Test func expiredRequestRecordsAreRemoved() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
             _ = try await client.give([(event, 4)], key: "g")
             let record = [1, 0] + [UInt8](repeating: 0, count: 32)
             func key(_ id: String) -> [UInt8] { [KeySpace.operatorTransactions] + id.utf8 }
-            server.model.damage(key("t"), .bytes(record))
+            server.backend.damage(key("t"), .bytes(record))
             for _ in 0..<10 { await server.platform.maintenance.round() }
             expectEqual(server.platform.maintenance.counts.recordsRemoved, 0)
             try await expectEqual(client.give([(event, 4)], key: "g").headers[.idempotentReplayed], "true")
-            server.model.advance(by: RequestGarbageCollector.kept + .seconds(1))
-            server.model.damage(key("young"), .bytes(record))
+            server.backend.advance(by: RequestGarbageCollector.kept + .seconds(1))
+            server.backend.damage(key("young"), .bytes(record))
             // There is a pause between two passes.
             for _ in 0..<200 { await server.platform.maintenance.round() }
             expectEqual(server.platform.maintenance.counts.recordsRemoved, 3)
-            let left = server.model.contents.filter { $0.key.first == 0x02 }.map(\.key)
+            let left = server.backend.contents.filter { $0.key.first == 0x02 }.map(\.key)
             expectEqual(left, [key("young")])
             try await expectNil(client.give([(event, 4)], key: "g").headers[.idempotentReplayed])
             let report = try await client.send(.post, "/v1/verify", as: .admin).json
@@ -135,21 +135,21 @@ import Testing
 
     @Test(arguments: ["tok_ok", "tok_declined"])
     func anInterruptedRequestReportsItsTopUpsOutcome(source: String) async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let key = RequestKey(
-                caller: MoneyServer.Person.donor.id,
+                caller: OperatorClient.Person.donor.id,
                 route: "POST /v1/wallet/top-ups",
                 key: "a",
                 fingerprint: []
             )
-            let failing = TopUps(server.services, gateway: StoreFailingGateway(model: server.model))
+            let failing = TopUps(server.platform.services, gateway: StoreFailingGateway(model: server.backend))
             let currency = try require(Currency("USD"))
             await expectThrows(TransactionError.unknown) {
                 try await failing.take(Money(5, currency), from: source, once: key, answer: WalletSchemas.answer)
             }
-            server.model.failures = .none
-            server.model.advance(by: .seconds(5))
+            server.backend.failures = .none
+            server.backend.advance(by: .seconds(5))
             await server.platform.maintenance.round()
             let outcome = try await client.send(.get, OutcomeURL.path(key)).json
             expectEqual(outcome["status"].string, "completed")

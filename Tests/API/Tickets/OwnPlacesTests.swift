@@ -85,11 +85,6 @@ import Testing
             _ = try await person.browser.send(hold.form(), ["source": "card"])
             return try await scene.payByCard(person.browser)
         }
-
-        func pass(seconds: Int) async throws {
-            scene.server.backend.advance(by: .seconds(seconds))
-            try await scene.runJobs()
-        }
     }
 
     enum Case: CaseIterable {
@@ -156,9 +151,9 @@ import Testing
     /// A change does not extend a hold.
     private func renew(_ concert: Concert, _ vera: Person) async throws {
         _ = try await concert.hold(2, for: vera)
-        try await concert.pass(seconds: 400)
+        try await concert.scene.runJobs(after: .seconds(400))
         let changed = try await concert.hold(3, for: vera)
-        try await concert.pass(seconds: 300)
+        try await concert.scene.runJobs(after: .seconds(300))
         let expired = try await vera.browser.open(changed.address)
         expectContains(expired.text, "Your tickets are no longer held")
         let again = try require(expired.html.firstMatch(of: #/href="(/events/[0-9]+\?places[^"#]*)/#)?.1)
@@ -315,7 +310,7 @@ import Testing
             try await scene.runJobs()
             try await expectContains(guests[2].browser.open(concert.path).text, "Four tickets held for you")
             try await expectContains(guests[3].browser.open(concert.path).text, "You are on the waitlist")
-            try await expectEqual(Verification(scene.server.platform.services.database).run().breachCount, 0)
+            try await scene.server.verify()
         }
     }
 
@@ -360,7 +355,7 @@ import Testing
             let concert = try await Concert(scene, .guest, price: 0)
             try await concert.take(6)
             _ = try await concert.wait(for: 3, concert.person("vera"))
-            try await concert.pass(seconds: 15 * 86_400)
+            try await concert.scene.runJobs(after: .seconds(15 * 86_400))
             let token = scene.organizer.accessToken
             try await scene.patch("/v1\(concert.path)", #"{"capacity": 9}"#, token)
             try await scene.patch("/v1\(concert.path)/ticket-types/\(concert.seat)", #"{"quantity": 9}"#, token)

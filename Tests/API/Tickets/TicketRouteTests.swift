@@ -14,7 +14,7 @@ import Testing
 @Suite struct TicketRouteTests {
     /// An event with places for ten, and a ticket type.
     private static func sale(
-        _ client: MoneyServer.Client,
+        _ client: OperatorClient,
         _ type: String = #"{"name": "Runner", "price": 1200}"#
     ) async throws -> (event: String, type: String) {
         let body = #"{"name": "Run for the well", "currency": "USD", "capacity": 10}"#
@@ -35,7 +35,7 @@ import Testing
     private static let wallet = #"{"source": {"type": "wallet"}}"#
 
     @Test func ticketsAreReservedPaidAndScanned() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let (event, type) = try await Self.sale(client)
             _ = try await client.topUp(5_000, key: "a")
             let reserved = try await client.send(.post, "/v1/reservations", key: "r", body: Self.draft(event, type, 2))
@@ -81,7 +81,7 @@ import Testing
             func scan(
                 _ gate: String,
                 _ nonce: String,
-                as person: MoneyServer.Person = .organizer
+                as person: OperatorClient.Person = .organizer
             ) async throws -> ReadJSON {
                 let body = #"{"code": "\#(code)", "gate": "\#(gate)", "nonce": "\#(nonce)"}"#
                 return try await client.send(.post, "/v1/check-ins", as: person, body: body).json
@@ -119,8 +119,8 @@ import Testing
     }
 
     @Test func eachRefusalHasItsErrorCode() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let (event, type) = try await Self.sale(
                 client,
                 #"{"name": "Runner", "price": {"amount": 5, "currency": "USD"}, "quantity": 3}"#
@@ -148,7 +148,7 @@ import Testing
             )
             expectEqual(less.status, 409)
             expectEqual(less.code, "capacity-below-sold")
-            server.model.advance(by: .seconds(31))
+            server.backend.advance(by: .seconds(31))
             let late = try await client.send(.post, "/v1/reservations/\(id)/payment", key: "q", body: Self.wallet)
             expectEqual(late.status, 410)
             expectEqual(late.code, "hold-expired")
@@ -172,8 +172,8 @@ import Testing
     }
 
     @Test func placesArePaidByCard() async throws {
-        let server = try await MoneyServer(sandbox: SandboxWorld())
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators(sandbox: SandboxWorld())
+        try await server.testAsOperators { client async throws in
             let (event, type) = try await Self.sale(client)
             func reserve(_ key: String) async throws -> String {
                 let made = try await client.send(.post, "/v1/reservations", key: key, body: Self.draft(event, type))
@@ -202,7 +202,7 @@ import Testing
             expectEqual(again.status, 409)
             expectEqual(again.code, "payment-in-progress")
             try await expectEqual(client.send(.delete, second).code, "payment-in-progress")
-            server.model.advance(by: .seconds(3))
+            server.backend.advance(by: .seconds(3))
             let seen = try await client.send(.get, second).json
             expectEqual(seen["status"].string, "paid")
             expectEqual(seen["tickets"].array?.count, 1)
@@ -233,9 +233,9 @@ import Testing
     }
 
     @Test func organizersIssueComplimentaryTickets() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let (event, type) = try await Self.sale(client)
-            func give(_ more: String, as person: MoneyServer.Person = .organizer) async throws -> APIResponse {
+            func give(_ more: String, as person: OperatorClient.Person = .organizer) async throws -> APIResponse {
                 let body = Self.draft(event, type, 2, more: more)
                 return try await client.send(.post, "/v1/reservations", as: person, key: more, body: body)
             }
@@ -253,7 +253,7 @@ import Testing
     }
 
     @Test func aTicketTypeUpdateRequiresTheCurrentVersion() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let (event, type) = try await Self.sale(client)
             let uri = "/v1/events/\(event)/ticket-types/\(type)"
             let read = try await client.send(.get, uri, as: nil)
@@ -285,8 +285,8 @@ import Testing
 /// The routes of promo codes, refunds and waitlists.
 @Suite struct TicketChangeRouteTests {
     @Test func aDiscountARefundAndAWaitlist() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let body = #"{"name": "Run for the well", "currency": "USD", "capacity": 1}"#
             let made = try await client.send(.post, "/v1/events", as: .organizer, body: body).json
             let event = try require(made["id"].string)

@@ -16,65 +16,6 @@ import Testing
     private static let card = #"{"type": "card", "token": "tok_ok"}"#
     private static let wallet = #"{"type": "wallet"}"#
 
-    /// A site whose organizer has one webhook for the opt-in types, and one for the defaults.
-    private struct Scene {
-        let site: Site
-        let outside: Site.RecordingTransport
-        let sandbox: SandboxWorld
-
-        static func run(_ script: @Sendable (Scene) async throws -> Void) async throws {
-            let outside = Site.RecordingTransport()
-            let sandbox = SandboxWorld()
-            try await Site.test(outside: outside, sandbox: sandbox) { site async throws in
-                let scene = Scene(site: site, outside: outside, sandbox: sandbox)
-                try await scene.subscribe(site.olga, at: "named")
-                let path = "/v1/organizations/\(site.olga.id)/webhooks"
-                _ = try await site.make(path, #"{"url": "https://example.org/defaults"}"#, as: site.olga)
-                try await script(scene)
-                let others = try await scene.bodies(at: "defaults").map { $0["type"].string ?? "" }
-                expectAll(others) { $0.hasPrefix("donation.received") || $0.hasPrefix("event.") }
-            }
-        }
-
-        func subscribe(_ user: TestUser, at name: String) async throws {
-            let body = #"{"url": "https://example.org/\#(name)", "events": \#(WebhookEventType.optIn.map(\.name))}"#
-            _ = try await site.make("/v1/organizations/\(user.id)/webhooks", body, as: user)
-        }
-
-        /// Runs the jobs, and returns the new requests.
-        func received(at name: String = "named") async throws -> [StatusChange] {
-            try await bodies(at: name).map {
-                StatusChange(
-                    type: $0["type"].string,
-                    status: $0["data"]["status"].string,
-                    amount: $0["data"]["amount"].int
-                )
-            }
-        }
-
-        /// Runs the jobs, and returns the body of each new request. It must match its documentation.
-        func bodies(at name: String = "named") async throws -> [ReadJSON] {
-            try await site.runJobs()
-            let bodies = outside.posts.withLockedValue { posts in
-                defer { posts.removeAll { $0.url.hasSuffix(name) } }
-                return posts.filter { $0.url.hasSuffix(name) }.map { ReadJSON($0.body) }
-            }
-            for body in bodies { Contract.of(site.server.service).check(webhook: body) }
-            return bodies
-        }
-
-        func patch(_ path: String, _ body: String) async throws {
-            let tag = try await site.client.send(.get, path, as: site.dora).headers[.eTag]
-            try await expectEqual(site.client.send(.patch, path, as: site.dora, ifMatch: tag, body: body).status, 200)
-        }
-    }
-
-    private struct StatusChange: Equatable {
-        let type: String?
-        let status: String?
-        let amount: Int?
-    }
-
     private struct GiftSums: Equatable {
         let type: String?
         let refunded: Int?
@@ -84,11 +25,10 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func refundsAndDisputesCarryTheGiftsSums(isWon: Bool) async throws {
-        try await Scene.run { scene in
-            let site = scene.site
-            let disputes = scene.site.server.platform.disputes
+        try await Site.runWithWebhooks { site in
+            let disputes = site.server.platform.disputes
             func sums() async throws -> [GiftSums] {
-                try await scene.bodies().map {
+                try await site.bodies().map {
                     GiftSums(
                         type: $0["type"].string,
                         refunded: $0["data"]["refunded"].int,
@@ -106,14 +46,14 @@ import Testing
             )
 
             let now = Int64(site.server.backend.estimatedNow.milliseconds)
-            let charge = try require(scene.sandbox.charges(at: now).first { $0.amount == 500 }).id
-            let dispute = try require(scene.sandbox.dispute(charge, amount: 300, at: now))
+            let charge = try require(site.sandbox.charges(at: now).first { $0.amount == 500 }).id
+            let dispute = try require(site.sandbox.dispute(charge, amount: 300, at: now))
             try await disputes.heard(ofDispute: dispute)
             try await expectEqual(
                 sums(),
                 [GiftSums(type: "donation.disputed", refunded: 100, chargedBack: 300, lost: 0, net: 100)]
             )
-            scene.sandbox.perform(.closeDispute(dispute, isWon: isWon, returned: 0), at: now)
+            site.sandbox.perform(.closeDispute(dispute, isWon: isWon, returned: 0), at: now)
             try await disputes.heard(ofDispute: dispute)
             let won = GiftSums(type: "donation.disputed", refunded: 100, chargedBack: 0, lost: 0, net: 400)
             let lost = GiftSums(type: "donation.disputed", refunded: 100, chargedBack: 300, lost: 300, net: 100)
@@ -122,8 +62,7 @@ import Testing
     }
 
     @Test func aPayoutsStatusesArriveInOrder() async throws {
-        try await Scene.run { scene in
-            let site = scene.site
+        try await Site.runWithWebhooks { site in
             _ = try await site.give()
             let path = "/v1/events/\(site.event)/payouts"
             let order = #"{"from": "gifts", "amount": 200, "bankAccount": "A"}"#
@@ -137,13 +76,13 @@ import Testing
                 200
             )
             let statuses = ["requested", "approved", "paid"]
-            let bodies = try await scene.bodies()
+            let bodies = try await site.bodies()
             expectEqual(bodies.map { $0["type"].string ?? "" }, statuses.map { "payout." + $0 })
             expectEqual(bodies.map { $0["data"]["status"].string ?? "" }, statuses)
             expectAll(bodies) { $0["data"]["id"].string == paid }
             let cancelled = try await site.make(path, order, as: site.olga)
             try await expectEqual(site.post("/v1/payouts/\(cancelled)/cancel", as: site.olga).status, 200)
-            let later = try await scene.received()
+            let later = try await site.received()
             expectEqual(later.map(\.type), ["payout.requested", "payout.stopped"])
             expectEqual(later.map(\.status), ["requested", "cancelled"])
         }
@@ -152,18 +91,17 @@ import Testing
     @Test(arguments: [card, wallet]) func eachOrganizationHearsOfItsOwnShareOfARecurringGift(
         source: String
     ) async throws {
-        try await Scene.run { scene in
-            let site = scene.site
+        try await Site.runWithWebhooks { site in
             let otto = try await site.client.user("otto")
-            try await scene.subscribe(otto, at: "otto")
+            try await site.subscribe(otto, at: "otto")
             let other = try await site.make("/v1/events", #"{"name": "Roofs", "currency": "USD"}"#, as: otto)
             func shares(_ amount: Int) -> String {
                 #""allocations": [{"eventId": "\#(site.event)", "amount": \#(amount)}, {"eventId": "\#(other)", "amount": 700}]"#
             }
             let body = #"{\#(shares(500)), "currency": "USD", "source": \#(source), "interval": "monthly"}"#
             let path = "/v1/recurring-gifts/" + (try await site.make("/v1/recurring-gifts", body, as: site.dora))
-            try await scene.patch(path, "{\(shares(600))}")
-            try await scene.patch(path, #"{"status": "paused"}"#)
+            try await site.patch(path, "{\(shares(600))}")
+            try await site.patch(path, #"{"status": "paused"}"#)
             try await expectEqual(site.client.send(.delete, path, as: site.dora).status, 204)
             let own = [
                 StatusChange(type: "recurring_gift.started", status: "active", amount: 500),
@@ -171,26 +109,25 @@ import Testing
                 StatusChange(type: "recurring_gift.updated", status: "paused", amount: 600),
                 StatusChange(type: "recurring_gift.ended", status: "ended", amount: 600),
             ]
-            try await expectEqual(scene.received(), own)
+            try await expectEqual(site.received(), own)
             let theirs = [
                 StatusChange(type: "recurring_gift.started", status: "active", amount: 700),
                 StatusChange(type: "recurring_gift.updated", status: "paused", amount: 700),
                 StatusChange(type: "recurring_gift.ended", status: "ended", amount: 700),
             ]
-            try await expectEqual(scene.received(at: "otto"), theirs)
+            try await expectEqual(site.received(at: "otto"), theirs)
         }
     }
 
     @Test func anAnonymousRecurringGiftIsNeverSent() async throws {
-        try await Scene.run { scene in
-            let site = scene.site
+        try await Site.runWithWebhooks { site in
             let made = try await site.give(
                 to: "/v1/recurring-gifts",
                 more: #", "interval": "monthly", "anonymous": true"#
             )
             let path = try require(made.headers[.location])
             try await expectEqual(site.client.send(.delete, path, as: site.dora).status, 204)
-            try await expectEqual(scene.received(), [])
+            try await expectEqual(site.received(), [])
         }
     }
 
@@ -201,5 +138,57 @@ import Testing
             let refused = try await site.post("/v1/organizations/\(site.olga.id)/webhooks", body, as: site.olga)
             expectEqual(refused.code, "upgrade-not-finished")
         }
+    }
+}
+
+private struct StatusChange: Equatable {
+    let type: String?
+    let status: String?
+    let amount: Int?
+}
+
+extension Site {
+    /// Runs a test on a site whose organizer has one webhook for the opt-in types, and one for the defaults.
+    fileprivate static func runWithWebhooks(_ script: @Sendable (Site) async throws -> Void) async throws {
+        try await test { site async throws in
+            try await site.subscribe(site.olga, at: "named")
+            let path = "/v1/organizations/\(site.olga.id)/webhooks"
+            _ = try await site.make(path, #"{"url": "https://example.org/defaults"}"#, as: site.olga)
+            try await script(site)
+            let others = try await site.bodies(at: "defaults").map { $0["type"].string ?? "" }
+            expectAll(others) { $0.hasPrefix("donation.received") || $0.hasPrefix("event.") }
+        }
+    }
+
+    fileprivate func subscribe(_ user: TestUser, at name: String) async throws {
+        let body = #"{"url": "https://example.org/\#(name)", "events": \#(WebhookEventType.optIn.map(\.name))}"#
+        _ = try await make("/v1/organizations/\(user.id)/webhooks", body, as: user)
+    }
+
+    /// Runs the jobs, and returns the new requests.
+    fileprivate func received(at name: String = "named") async throws -> [StatusChange] {
+        try await bodies(at: name).map {
+            StatusChange(
+                type: $0["type"].string,
+                status: $0["data"]["status"].string,
+                amount: $0["data"]["amount"].int
+            )
+        }
+    }
+
+    /// Runs the jobs, and returns the body of each new request. It must match its documentation.
+    fileprivate func bodies(at name: String = "named") async throws -> [ReadJSON] {
+        try await runJobs()
+        let bodies = outside.posts.withLockedValue { posts in
+            defer { posts.removeAll { $0.url.hasSuffix(name) } }
+            return posts.filter { $0.url.hasSuffix(name) }.map { ReadJSON($0.body) }
+        }
+        for body in bodies { Contract.of(server.service).check(webhook: body) }
+        return bodies
+    }
+
+    fileprivate func patch(_ path: String, _ body: String) async throws {
+        let tag = try await client.send(.get, path, as: dora).headers[.eTag]
+        try await expectEqual(client.send(.patch, path, as: dora, ifMatch: tag, body: body).status, 200)
     }
 }

@@ -251,12 +251,8 @@ import Testing
         try await DonorWorld.run { world in
             let leeds = try await world.cheque(500, "John Smith", address: "Leeds")
             let york = try await world.cheque(20, "John Smith", address: "York")
-            let browser = Browser(world.client.client)
             let root = "/organizations/\(world.organization)"
-            _ = try await browser.send(
-                browser.open("/sign-in").form(),
-                ["username": "tess", "password": world.tess.password]
-            )
+            let browser = try await Browser(world.client.client, username: "tess", password: world.tess.password)
             func send(_ path: String, showing text: String, _ fields: [String: String]) async throws -> String {
                 let page = try await browser.open(root + path)
                 expectContains(page.html, text, "\(page.text)")

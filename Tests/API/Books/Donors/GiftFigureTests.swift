@@ -14,12 +14,12 @@ import Testing
     /// $150 by card of which $10 were refunded, a cheque of $500, and a void one.
     private static func run(_ script: @Sendable (CheckoutScene) async throws -> Void) async throws {
         try await CheckoutScene.run { scene in
-            try await scene.buildIndexes()
+            try await scene.server.backfill()
             let id = try require(
                 try await scene.donate(15_000, key: "a").json["transactions"].array?.first?["id"].string
             )
             try await scene.asOrganizer("/v1/transactions/\(id)/refunds", #"{"amount": 1000}"#, key: "r")
-            try await scene.pass(4, steps: 2)
+            try await scene.runJobs(after: .seconds(4), steps: 2)
             try await scene.recordCheque(50_000, #", "donor": {"name": "Quiet Quentin"}"#)
             let void = try await scene.recordCheque(7_700)
             try await scene.asOrganizer(scene.organizationPath + "/offline-gifts/\(void)/void", "{}")
@@ -38,7 +38,7 @@ import Testing
                 expectEqual(["raised", "offline", "total"].map { found?[$0]["amount"].int }, [14_000, 50_000, 64_000])
                 expectEqual(found?["totalGifts"].int, 2)
             }
-            let browser = try await scene.organizerBrowser()
+            let browser = try await scene.browser(scene.organizer)
             let event = "/organize/\(scene.event)"
             for (path, part) in [
                 (event, "Raised $640"), (event, "Quiet Quentin"), (event + "/analytics", "Raised $640"),
@@ -86,7 +86,7 @@ import Testing
         try await CheckoutScene.run { scene in
             let day = scene.currentDay
             try scene.pay(try await scene.give(700))
-            try await scene.pass(3 * 86_400)
+            try await scene.runJobs(after: .seconds(3 * 86_400))
             try await expectEqual(scene.giftAmounts("from=\(day)&to=\(day)"), [700])
             try await expectEqual(scene.rows("select day(at) from all_gifts"), [[.string("\(day)")]])
             try await expectEqual(scene.rows("select day(at) from gifts"), [[.string("\(scene.currentDay)")]])
@@ -116,7 +116,7 @@ import Testing
 
     @Test func aPrintedStatementHasItsBalances() async throws {
         try await Self.run { scene in
-            try await scene.pass(60)
+            try await scene.runJobs(after: .seconds(60))
             let start = Instant(milliseconds: UInt64(scene.now))
             try await scene.donate(2_500, key: "b")
             let file = try await scene.report("statement", "pdf", #", "from": "\#(start)""#)

@@ -15,12 +15,12 @@ import Testing
     @Test(arguments: [false, true])
     func aGiftShowsItsNumbersAndIsFoundByThem(isAnonymous: Bool) async throws {
         try await CheckoutScene.run { scene in
-            try await scene.buildIndexes()
+            try await scene.server.backfill()
             let made = try await scene.donate(5_000, #", "coverFee": true, "anonymous": \#(isAnonymous)"#, key: "a")
                 .json
             let id = try require(made["transactions"].array?.first?["id"].string, "\(made)")
             let refund = try await scene.asOrganizer("/v1/transactions/\(id)/refunds", #"{"amount": 1000}"#, key: "r")
-            try await scene.pass(120, steps: 3)
+            try await scene.runJobs(after: .seconds(120), steps: 3)
             let payer = try require(UserID(scene.payer.id))
             let payment = try require(
                 try await scene.server.platform.payments.history(of: payer, PageRequest()).items.first
@@ -67,7 +67,7 @@ import Testing
     @Test(arguments: [false, true])
     func theIndexFindsWhatAScanFinds(isBackfilled: Bool) async throws {
         try await CheckoutScene.run { scene in
-            if !isBackfilled { try await scene.buildIndexes() }
+            if !isBackfilled { try await scene.server.backfill() }
             try await scene.donate(501, #", "message": "For the Straße", "inHonorOf": "Grandma""#, key: "a")
             try await scene.donate(502, #", "message": "For Grandma", "anonymous": true"#, key: "b")
             try await scene.recordCheque(503, #", "donor": {"name": "Grandma Moses"}, "reference": "004711""#)
@@ -82,7 +82,7 @@ import Testing
                 for (query, amounts) in expected {
                     try await expectEqual(scene.giftAmounts("limit=1&prefix=true&q=\(query)"), amounts, "\(query)")
                 }
-                try await scene.buildIndexes()
+                try await scene.server.backfill()
             }
         }
     }
@@ -106,11 +106,11 @@ import Testing
 
     @Test func aGiftThatSettlesOnTheNextDayStaysInItsPeriod() async throws {
         try await CheckoutScene.run { scene in
-            try await scene.buildIndexes()
+            try await scene.server.backfill()
             let day = scene.currentDay
             try scene.pay(try await scene.give(700))
             // No job runs meanwhile, as during an outage.
-            try await scene.pass(3 * 86_400)
+            try await scene.runJobs(after: .seconds(3 * 86_400))
             try await scene.donate(800, key: "later")
             try await expectEqual(scene.giftAmounts("from=\(day)&to=\(day)"), [700])
             try await expectEqual(scene.giftAmounts("from=\(day.adding(days: 1))"), [800])

@@ -164,7 +164,7 @@ extension GuestScene {
     private var today: CalendarDate { CalendarDate(daysSince1970: Int(now / 86_400_000)) }
 
     fileprivate func backfill() async throws {
-        try await Backfills(server.platform.services.database, capabilities: Capabilities.all).complete()
+        try await server.backfill()
     }
 
     @discardableResult

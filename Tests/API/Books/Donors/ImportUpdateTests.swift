@@ -139,7 +139,7 @@ import Testing
             try await expectEqual(world.offline(of: cause), before)
 
             world.server.backend.level = .newest
-            try await Backfills(Database(world.server.backend), capabilities: [DonorsCapability.self]).complete()
+            try await world.server.backfill([DonorsCapability.self])
             var imports = [old]
             for _ in 0..<2 {
                 let again = try await world.upload(bytes, to: cause)

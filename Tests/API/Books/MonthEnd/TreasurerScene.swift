@@ -95,7 +95,7 @@ struct TreasurerScene {
     }
 
     func post(_ path: String, _ body: String = "{}", as user: TestUser? = nil) async throws -> APIResponse {
-        try await PersonalDataWorld.post(client, path, body, as: user ?? tess)
+        try await client.postOnce(path, body, as: user ?? tess)
     }
 
     /// Requires success, runs the jobs, and returns the response's id.

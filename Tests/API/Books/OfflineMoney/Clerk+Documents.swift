@@ -27,7 +27,7 @@ struct HeldDocuments {
 extension Clerk {
     private static let taxYear = 2030
 
-    func runJobs() async throws {
+    func runJobsAndReadMail() async throws {
         try await world.runJobs(after: .seconds(2))
         try await readMail()
     }
@@ -46,7 +46,7 @@ extension Clerk {
 
     private func finishedYearEnd() async throws -> ReadJSON {
         for _ in 0..<10 {
-            try await runJobs()
+            try await runJobsAndReadMail()
             let state = try await get("/year-end?year=\(Self.taxYear)").json
             if state["status"].string == "finished" { return state }
         }

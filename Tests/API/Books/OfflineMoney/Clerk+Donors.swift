@@ -53,7 +53,7 @@ extension Clerk {
         let kept = try await donorID(pair[0])
         let other = try await donorID(pair[1])
         try await completeDonors()
-        try await runJobs()
+        try await runJobsAndReadMail()
         try await send(.post, "/donors/\(kept)/merge", ["donorId": other])
         documents.merged = [pair[0], pair[1]]
         charity.receive(dice.number(in: 2_000...30_000), from: pair[1], for: .gift(.roof), by: .cheque)
@@ -61,7 +61,7 @@ extension Clerk {
         if dice.oneIn(2) { try await workOnBacklog() }
         if dice.oneIn(4) { try await claimGiftAid() }
         if dice.oneIn(4) { try await runYearEnd() }
-        try await runJobs()
+        try await runJobsAndReadMail()
         try await send(.post, "/donors/\(kept)/separate", ["donorId": other])
         documents.merged = []
     }
@@ -70,7 +70,7 @@ extension Clerk {
     func eraseDonor() async throws {
         let person = dice.number(in: ModelCharity.otherDonors)
         guard let id = donors[person].id else { return }
-        try await runJobs()
+        try await runJobsAndReadMail()
         for record in try await get("/donors/\(id)/profile").json["records"].elements.reversed() {
             try await send(.delete, "/contacts/\(record["id"].plain)")
         }

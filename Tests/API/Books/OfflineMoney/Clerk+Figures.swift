@@ -135,7 +135,7 @@ extension Clerk {
             let body = ["organizationId": world.organization, "report": name, "format": "csv"]
             paths.append("/v1/reports/\(try await send(.post, "/v1/reports", body)["id"].plain)/file")
         }
-        try await runJobs()
+        try await runJobsAndReadMail()
         let received = charity.payments.filter { $0.order == nil }
         let bounces: [Row] = received.compactMap { gift in
             gift.bouncedOn.map { [$0, (-gift.amount).dollars, 0.dollars] }

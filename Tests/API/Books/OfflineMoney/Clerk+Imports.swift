@@ -60,7 +60,7 @@ extension Clerk {
             return
         }
         try await send(.post, path + "/confirm")
-        try await runJobs()
+        try await runJobsAndReadMail()
         imported.imports.append(upload)
         try await findEntries(of: new.filter { !imported.overlooked.contains($0) })
     }
@@ -69,7 +69,7 @@ extension Clerk {
         guard let position = dice.pick(imported.imports.indices) else { return }
         let undone = imported.imports.remove(at: position)
         try await send(.post, "/v1/imports/\(undone.id)/undo")
-        try await runJobs()
+        try await runJobsAndReadMail()
         imported.overlooked = imported.overlooked.filter { imported.firstImport(of: $0) != nil }
         let remaining = Set(try await listedPayments().map { $0["id"].plain })
         for line in undone.lines {

@@ -103,7 +103,7 @@ extension Clerk {
         let file = (["Date,Name,Amount"] + rows).joined(separator: "\n")
         let upload = try await request(.post, "/imports?eventId=\(id(of: .roof))", file).json["id"].plain
         try await send(.post, "/v1/imports/\(upload)/confirm")
-        try await runJobs()
+        try await runJobsAndReadMail()
     }
 
     // MARK: The month end

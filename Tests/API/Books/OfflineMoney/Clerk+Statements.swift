@@ -81,7 +81,7 @@ extension Clerk {
         guard let position = dice.pick(statements.uploads.indices) else { return }
         let undone = statements.uploads.remove(at: position)
         try await send(.post, "/v1/imports/\(undone.id)/undo")
-        try await runJobs()
+        try await runJobsAndReadMail()
         // Nothing else may change, which the final comparison checks.
         for line in undone.lines.reversed() where !statements.contains(line) {
             statements.decided.remove(line)

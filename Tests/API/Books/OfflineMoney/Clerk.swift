@@ -129,7 +129,7 @@ final class Clerk {
         for action in dice.shuffled(actions.flatMap { repeatElement($0, count: $0.weight) }) {
             pass(days: dice.number(in: 0...3))
             try await perform(action)
-            if dice.oneIn(8) { try await runJobs() }
+            if dice.oneIn(8) { try await runJobsAndReadMail() }
         }
     }
 

@@ -78,7 +78,7 @@ import Testing
     }
 
     @Test func aReceiptRequiresASettledPayment() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             let source = #""source": {"type": "card", "token": "tok_late"}"#
             let gift = #"{"allocations": [{"eventId": "\#(event)", "amount": 500}], "currency": "USD", \#(source)}"#
@@ -138,7 +138,7 @@ import Testing
             } else {
                 let path = "/v1/donations/\(donation)/refunds"
                 let body = #"{"allocations": [\#(first)]}"#
-                _ = try Self.id(try await PersonalDataWorld.post(scene.client, path, body, as: scene.organizer))
+                _ = try Self.id(try await scene.client.postOnce(path, body, as: scene.organizer))
             }
             let contents = DocumentContents(
                 platform.services,

@@ -50,13 +50,16 @@ import Testing
     ].map { "POST /v1/cluster/" + $0 }
 
     /// An owner with one resource of each kind, and a namespace.
-    private struct Scene {
+    private struct APIKeyScene {
         let server: TestServer
         let client: TestServer.Client
         let owner: TestUser
         var resources: RouteAccessTests.Resources
 
-        static func run(isEventPersonal: Bool = false, _ script: @Sendable (Scene) async throws -> Void) async throws {
+        static func run(
+            isEventPersonal: Bool = false,
+            _ script: @Sendable (APIKeyScene) async throws -> Void
+        ) async throws {
             var policy = SecurityPolicy()
             policy.metricsRequireToken = true
             let server = try await TestServer(.unthrottled, sandbox: SandboxWorld(), policy: policy)
@@ -69,7 +72,7 @@ import Testing
                 )
                 try await client.createNamespace("keyed")
                 resources.ids["namespaces"] = "keyed"
-                try await script(Scene(server: server, client: client, owner: owner, resources: resources))
+                try await script(APIKeyScene(server: server, client: client, owner: owner, resources: resources))
             }
         }
 
@@ -100,7 +103,7 @@ import Testing
     }
 
     @Test func anOrganizationsKeyReachesOnlyTheRoutesOfItsScope() async throws {
-        try await Scene.run { scene in
+        try await APIKeyScene.run { scene in
             let organization = try require(scene.resources.ids["organizations"])
             for scope in APIKeyScope.ofOrganizations {
                 let key = try await scene.client.apiKey(of: organization, [scope], as: scene.owner)
@@ -118,7 +121,7 @@ import Testing
     @Test(arguments: [false, true]) func aKeyDoesNotReachItsCreatorsOtherOrganizations(
         isEventPersonal: Bool
     ) async throws {
-        try await Scene.run(isEventPersonal: isEventPersonal) { scene in
+        try await APIKeyScene.run(isEventPersonal: isEventPersonal) { scene in
             let client = scene.client
             let owner = scene.owner
             let other = try await client.send(.post, "/v1/organizations", as: owner, body: #"{"name": "Other"}"#)
@@ -141,7 +144,7 @@ import Testing
     }
 
     @Test func aClustersKeyReachesOnlyTheRoutesOfItsScope() async throws {
-        try await Scene.run { scene in
+        try await APIKeyScene.run { scene in
             for scope in APIKeyScope.ofCluster {
                 let key = try await scene.client.clusterKey(scope)
                 let allowed = try require(Self.routesOfClusterScopes[scope])
@@ -156,7 +159,7 @@ import Testing
     }
 
     @Test func aNamespacesKeyReachesOnlyItsNamespaceWithinItsScope() async throws {
-        try await Scene.run { scene in
+        try await APIKeyScene.run { scene in
             let root = "/v1/namespaces/:namespace"
             for scope in APIKeyScope.ofNamespaces {
                 let key = try await scene.client.apiKey(in: "keyed", [scope])

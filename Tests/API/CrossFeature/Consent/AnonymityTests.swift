@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test(arguments: sources) func noListOrWebhookNamesTheDonorOrTheirIDs(source: String) async throws {
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         try await Site.test(outside: outside) { site async throws in
             _ = try await site.make(
                 "/v1/organizations/\(site.olga.id)/webhooks",

@@ -5,6 +5,7 @@ import HTTPTypes
 import HummingbirdTesting
 import KVStore
 import ModelStore
+import NIOConcurrencyHelpers
 import TestAssertions
 import Testing
 
@@ -90,8 +91,8 @@ struct ConsentCrawl {
 
     private mutating func readOutbox() async throws {
         try await api.pass()
-        for post in await scene.outbox.posts { try inspect(post.body, from: "webhook") }
-        for mail in await scene.outbox.mails where mail.recipient != ConsentScene.email {
+        for post in scene.outbox.posts.withLockedValue({ $0 }) { try inspect(post.body, from: "webhook") }
+        for mail in scene.outbox.accepted.withLockedValue({ $0 }) where mail.recipient != ConsentScene.email {
             try inspect(Array(mail.unfolded.utf8), from: "mail")
             for part in String(decoding: mail.message, as: UTF8.self).components(separatedBy: "\r\n\r\n") {
                 guard let file = Data(base64Encoded: part.prefix { $0 != "-" }.filter { !$0.isNewline }), !file.isEmpty

@@ -19,7 +19,7 @@ import Testing
 @Suite(.timeLimit(.minutes(30))) struct GrowthTests {
     @Test func noPageReadsMoreRowsWithTenTimesTheHistory() async throws {
         let server = try await TestServer(.unthrottled, sandbox: SandboxWorld(), hasMail: true)
-        try await Backfills(server.platform.services.database, capabilities: Capabilities.all).complete()
+        try await server.backfill()
         try await server.test { client async throws in
             var site = try await GrowingSite(server, client)
             let script = site.script

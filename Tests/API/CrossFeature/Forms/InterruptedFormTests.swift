@@ -74,7 +74,7 @@ import Testing
             let olga = try await client.user("olga")
             let browser = Browser(client.client)
             func make(_ uri: String, _ body: String) async throws -> String {
-                try await PersonalDataWorld.post(client, uri, body, as: olga).requiredID()
+                try await client.postOnce(uri, body, as: olga).requiredID()
             }
             let event = try await make("/v1/events", #"{"name": "Supper", "currency": "USD"}"#)
             let type = try await make(

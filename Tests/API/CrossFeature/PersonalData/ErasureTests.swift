@@ -11,12 +11,10 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct ErasureTests {
-    private typealias World = PersonalDataWorld
-
     // MARK: Nothing remains
 
     @Test func afterAnErasureOnlyIssuedReceiptsAndPaidPayoutsNameTheUser() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let history = try await world.useEveryFeature()
             let gifts = "/v1/events/\(world.event)/donations"
             let before = try await world.client.send(.get, gifts, as: world.organizer).json["items"].array ?? []
@@ -31,8 +29,8 @@ import Testing
             let answer = try await world.deleteAccount()
             try requireComparison(answer.status, ==, 204, "\(answer.text)")
 
-            expectEqual(world.markedTables, [World.receiptsTable, World.payoutsTable])
-            try await world.expectValid()
+            expectEqual(world.markedTables, [PersonalDataWorld.receiptsTable, PersonalDataWorld.payoutsTable])
+            try await world.server.verify()
             let marked = try await Self.markedResponses(world, history) + Self.markedPages(world)
             let retained = #/payouts|^/organizations/\d+/(receipts|gifts/\d+/receipt)/#
             let unexpected = marked.filter { !$0.prefix { $0 != ":" }.contains(retained) }
@@ -49,18 +47,21 @@ import Testing
             try await world.runJobs(after: .seconds(40 * 86_400))
             expectEqual(world.count(in: .payments), charges)
             try await expectEqual(Self.status(world), "finished")
-            expectEqual(world.markedTables, [World.receiptsTable, World.payoutsTable])
+            expectEqual(world.markedTables, [PersonalDataWorld.receiptsTable, PersonalDataWorld.payoutsTable])
             try await expectEqual(world.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
-            try await world.expectValid()
+            try await world.server.verify()
         }
     }
 
-    private static func status(_ world: World) async throws -> String? {
+    private static func status(_ world: PersonalDataWorld) async throws -> String? {
         try await world.client.send(.get, "/v1/users/\(world.zelda.id)/erasure").json["status"].string
     }
 
     /// Reads every route with every known id, as an admin, the organizer and the friend.
-    private static func markedResponses(_ world: World, _ history: World.History) async throws -> [String] {
+    private static func markedResponses(
+        _ world: PersonalDataWorld,
+        _ history: PersonalDataWorld.History
+    ) async throws -> [String] {
         var marked: [String] = []
         for (method, path) in world.server.service.routes where method == .get && path.hasPrefix("/v1/") {
             if ["/feed", "/receipt", "/receipts", "/receipts.csv", "/paper", "/statement", "**"].contains(
@@ -80,7 +81,9 @@ import Testing
                     headers[.authorization] = authorization
                     let answer = try await world.client.send(.get, uri, headers)
                     expectComparison(answer.status, !=, 500, "\(uri)")
-                    if !World.marks(in: answer.text).isEmpty { marked.append("\(uri): \(answer.text.prefix(300))") }
+                    if !PersonalDataWorld.marks(in: answer.text).isEmpty {
+                        marked.append("\(uri): \(answer.text.prefix(300))")
+                    }
                 }
             }
         }
@@ -88,7 +91,7 @@ import Testing
     }
 
     /// Follows every link, as an admin, the organizer and the friend.
-    private static func markedPages(_ world: World) async throws -> [String] {
+    private static func markedPages(_ world: PersonalDataWorld) async throws -> [String] {
         var marked: [String] = []
         for (username, password) in [("admin", "secret"), ("amelie", nil), ("berta", nil)] {
             let browser = try await world.browser(username, password: password)
@@ -98,7 +101,7 @@ import Testing
                 let page = try await browser.open(address)
                 expectComparison(page.status, !=, 404, "\(address) for \(username)")
                 expectComparison(page.status, <, 500, "\(address) for \(username)")
-                if !World.marks(in: page.html).isEmpty { marked.append(address) }
+                if !PersonalDataWorld.marks(in: page.html).isEmpty { marked.append(address) }
                 for link in page.html.split(separator: "<a ").dropFirst() {
                     guard let start = link.firstRange(of: "href=\"")?.upperBound else { continue }
                     let target = String(link[start...].prefix { !"\"#".contains($0) })
@@ -112,18 +115,18 @@ import Testing
     }
 
     @Test func theUserCannotReturnAndTheNameIsFreeAgain() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let client = world.client
             try await expectEqual(world.deleteAccount(password: "another").code, "wrong-password")
             try await expectEqual(world.deleteAccount().status, 204)
 
             try await expectEqual(client.send(.get, "/v1/users/me", as: world.zelda).status, 401)
             try await expectEqual(client.refresh(world.zelda.refreshToken).status, 401)
-            try await expectEqual(client.login(World.username, World.password).status, 401)
+            try await expectEqual(client.login(PersonalDataWorld.username, PersonalDataWorld.password).status, 401)
             try await expectEqual(client.send(.get, "/v1/users/\(world.zelda.id)").status, 404)
             expectEqual(world.markedTables, [])
 
-            let successor = try await client.user(World.username)
+            let successor = try await client.user(PersonalDataWorld.username)
             try await expectEqual(client.send(.delete, "/v1/users/\(world.zelda.id)").status, 204)
             try await world.runJobs(after: .seconds(700))
             try await expectEqual(client.send(.get, "/v1/users/me", as: successor).status, 200)
@@ -134,18 +137,18 @@ import Testing
     // MARK: Refusals
 
     @Test func aPendingGiftInItsDonorsHomePreventsTheOrganizersErasure() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             world.server.backend.splitHomes(into: 1)
             let own = try await world.create("/v1/events", #"{"name": "A well", "currency": "USD"}"#, as: world.zelda)
             let gift = world.gift(500, to: own, card: "tok_late")
-            let slow = try await World.post(world.client, "/v1/donations", gift, as: world.organizer)
+            let slow = try await world.client.postOnce("/v1/donations", gift, as: world.organizer)
             try requireComparison(slow.status, ==, 202, "\(slow.text)")
             try await expectEqual(world.deleteAccount().code, "open-payment")
         }
     }
 
     @Test func moneyOrALastOwnershipPreventsAnErasure() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let client = world.client
             let zelda = world.zelda
             func expectRefusal(_ code: String, sourceLocation: SourceLocation = #_sourceLocation) async throws {
@@ -171,7 +174,7 @@ import Testing
             let member = "/v1/organizations/\(club)/members/\(world.organizer.id)"
             _ = try await client.send(.put, member, as: zelda, body: #"{"role": "owner"}"#)
 
-            let slow = try await World.post(client, "/v1/donations", world.gift(500, card: "tok_late"), as: zelda)
+            let slow = try await client.postOnce("/v1/donations", world.gift(500, card: "tok_late"), as: zelda)
             try requireComparison(slow.status, ==, 202, "\(slow.text)")
             try await expectRefusal("open-payment")
             try await world.runJobs(after: .seconds(120))
@@ -185,7 +188,7 @@ import Testing
     }
 
     @Test func aDebtPreventsAnErasureUntilItIsWrittenOff() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             try await world.topUp(500)
             _ = try await world.give(500)
             let payment = try require(
@@ -203,12 +206,12 @@ import Testing
             expectEqual(export["disputes"].array?.count, 1)
             expectEqual(export["debtSettlements"].array?.count, 1)
             try await expectEqual(world.deleteAccount().status, 204)
-            try await world.expectValid()
+            try await world.server.verify()
         }
     }
 
     @Test func aBlockedManagerLeavesNoBlockAndNoActiveWebhook() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let client = world.client
             let organization = "/v1/organizations/\(world.organization)"
             let member = "\(organization)/members/\(world.zelda.id)"
@@ -225,12 +228,12 @@ import Testing
             let webhook = try await client.send(.get, "/v1/webhooks/\(hook)", as: world.organizer)
             expectEqual(webhook.json["status"].string, "disabled")
             expectEqual(world.count(in: .userBlocks) + world.count(in: .blockList), 0)
-            try await world.expectValid()
+            try await world.server.verify()
         }
     }
 
     @Test func aTicketTransferWhoseJobsStraddleTheErasureLeavesNoName() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let type = try await world.create(
                 "/v1/events/\(world.event)/ticket-types",
                 #"{"name": "Free", "price": 0}"#,
@@ -260,22 +263,22 @@ import Testing
     // MARK: Crashes and races
 
     @Test func everyCommitLeavesValidBooksAndAJobThatFinishes() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             _ = try await world.useEveryFeature()
             _ = try await world.data.beginErasure(of: world.zeldaID, by: world.zeldaID)
-            try await world.expectValid()
+            try await world.server.verify()
             var commits = 1
             while try await !world.data.continueErasure(of: world.zeldaID, commits: 1) {
                 commits += 1
-                try await world.expectValid()
+                try await world.server.verify()
             }
             expectComparison(commits, >, 10)
-            expectEqual(world.markedTables, [World.receiptsTable, World.payoutsTable])
+            expectEqual(world.markedTables, [PersonalDataWorld.receiptsTable, PersonalDataWorld.payoutsTable])
         }
     }
 
     @Test func theJobAloneErasesALongHistoryDespiteFailures() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let count = 450
             try await world.topUp(count)
             var gift = Gift(
@@ -301,14 +304,14 @@ import Testing
             try await world.runJobs(after: .seconds(60))
 
             try await expectEqual(Self.status(world), "erased")
-            expectEqual(world.markedTables, [World.receiptsTable])
-            expectEqual(world.server.backend.contents.count { $0.key[3] == World.receiptsTable }, count)
-            try await world.expectValid()
+            expectEqual(world.markedTables, [PersonalDataWorld.receiptsTable])
+            expectEqual(world.server.backend.contents.count { $0.key[3] == PersonalDataWorld.receiptsTable }, count)
+            try await world.server.verify()
         }
     }
 
     @Test func requestsThatWereAlreadyAuthenticatedLeaveNothingBehind() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             // As on another node, which has not read the revocation yet.
             _ = try await world.data.beginErasure(of: world.zeldaID, by: world.zeldaID)
             expect(try await world.data.continueErasure(of: world.zeldaID))
@@ -319,7 +322,7 @@ import Testing
                 ("/v1/donations", world.gift(500, card: "tok_ok", late)),
                 ("/v1/recurring-gifts", world.gift(500, card: "tok_ok", late + #", "interval": "monthly""#)),
             ] {
-                let answer = try await World.post(world.client, uri, body, as: world.zelda)
+                let answer = try await world.client.postOnce(uri, body, as: world.zelda)
                 expectEqual(answer.json["detail"].string, DomainError.callerErased.detail, "\(uri): \(answer.text)")
             }
             expectEqual(world.count(in: .payments), 0)
@@ -335,30 +338,30 @@ import Testing
     // MARK: Pages
 
     @Test func aUserDownloadsTheirDataAndDeletesTheirAccount() async throws {
-        try await World.run { world in
-            let browser = try await world.browser(World.username)
+        try await PersonalDataWorld.run { world in
+            let browser = try await world.browser(PersonalDataWorld.username)
             expect(try await browser.open("/me/data").html.contains("/me/data/export.json"))
-            expect(try await browser.open("/me/data/export.json").html.contains(World.email))
+            expect(try await browser.open("/me/data/export.json").html.contains(PersonalDataWorld.email))
 
             let form = try await browser.open("/me/data/delete").form()
             let wrong = try await browser.send(form, ["password": "another"])
             expectEqual(wrong.status, 403)
             expectContains(wrong.text, "The password is incorrect")
             try await world.topUp(500)
-            let refused = try await browser.send(form, ["password": World.password])
+            let refused = try await browser.send(form, ["password": PersonalDataWorld.password])
             expectEqual(refused.status, 409)
             expectContains(refused.text, "The wallet still holds money in USD")
             _ = try await world.give(500)
 
-            let done = try await browser.send(form, ["password": World.password])
+            let done = try await browser.send(form, ["password": PersonalDataWorld.password])
             expectContains(done.text, "Your account has been deleted")
-            expectEqual(World.marks(in: done.html), [])
+            expectEqual(PersonalDataWorld.marks(in: done.html), [])
             expectNil(browser.session)
         }
     }
 
     @Test func anAdminErasesAUserInTheConsole() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let page = "/console/personal-data/\(world.zelda.id)"
             for address in [page, page + "/export.json"] {
                 try await expectEqual(world.browser("amelie").open(address).status, 403)
@@ -366,10 +369,10 @@ import Testing
             let browser = try await world.browser("admin", password: "secret")
             let search = try await browser.open("/console/personal-data").form()
             expect(try await browser.send(search, ["user": "nobody"]).text.contains("There is no such user"))
-            let found = try await browser.send(search, ["user": World.username])
+            let found = try await browser.send(search, ["user": PersonalDataWorld.username])
             expectEqual(found.address, page)
-            expectContains(found.text, "Data of \(World.name)")
-            expect(try await browser.open(page + "/export.json").html.contains(World.email))
+            expectContains(found.text, "Data of \(PersonalDataWorld.name)")
+            expect(try await browser.open(page + "/export.json").html.contains(PersonalDataWorld.email))
 
             expect(try await browser.send(found.form()).text.contains("Tick the box"))
             expect(try await browser.send(found.form(), ["confirm": "on"]).text.contains("is erased"))

@@ -7,19 +7,17 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct ExportTests {
-    private typealias World = PersonalDataWorld
-
     @Test func theExportHasEverythingOfTheUserAndNoSecret() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let history = try await world.useEveryFeature()
             let answer = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda)
             try requireComparison(answer.status, ==, 200)
             expectEqual(answer.headers[.cacheControl], "no-store")
             let export = answer.json
 
-            expectEqual(World.marks(in: answer.text), World.marks)
-            expectEqual(export["profile"]["email"].string, World.email)
-            expectEqual(export["notificationPreferences"]["phone"].string, World.phone)
+            expectEqual(PersonalDataWorld.marks(in: answer.text), PersonalDataWorld.marks)
+            expectEqual(export["profile"]["email"].string, PersonalDataWorld.email)
+            expectEqual(export["notificationPreferences"]["phone"].string, PersonalDataWorld.phone)
             for section in [
                 "sessions", "passwordResets", "memberships", "devices", "notifications", "webhooks", "wallet",
                 "walletEntries", "events", "topUps", "payments", "refunds", "payouts", "donations", "receipts",
@@ -35,7 +33,7 @@ import Testing
     }
 
     @Test func anAdminsExportDoesNotRevealAnonymousDonations() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             try await world.topUp(1_500)
             let named = try await world.give(500)
             let secret = #", "anonymous": true, "message": "Secretly""#
@@ -63,7 +61,7 @@ import Testing
     }
 
     @Test func storedResponsesHaveADonorsResultsButNotThoseOfStaff() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             func response(to suffix: String, of user: TestUser) async throws -> ReadJSON {
                 let export = try await world.client.send(.get, "/v1/users/me/export", as: user).json
                 let row = export["storedResponses"].array?.first { $0["route"].string?.hasSuffix(suffix) == true }
@@ -80,7 +78,7 @@ import Testing
     }
 
     @Test func theBalanceInAnAdminsExportDoesNotRevealAnAnonymousDonation() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             try await world.topUp(10_000)
             _ = try await world.give(4_321, #", "anonymous": true"#)
             _ = try await world.give(1_000)
@@ -96,7 +94,7 @@ import Testing
     }
 
     @Test func aLongListIsExportedWhole() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             try await world.topUp(230)
             for _ in 0..<230 { _ = try await world.give(1) }
             let export = try await world.client.send(.get, "/v1/users/me/export", as: world.zelda).json

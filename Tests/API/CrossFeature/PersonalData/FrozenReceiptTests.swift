@@ -9,10 +9,8 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct FrozenReceiptTests {
-    private typealias World = PersonalDataWorld
-
     /// Returns the donor, the purpose and the issuer on a receipt.
-    private static func names(_ donation: String, _ world: World) async throws -> [String?] {
+    private static func names(_ donation: String, _ world: PersonalDataWorld) async throws -> [String?] {
         let platform = world.server.platform
         let receipt = try await DocumentContents(
             platform.services,
@@ -23,7 +21,7 @@ import Testing
         return [receipt.donor, receipt.shares[0].cause, receipt.shares[0].organization]
     }
 
-    private static func renameEverything(_ world: World) async throws {
+    private static func renameEverything(_ world: PersonalDataWorld) async throws {
         try await world.patch("/v1/users/me", #"{"name": "Somebody Else"}"#, as: world.zelda)
         try await world.patch("/v1/events/\(world.event)", #"{"name": "Yachts"}"#, as: world.organizer)
         try await world.patch("/v1/organizations/\(world.organization)", #"{"name": "Marina"}"#, as: world.organizer)
@@ -31,29 +29,31 @@ import Testing
 
     @Test(arguments: [nil, "tok_ok"], [false, true])
     func aReceiptKeepsTheNamesAtSettlement(card: String?, isJobLate: Bool) async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             try await world.topUp(500)
             let donation = try await world.give(500, card: card)
             if !isJobLate { try await world.runJobs() }
             try await Self.renameEverything(world)
             try await world.runJobs()
-            try await expectEqual(Self.names(donation, world), [World.name, "Roofs", "River Homes"])
+            try await expectEqual(Self.names(donation, world), [PersonalDataWorld.name, "Roofs", "River Homes"])
 
             let part = #"{"allocations": [{"eventId": "\#(world.event)", "amount": 123}]}"#
             try await world.create("/v1/donations/\(donation)/refunds", part, as: world.organizer)
-            let page = try await world.browser(World.username).open("/me/gifts/\(donation)/receipt").text
-            for text in [World.name, "Roofs", "River Homes", "1.23"] { expectContains(page, text, "\(text)") }
-            try await world.expectValid()
+            let page = try await world.browser(PersonalDataWorld.username).open("/me/gifts/\(donation)/receipt").text
+            for text in [PersonalDataWorld.name, "Roofs", "River Homes", "1.23"] {
+                expectContains(page, text, "\(text)")
+            }
+            try await world.server.verify()
         }
     }
 
     @Test func aReceiptOfAnEarlierReleaseKeepsTheNamesAtErasure() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             world.server.backend.level = 2
             try await world.topUp(500)
             let donation = try await world.give(500)
             try await world.runJobs()
-            expectNotContains(world.markedTables, World.receiptsTable)
+            expectNotContains(world.markedTables, PersonalDataWorld.receiptsTable)
             world.server.backend.level = .realMoney
 
             try await Self.renameEverything(world)
@@ -64,7 +64,7 @@ import Testing
     }
 
     @Test func afterAnErasureOnlyAdminsAndTheIssuerReadAReceiptAndNeverAnAnonymousOne() async throws {
-        try await World.run { world in
+        try await PersonalDataWorld.run { world in
             let client = world.client
             let stranger = try await world.client.user("berta")
             try await world.topUp(1_000)

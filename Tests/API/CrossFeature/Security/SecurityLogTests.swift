@@ -99,7 +99,7 @@ import Testing
                 expectEqual(left.count, count)
                 expectAll(left) { $0["client"].string == nil && $0["username"].string == nil }
             }
-            expect(try await Verification(server.platform.services.database).run().breaches.isEmpty)
+            try await server.verify()
         }
     }
 }

@@ -37,7 +37,7 @@ extension ModelRun {
         let other = try await create("/v1/organizations", #"{"name": "Odd Jobs"}"#, as: manager)
         try await addSeller(other, owner: manager, commission: commission)
 
-        try await runJobs()
+        try await runJobsInBusyHomes()
         for person in site.people {
             _ = try await newNotices(of: person)
             person.notices = []

@@ -122,7 +122,7 @@ final class ModelRun {
     // MARK: Time
 
     /// Starts workers only where a job is due. One for each home after each request would be much of a run's cost.
-    func runJobs() async throws {
+    func runJobsInBusyHomes() async throws {
         let snapshot = try await platform.services.database.snapshot()
         let end = now.milliseconds + 1
         let ranges = Home.all.map(JobKeys.jobs).map { KeyRange($0.bytes, $0.appending(end).bytes) }
@@ -130,14 +130,14 @@ final class ModelRun {
         let pages = try await snapshot.scan(ranges, limit: 1_000)
         let homes = zip(Home.all, pages).filter { !$1.entries.isEmpty }.map(\.0)
         for home in homes { try await PartitionWorker([home], platform.work.workers, isTakingOver: false).drain() }
-        if !homes.isEmpty { try await runJobs() }
+        if !homes.isEmpty { try await runJobsInBusyHomes() }
     }
 
     /// Lets time pass and the jobs run, and compares the notices.
     func settle(seconds: Int = 0) async throws {
         if seconds > 0 { note("\(seconds) s pass") }
         api.server.backend.advance(by: .seconds(seconds))
-        try await runJobs()
+        try await runJobsInBusyHomes()
         site.month = String(now.description.prefix(7))
         try await compareNotices()
     }
@@ -154,7 +154,7 @@ final class ModelRun {
 
     /// Waits for the gateway's delayed decisions, and delivers its callbacks.
     func settleWithGateway() async throws {
-        try await runJobs()
+        try await runJobsInBusyHomes()
         api.server.backend.advance(by: .seconds(3))
         for callback in sandbox.with({ $0.dueEvents(at: gatewayTime) }) {
             switch callback.object {

@@ -39,7 +39,7 @@ import Testing
         try await CheckoutScene.run { scene in
             for index in 0..<2 * DonorThanks.giftsRead {
                 _ = try await scene.give(1_000, CheckoutScene.card("tok_ok"), key: "\(index)")
-                try await scene.pass(1)
+                try await scene.runJobs(after: .seconds(1))
             }
             let trips = try await scene.server.backend.trips {
                 _ = try await Browser(scene.client.client).open("/causes/\(scene.event)")

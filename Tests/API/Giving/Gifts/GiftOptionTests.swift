@@ -81,8 +81,8 @@ import Testing
             let source = CheckoutScene.card("tok_ok") + #", "coverFee": true, "inHonorOf": "Grandma""#
             let made = try await scene.give(4_000, source, interval: "weekly")
             try await expectEqual(scene.patch(made, #"{"amount": 2000}"#).json["options"]["coveredFee"].int, 88)
-            try await scene.pass(8 * 86_400, steps: 8)
-            try await scene.pass(60, steps: 3)
+            try await scene.runJobs(after: .seconds(8 * 86_400), steps: 8)
+            try await scene.runJobs(after: .seconds(60), steps: 3)
             let last = try require(try await scene.get("/v1/users/me/donations")["items"].array?.first)
             expectEqual(last["amount"].int, 2_000)
             expectEqual(last["options"]["inHonorOf"].string, "Grandma")
@@ -130,7 +130,7 @@ import Testing
                 try await scene.post(held + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#),
                 with: card
             )
-            try await scene.pass(600, steps: 10)
+            try await scene.runJobs(after: .seconds(600), steps: 10)
             let reservation = try await scene.get(held)
             let raised = try await scene.get("/v1/events/\(scene.event)/totals")["raised"]["amount"].int
             let isTold = try await scene.client.send(.get, "/v1/notifications", as: scene.payer).text

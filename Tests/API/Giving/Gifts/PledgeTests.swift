@@ -16,7 +16,7 @@ extension CheckoutScene {
     fileprivate func pledge(_ limit: Int) async throws -> String {
         let body = #"{"sponsor": "The bakery", "limit": \#(limit)}"#
         let made = try await client.send(.post, "/v1/events/\(event)/pledges", as: organizer, body: body)
-        try await pass(2)
+        try await runJobs(after: .seconds(2))
         return try require(made.headers[.location], "\(made.text)")
     }
 
@@ -26,7 +26,7 @@ extension CheckoutScene {
         let path = "/v1/transactions/\(transaction)/refunds"
         let answer = try await client.send(.post, path, headers, body: #"{"amount": \#(amount)}"#)
         expectComparison(answer.status, <, 300, "\(answer.text)")
-        try await pass(4, steps: 2)
+        try await runJobs(after: .seconds(4), steps: 2)
     }
 
     fileprivate func matched() async throws -> Int? {
@@ -58,7 +58,7 @@ extension CheckoutScene {
             for _ in 0..<2 {
                 try await expectEqual(scene.client.send(.delete, pledge, as: scene.organizer).status, 204)
             }
-            try await scene.pass(2)
+            try await scene.runJobs(after: .seconds(2))
             try await scene.donate(100, key: "after")
             try await expectEqual(scene.matched(), 1_200)
             try await scene.refund(600, of: first)
@@ -74,7 +74,7 @@ extension CheckoutScene {
             let payment = try await scene.donate(7_000, #", "fulfillsPledge": true"#, key: "sponsor")
             try await expectEqual([scene.get(older)["due"].int, scene.get(newer)["due"].int], [3_000, 0])
 
-            let browser = try await scene.organizerBrowser()
+            let browser = try await scene.browser(scene.organizer)
             let page = try await browser.open("/organize/\(scene.event)/matching")
             expectContains(page.text, "$70 paid")
             expectContains(page.text, "link to pay $30")
@@ -116,19 +116,19 @@ extension CheckoutScene {
             let dispute = try require(scene.world.dispute(intent, amount: nil))
             let disputes = scene.server.platform.registry[Disputes.self]
             try await disputes.heard(ofDispute: dispute)
-            try await scene.pass(4, steps: 2)
+            try await scene.runJobs(after: .seconds(4), steps: 2)
             try await expectEqual(scene.follow(gift)["disputed"].int, 1_000)
             try await expectEqual(scene.matched(), 1_000)
             scene.world.lose(dispute: dispute)
             for _ in 0..<2 { try await disputes.heard(ofDispute: dispute) }
-            try await scene.pass(4, steps: 2)
+            try await scene.runJobs(after: .seconds(4), steps: 2)
             try await expectEqual(scene.matched(), 0)
 
             // Another gift has used the older pledge by the time that the bank reverses its decision.
             try await scene.donate(600, key: "b")
             scene.world.win(dispute: dispute)
             for _ in 0..<2 { try await disputes.heard(ofDispute: dispute) }
-            try await scene.pass(4, steps: 2)
+            try await scene.runJobs(after: .seconds(4), steps: 2)
             try await expectEqual([scene.get(older)["matched"].int, scene.get(newer)["matched"].int], [600, 1_000])
         }
     }

@@ -22,8 +22,8 @@ import Testing
 
     /// Runs either the jobs that queue mails, or those that send them.
     private static func runMailJobs(calls: Bool, _ world: DonorWorld) async throws {
-        world.server.backend.advance(by: .seconds(61))
-        try await world.server.workers { _, isCall in isCall == calls }.drain()
+        let workers = await world.server.workers { _, isCall in isCall == calls }
+        try await world.server.runJobs(after: .seconds(61), with: workers)
     }
 
     @Test func aQueuedMailIsDroppedIfConsentIsWithdrawn() async throws {

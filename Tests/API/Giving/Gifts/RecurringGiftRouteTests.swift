@@ -21,7 +21,7 @@ import Testing
 
     @Test(arguments: [#"{"type": "wallet"}"#, #"{"type": "card", "token": "tok_ok"}"#])
     func aGiftIsCreatedReadUpdatedAndEnded(source: String) async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(1_000, key: "t")
             let body = Self.body(event, source)
@@ -64,7 +64,7 @@ import Testing
     }
 
     @Test func aDeclinedCardCreatesNothing() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             for _ in 0..<2 {
                 let answer = try await client.send(
@@ -82,8 +82,8 @@ import Testing
 
     @Test(arguments: [("tok_late", "active"), ("tok_late_declined", "declined")])
     func aLateCardReturns202WithALocationToPoll(token: String, end: String) async throws {
-        let server = try await MoneyServer(sandbox: SandboxWorld())
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators(sandbox: SandboxWorld())
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
             let body = Self.body(event, Self.card(token))
             let made = try await client.send(.post, Self.path, key: "r", body: body)
@@ -92,14 +92,14 @@ import Testing
             expectNil(made.json["nextAt"].string)
             let place = try require(made.headers[.location])
             try await expectEqual(client.send(.get, place).json["status"].string, "processing")
-            server.model.advance(by: .seconds(3))
+            server.backend.advance(by: .seconds(3))
             try await expectEqual(client.send(.get, place).json["status"].string, end)
             try await expectEqual(client.send(.post, Self.path, key: "r", body: body).bytes, made.bytes)
         }
     }
 
     @Test func bankAuthenticationReturnsAnActionURL() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             let source = #"{"type": "card", "token": "tok_action", "returnUrl": "https://example.org/thanks"}"#
             let made = try await client.send(.post, Self.path, key: "r", body: Self.body(event, source))
@@ -115,7 +115,7 @@ import Testing
         (#"{"status": "paused", "nextAt": "2025-08-01T00:00:00Z"}"#, "/nextAt"),
     ])
     func validationErrorsNameTheirField(change: String, pointer: String) async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             let made = try await client.send(.post, Self.path, key: "r", body: Self.body(event, Self.card("tok_ok")))
             let place = try require(made.headers[.location])
@@ -128,7 +128,7 @@ import Testing
     }
 
     @Test func theIntervalIsValidated() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             for interval in ["daily", "Monthly", ""] {
                 let body = Self.body(event, Self.card("tok_ok"), interval)

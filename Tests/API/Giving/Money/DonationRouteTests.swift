@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct DonationRouteTests {
     @Test func aDonationAppearsInEveryView() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let a = try await client.event()
             let b = try await client.event()
             _ = try await client.topUp(1_000, key: "a")
@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test func aReplayReturnsTheSameResponse() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
             let first = try await client.give([(event, 4)], key: "g")
@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test func refusalsAreReplayed() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let open = try await client.event()
             let closed = try await client.event()
             try await expectEqual(client.send(.post, "/v1/events/\(closed)/close", as: .organizer).status, 200)
@@ -75,8 +75,8 @@ import Testing
     }
 
     @Test func validationErrorsNameTheirField() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let usd = try await client.event()
             let jpy = try await client.event("JPY")
             _ = try await client.topUp(10, key: "a")
@@ -153,29 +153,29 @@ import Testing
                     "/message"
                 ),
             ]
-            let before = server.model.contents
+            let before = server.backend.contents
             for (body, pointer) in bad {
                 let answer = try await client.send(.post, "/v1/donations", key: "g", body: body)
                 expectEqual(answer.status, 422, "\(body)")
                 expectEqual(answer.code, "invalid", "\(body)")
                 expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer, "\(body)")
             }
-            expectEqual(server.model.contents, before)
+            expectEqual(server.backend.contents, before)
             try await expectEqual(client.give([(usd, 1)], key: "g").status, 201)
         }
     }
 
     @Test func anUnknownOutcomeHasALocationToPoll() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
-            server.model.failures = FailureOdds(unknownWithoutEffect: 1_000)
+            server.backend.failures = FailureOdds(unknownWithoutEffect: 1_000)
             let lost = try await client.give([(event, 4)], key: "g")
             expectEqual(lost.status, 504)
             expectEqual(lost.code, "outcome-unknown")
             let location = try require(lost.headers[.location])
-            server.model.failures = .none
+            server.backend.failures = .none
             try await expectEqual(client.send(.get, location).json["status"].string, "absent")
             let given = try await client.give([(event, 4)], key: "g")
             let outcome = try await client.send(.get, location).json
@@ -191,10 +191,10 @@ import Testing
     }
 
     @Test func aMissingLeaderIsARetryable503() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
-            server.model.failures = FailureOdds(noLeader: 1_000)
+            server.backend.failures = FailureOdds(noLeader: 1_000)
             let answer = try await client.give([(event, 4)], key: "g")
             expectEqual(answer.status, 503)
             expectEqual(answer.code, "no-leader")
@@ -205,12 +205,12 @@ import Testing
     // MARK: Visibility
 
     @Test func anAnonymousDonationHidesItsDonor() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
             let given = try await client.give([(event, 1)], key: "g", more: #", "anonymous": true, "message": "Hello""#)
             let transaction = try require(given.json["transactions"].array?.first?["id"].string)
-            for person in [.stranger, .donor, .organizer] as [MoneyServer.Person] {
+            for person in [.stranger, .donor, .organizer] as [OperatorClient.Person] {
                 let list = try await client.send(.get, "/v1/events/\(event)/donations", as: person)
                 expectEqual(list.status, 200)
                 expectEqual(list.json["items"].array?.count, 1)
@@ -218,7 +218,7 @@ import Testing
                 expectNotContains(list.text, "donationId")
                 expectEqual(list.text.contains("Hello"), person == .organizer)
             }
-            for person in [.organizer, .admin] as [MoneyServer.Person] {
+            for person in [.organizer, .admin] as [OperatorClient.Person] {
                 let seen = try await client.send(.get, "/v1/transactions/\(transaction)", as: person)
                 expectEqual(seen.status, 200)
                 expectNotContains(seen.text, "userId")
@@ -228,11 +228,11 @@ import Testing
     }
 
     @Test func onlyTheOrganizerSeesANamedDonor() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
             _ = try await client.give([(event, 1)], key: "g")
-            for person in [.stranger, .donor] as [MoneyServer.Person] {
+            for person in [.stranger, .donor] as [OperatorClient.Person] {
                 let list = try await client.send(.get, "/v1/events/\(event)/donations", as: person)
                 expectEqual(list.json["items"].array?.count, 1)
                 expectNotContains(list.text, "userId")
@@ -243,7 +243,7 @@ import Testing
     }
 
     @Test func otherUsersMoneyIsNotFound() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             let topUp = try require(try await client.topUp(10, key: "a").json["id"].string)
             let given = try await client.give([(event, 1)], key: "g").json
@@ -264,7 +264,7 @@ import Testing
     }
 
     @Test func unauthenticatedCallersSeeOnlyPublicData() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             let guarded: [(HTTPRequest.Method, String)] = [
                 (.get, "/v1/wallet"), (.get, "/v1/wallet/entries"), (.post, "/v1/wallet/top-ups"),
@@ -298,7 +298,7 @@ import Testing
     }
 
     @Test func totalsSupportHistoricalReads() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "a")
             _ = try await client.give([(event, 1)], key: "1")

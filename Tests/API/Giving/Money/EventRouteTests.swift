@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct EventRouteTests {
     @Test func anEventIsCreatedReadAndUpdated() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let body = """
                 {"name": "Run for the well", "description": "Ten miles", "currency": "USD",
                  "goal": {"amount": 500000, "currency": "USD"}, "startsAt": "2027-05-01T09:00:00+02:00",
@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test func anUpdateRequiresIfMatch() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let id = try await client.event()
             let body = #"{"name": "Other"}"#
             let unnamed = try await client.send(.patch, "/v1/events/\(id)", as: .organizer, body: body)
@@ -68,7 +68,7 @@ import Testing
     }
 
     @Test func onlyItsOwnerMayChangeAnEvent() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let id = try await client.event()
             let tag = try require(try await client.send(.get, "/v1/events/\(id)").headers[.eTag])
             let patch = try await client.send(.patch, "/v1/events/\(id)", as: .stranger, [.ifMatch: tag], body: "{}")
@@ -84,7 +84,7 @@ import Testing
     }
 
     @Test func anIllegalTransitionListsTheLegalOnes() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let id = try await client.event()
             let closed = try await client.send(.post, "/v1/events/\(id)/close", as: .organizer)
             expectEqual(closed.json["status"].string, "closed")
@@ -101,7 +101,7 @@ import Testing
     }
 
     @Test func anOptionalIdempotencyKeyIsHonoured() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let body = #"{"name": "A", "currency": "USD"}"#
             let first = try await client.send(.post, "/v1/events", as: .organizer, key: "e", body: body)
             let again = try await client.send(.post, "/v1/events", as: .organizer, key: "e", body: body)
@@ -143,19 +143,19 @@ import Testing
         (#"{"name": "A", "name": "B", "currency": "USD"}"#, "/name"),
     ])
     func validationErrorsNameTheirField(body: String, pointer: String) async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             for key in [nil, "e"] {
                 let answer = try await client.send(.post, "/v1/events", as: .organizer, key: key, body: body)
                 expectEqual(answer.status, 422)
                 expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             }
         }
-        expectEmpty(server.model.contents)
+        expectEmpty(server.backend.contents)
     }
 
     @Test func allEventsAreListedNewestFirst() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             var made: [String] = []
             for _ in 0..<3 { made.append(try await client.event()) }
             let first = try await client.send(.get, "/v1/events?limit=2", as: nil).json
@@ -167,7 +167,7 @@ import Testing
     }
 
     @Test func eventsAreFilteredAndSearched() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let open = try await client.event()
             let closed = try await client.event("EUR")
             _ = try await client.send(.post, "/v1/events/\(closed)/close", as: .organizer)
@@ -188,7 +188,7 @@ import Testing
     }
 
     @Test func pagesAreLimitedInBytes() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             var made: [String] = []
             for _ in 0..<60 { made.append(try await client.largeEvent()) }
             var seen: [String] = []
@@ -209,7 +209,7 @@ import Testing
 
     /// A write always gets its response, however large.
     @Test func readsBeyondTheMemoryBudgetAreRefused() async throws {
-        try await MoneyServer(heldBytesLimit: 50_000).test { client async throws in
+        try await TestServer.withOperators(heldBytesLimit: 50_000).testAsOperators { client async throws in
             for _ in 0..<3 { _ = try await client.largeEvent() }
             let refused = try await client.send(.get, "/v1/events", as: nil)
             expectEqual(refused.status, 503)

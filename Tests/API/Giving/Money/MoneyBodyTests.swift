@@ -33,18 +33,18 @@ import Testing
         status: Int,
         code: String,
         _ change:
-            @Sendable (MoneyServer.Client, _ uri: String, _ body: String, _ word: String) async throws -> APIResponse
+            @Sendable (OperatorClient, _ uri: String, _ body: String, _ word: String) async throws -> APIResponse
     ) async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "first")
             for sent in Self.sent(event) {
-                let before = server.model.contents
+                let before = server.backend.contents
                 let answer = try await change(client, sent.uri, sent.body, sent.word)
                 expectEqual(answer.status, status, "\(sent.uri): \(answer.text)")
                 expectEqual(answer.code, code, "\(sent.uri): \(answer.text)")
-                expectEqual(server.model.contents, before, "\(sent.uri)")
+                expectEqual(server.backend.contents, before, "\(sent.uri)")
                 try await expectEqual(
                     client.send(.post, sent.uri, key: "a", body: sent.body).status,
                     201,
@@ -82,17 +82,17 @@ import Testing
     }
 
     @Test func movingMoneyRequiresAnIdempotencyKey() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(10, key: "first")
-            let before = server.model.contents
+            let before = server.backend.contents
             for sent in Self.sent(event) where sent.uri != "/v1/events" {
                 let answer = try await client.send(.post, sent.uri, body: sent.body)
                 expectEqual(answer.status, 400)
                 expectEqual(answer.code, "idempotency-key-missing")
             }
-            expectEqual(server.model.contents, before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -100,7 +100,7 @@ import Testing
 
     @Test(arguments: ["2100-01-01T00:00:00Z", "2999-12-31T23:59:59.999Z", "18446744073709551615"])
     func futureTimestampsAreRefused(at moment: String) async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             for uri in Self.seenAtMoments(event) {
                 let answer = try await client.send(.get, "\(uri)?at=\(moment)")
@@ -114,7 +114,7 @@ import Testing
 
     @Test(arguments: ["1969-12-31T23:59:59Z", "yesterday", "-1", "18446744073709551616", "", "2027-02-30T00:00:00Z"])
     func invalidTimestampsAreRefused(at moment: String) async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             for uri in Self.seenAtMoments(event) {
                 try await expectEqual(client.send(.get, "\(uri)?at=\(moment)").status, 422, "\(uri)")

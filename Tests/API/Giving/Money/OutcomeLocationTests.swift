@@ -83,7 +83,7 @@ import Testing
     }
 
     @Test func equivalentPathsShareAnIdempotencyScope() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let body = #"{"amount": 5, "currency": "USD", "source": "tok_ok"}"#
             let first = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
             expectEqual(first.status, 201)
@@ -98,7 +98,7 @@ import Testing
 
     @Test(arguments: [513, 5_000])
     func anOversizedOutcomeTokenIsNotFound(routeBytes: Int) async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             func lookUp(_ routeBytes: Int) async throws -> APIResponse {
                 let route = [UInt8](repeating: UInt8(ascii: "r"), count: routeBytes)
                 let address = Base64.encodeForAddresses([1] + route + [0] + Array("k".utf8))
@@ -113,7 +113,7 @@ import Testing
     }
 
     @Test func aCursorIsValidOnlyForItsOwnList() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let event = try await client.event()
             for number in 1...3 { _ = try await client.topUp(number, key: "\(number)") }
             for number in 1...3 { _ = try await client.give([(event, 1)], key: "g\(number)") }

@@ -9,8 +9,8 @@ import Testing
 
 @Suite struct VerificationMetricsTests {
     @Test func metricsReportTheLastVerification() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             func measure(_ name: String) async throws -> Double? {
                 let text = try await client.send(.get, "/metrics", as: nil).text
                 return try Exposition(text).value("gala_verification_" + name, [:])
@@ -22,9 +22,9 @@ import Testing
             let first = try require(try await measure("timestamp_seconds"))
             expectComparison(first, >, 0)
 
-            for entry in server.model.contents {
+            for entry in server.backend.contents {
                 guard case .counter(let value) = entry.entry.content else { continue }
-                server.model.damage(entry.key, .counter(value + 1))
+                server.backend.damage(entry.key, .counter(value + 1))
             }
             let broken = try await client.send(.post, "/v1/verify", as: .admin).json
             expectEqual(broken["holds"], .bool(false))

@@ -19,8 +19,8 @@ import Testing
     }
 
     @Test func theLastLineHasTheUsualReport() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             _ = try await client.topUp(10, key: "a")
             let plain = try await client.send(.post, "/v1/verify", as: .admin, [.accept: "*/*"]).json
             let path = "/v1/verify?at=\(try require(plain["at"].string))"
@@ -31,10 +31,10 @@ import Testing
     }
 
     @Test func aFailureAfterTheHeadIsTheLastLine() async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let earlier = try require(try await client.send(.post, "/v1/verify", as: .admin).json["at"].string)
-            server.model.forget(before: try await Database(server.model).snapshot().timestamp)
+            server.backend.forget(before: try await Database(server.backend).snapshot().timestamp)
             let streamed = try await client.send(.post, "/v1/verify?at=\(earlier)", as: .admin, Self.headers)
             expectEqual(lines(of: streamed).last?["problem"]["status"].int, 410)
             try await expectEqual(client.send(.post, "/v1/verify?at=soon", as: .admin, Self.headers).status, 422)

@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct WalletRouteTests {
     @Test func aTopUpAppearsInTheWallet() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let empty = try await client.send(.get, "/v1/wallet")
             expectEqual(empty.status, 200)
             expectEqual(empty.text, #"{"balances":[]}"#)
@@ -33,7 +33,7 @@ import Testing
     }
 
     @Test func aReplayIsIdenticalAndMarked() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let first = try await client.topUp(5, key: "a")
             expectNil(first.headers[.idempotentReplayed])
             let again = try await client.topUp(5, key: "a")
@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test func aDeclineIsReplayed() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             let first = try await client.topUp(5, "tok_declined", key: "a")
             expectEqual(first.status, 402)
             expectEqual(first.code, "payment-declined")
@@ -68,13 +68,13 @@ import Testing
 
     @Test(arguments: ["tok_late", "tok_timeout", "tok_twice"])
     func aProcessingTopUpCanBePolled(source: String) async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let first = try await client.topUp(5, source, key: "a")
             expectEqual(first.status, 202)
             expectEqual(first.json["status"].string, "processing")
             let location = try require(first.headers[.location])
-            server.model.advance(by: .seconds(5))
+            server.backend.advance(by: .seconds(5))
             try await expectEqual(client.send(.get, location).json["status"].string, "succeeded")
             try await expectEqual(client.send(.get, "/v1/wallet").json["balances"].array?.first?["amount"].int, 5)
             try await expectEqual(client.topUp(5, source, key: "a").bytes, first.bytes)
@@ -105,13 +105,13 @@ import Testing
         (#"{"amount": 5, "amount": 6, "currency": "USD", "source": "tok_ok"}"#, "/amount"), ("[]", ""), ("5", ""),
     ])
     func validationErrorsNameTheirField(body: String, pointer: String) async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
             expectEqual(answer.status, 422)
             expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
         }
-        expectEmpty(server.model.contents)
+        expectEmpty(server.backend.contents)
     }
 
     @Test(arguments: [
@@ -120,13 +120,13 @@ import Testing
         "nul", #"{"a": tru}"#, "\u{FEFF}\u{FEFF}{}", String(repeating: "[", count: 100),
     ])
     func malformedJSONIsRefused(body: String) async throws {
-        let server = try await MoneyServer()
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators()
+        try await server.testAsOperators { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
             expectEqual(answer.status, 400)
             expectEqual(answer.code, "malformed-json")
         }
-        expectEmpty(server.model.contents)
+        expectEmpty(server.backend.contents)
     }
 
     @Test func invalidUTF8IsRefused() throws {
@@ -136,7 +136,7 @@ import Testing
     }
 
     @Test func pagesHonourLimitAndCursor() async throws {
-        try await MoneyServer().test { client async throws in
+        try await TestServer.withOperators().testAsOperators { client async throws in
             for number in 1...5 { _ = try await client.topUp(number, key: "\(number)") }
             let first = try await client.send(.get, "/v1/wallet/entries?limit=2").json
             expectEqual(first["items"].array?.map { $0["amount"].int }, [5, 4])

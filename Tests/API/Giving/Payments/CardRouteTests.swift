@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test func aCardDonationLinksToItsPayment() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             let given = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))
             expectEqual(given.status, 201)
@@ -38,8 +38,8 @@ import Testing
     }
 
     @Test func aLateCardReturns202AndThenSettles() async throws {
-        let server = try await MoneyServer(sandbox: SandboxWorld())
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators(sandbox: SandboxWorld())
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
             let body = Self.body(event, 500, "tok_late")
             let given = try await client.send(.post, "/v1/donations", key: "g", body: body)
@@ -47,7 +47,7 @@ import Testing
             expectEqual(given.json["status"].string, "processing")
             let location = try require(given.headers[.location])
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 0)
-            server.model.advance(by: .seconds(3))
+            server.backend.advance(by: .seconds(3))
             try await expectEqual(client.send(.get, location).json["status"].string, "succeeded")
             try await expectEqual(client.send(.get, "/v1/events/\(event)/totals").json["raised"]["amount"].int, 500)
             let again = try await client.send(.post, "/v1/donations", key: "g", body: body)
@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test func aDeclinedCardReturnsAReplayable402() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             let body = Self.body(event, 500, "tok_declined")
             for isReplay in [false, true] {
@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func bankAuthenticationReturnsAnActionURL() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             let back = #", "returnUrl": "https://example.org/thanks""#
             let body = Self.body(event, 500, "tok_action", more: back)
@@ -95,7 +95,7 @@ import Testing
         (#"{"type": 5}"#, "/source/type"), ("{}", "/source/type"), ("5", "/source"),
     ])
     func anInvalidSourceNamesItsField(source: String, pointer: String) async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             let body = """
                 {"allocations": [{"eventId": "\(event)", "amount": 5}], "currency": "USD", "source": \(source)}
@@ -107,7 +107,7 @@ import Testing
     }
 
     @Test func organizersRefundAndSeeTheRemainingBalance() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             let given = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))
                 .json
@@ -150,7 +150,7 @@ import Testing
     }
 
     @Test func theLedgerShowsPlatformAccountsAndNoDonor() async throws {
-        try await MoneyServer(sandbox: SandboxWorld()).test { client async throws in
+        try await TestServer.withOperators(sandbox: SandboxWorld()).testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.send(.post, "/v1/donations", key: "g", body: Self.body(event, 500, "tok_ok"))
             _ = try await client.topUp(100, key: "t")

@@ -43,11 +43,11 @@ import Testing
             let path = try await scene.hold()
             let begun = try await scene.post(path + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#)
             // The regular poll after this one is due when the hold has ended, and the callback is lost.
-            try await scene.pass(25 * 60 - 20)
+            try await scene.runJobs(after: .seconds(25 * 60 - 20))
             try scene.pay(begun)
             let before = scene.world.calls.count
             // Two seconds before the end. Afterwards, a late payment would get its places only if they were still free.
-            try await scene.pass(18, steps: 9)
+            try await scene.runJobs(after: .seconds(18), steps: 9)
             // Reading the reservation would ask the gateway too.
             expectEqual(scene.world.calls.count, before + 1)
             try await expectEqual(scene.get(path)["tickets"].array?.count, 1)

@@ -31,7 +31,7 @@ import Testing
             expect(try !scene.pay(given, with: .declined))
             let intent = try require(scene.sessions[0].intent)
             try await scene.server.platform.payments.heard(ofIntent: intent, payment: nil)
-            try await scene.pass(20, steps: 4)
+            try await scene.runJobs(after: .seconds(20), steps: 4)
             try await expectEqual(scene.follow(given)["nextAction"], given.json["nextAction"])
             expect(try scene.pay(given))
             try await expectEqual(scene.follow(given)["status"].string, "succeeded")
@@ -51,7 +51,7 @@ import Testing
             try scene.pay(try await scene.post("/v1/wallet/top-ups", body))
             for _ in 0..<2 {
                 switch way {
-                case "job": try await scene.pass(6)
+                case "job": try await scene.runJobs(after: .seconds(6))
                 case "session callback": try await expectEqual(scene.callBack(scene.sessions[0]), 200)
                 default:
                     let intent = try require(scene.sessions[0].intent)
@@ -65,7 +65,7 @@ import Testing
     @Test func anAbandonedSessionExpiresWithoutAChargeOrAMail() async throws {
         try await CheckoutScene.run { scene in
             let given = try await scene.give(500)
-            try await scene.pass(32 * 60, steps: 4)
+            try await scene.runJobs(after: .seconds(32 * 60), steps: 4)
             try await expectEqual(scene.payments().map { $0["declinedBecause"].string }, ["expired"])
             expect(try !scene.pay(given))
             expect(try await !scene.notifications().contains("payment-declined"))
@@ -107,8 +107,8 @@ import Testing
                 try await expectEqual(scene.client.send(.delete, path, as: scene.payer).status, 204)
             } else {
                 // Ten minutes of the hold and fifteen for the payment; the session would last thirty.
-                try await scene.pass(25 * 60)
-                try await scene.pass(10, steps: 2)
+                try await scene.runJobs(after: .seconds(25 * 60))
+                try await scene.runJobs(after: .seconds(10), steps: 2)
             }
             expectEqual(scene.sessions.map(\.status), [.expired])
             expect(try !scene.pay(begun))

@@ -26,12 +26,12 @@ extension Platform {
     private static let payout = #"{"from": "gifts", "amount": 300, "bankAccount": "DE02120300000000202051"}"#
 
     @Test func aDebtIsShownToItsOwnerAndWrittenOffByAnAdmin() async throws {
-        let server = try await MoneyServer(sandbox: world)
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators(sandbox: world)
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(100_000, key: "t")
             _ = try await client.give([(event, 1)], key: "g")
-            try await server.platform.chargeBack(MoneyServer.Person.donor.id, at: world)
+            try await server.platform.chargeBack(OperatorClient.Person.donor.id, at: world)
             let balance = try await client.send(.get, "/v1/wallet").json["balances"].array?.first
             expectEqual(balance?["amount"].int, 0)
             expectEqual(balance?["debt"].int, 1)
@@ -61,8 +61,8 @@ extension Platform {
     }
 
     @Test func aFlaggedPayoutWarnsAdminsAndNeedsAnOverride() async throws {
-        let server = try await MoneyServer(sandbox: world)
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators(sandbox: world)
+        try await server.testAsOperators { client async throws in
             let event = try await client.event()
             _ = try await client.topUp(1_000, key: "t")
             _ = try await client.give([(event, 300)], key: "g")
@@ -74,7 +74,7 @@ extension Platform {
                 body: Self.payout
             )
             let payout = try require(made.headers[.location])
-            try await server.platform.chargeBack(MoneyServer.Person.donor.id, at: world)
+            try await server.platform.chargeBack(OperatorClient.Person.donor.id, at: world)
             let queued = try await client.send(.get, "/v1/payouts?status=requested", as: .admin).json["items"].array?
                 .first
             expectEqual(queued?["requestedBy"].string, "90")

@@ -17,7 +17,7 @@ import Testing
             try await expectEqual(scene.client.send(.put, held + "/gift", as: scene.payer, body: gift).status, 204)
             let paid = try await scene.post(held + "/payment", #"{"source": \#(CheckoutScene.card("tok_ok"))}"#)
             expect(paid.json["giftDonationId"].string != nil, "\(paid.text)")
-            try await scene.pass(120, steps: 2)
+            try await scene.runJobs(after: .seconds(120), steps: 2)
             try await expectEqual(scene.raised(), 5_000)
             expectEqual(scene.charges, [30_500])
 

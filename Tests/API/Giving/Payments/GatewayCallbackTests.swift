@@ -35,8 +35,8 @@ import Testing
     }
 
     @Test func aCallbackSettlesThePaymentThatItNames() async throws {
-        let server = try await MoneyServer(sandbox: SandboxWorld())
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators(sandbox: SandboxWorld())
+        try await server.testAsOperators { client async throws in
             try await expectEqual(client.topUp(500, "tok_timeout", key: "t").status, 202)
             let body = Self.event("payment_intent.succeeded", "pi_x1")
             for _ in 0..<2 {
@@ -49,10 +49,10 @@ import Testing
     }
 
     @Test func forgedOldAndChangedCallbacksStoreNothing() async throws {
-        let server = try await MoneyServer(sandbox: SandboxWorld())
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators(sandbox: SandboxWorld())
+        try await server.testAsOperators { client async throws in
             _ = try await client.topUp(500, "tok_timeout", key: "t")
-            let before = server.model.contents
+            let before = server.backend.contents
             let body = Self.event("payment_intent.succeeded", "pi_x1")
             let good = Self.header(body)[Self.signature] ?? ""
             let forged: [HTTPFields] = [
@@ -68,7 +68,7 @@ import Testing
                 expectEqual(answer.status, 400, "\(headers)")
                 expectEqual(answer.code, "bad-signature", "\(headers)")
             }
-            expectEqual(server.model.contents, before)
+            expectEqual(server.backend.contents, before)
             // One of several signatures is enough: the gateway signs with an old and a new secret for a while.
             let both: HTTPFields = [
                 Self.signature: good.replacing(",v1=", with: ",v1=00,v1="), .contentType: "application/json",
@@ -79,30 +79,30 @@ import Testing
 
     @Test(arguments: ["customer.created", "payment_intent.succeeded", "refund.updated", "charge.succeeded"])
     func callbacksForUnknownObjectsHaveNoEffect(type: String) async throws {
-        let server = try await MoneyServer(sandbox: SandboxWorld())
-        try await server.test { client async throws in
-            let before = server.model.contents
+        let server = try await TestServer.withOperators(sandbox: SandboxWorld())
+        try await server.testAsOperators { client async throws in
+            let before = server.backend.contents
             for id in ["pi_others", "../balance", ""] {
                 let body = Self.event(type, id)
                 let headers = Self.header(body)
                 let answer = try await client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body)
                 expectEqual(answer.status, 200)
             }
-            expectEqual(server.model.contents, before)
+            expectEqual(server.backend.contents, before)
         }
     }
 
     /// A 200 would stop the gateway's retries.
     @Test func aStoreOutageMakesTheGatewayRetry() async throws {
-        let server = try await MoneyServer(sandbox: SandboxWorld())
-        try await server.test { client async throws in
+        let server = try await TestServer.withOperators(sandbox: SandboxWorld())
+        try await server.testAsOperators { client async throws in
             _ = try await client.topUp(500, "tok_timeout", key: "t")
             let body = Self.event("payment_intent.succeeded", "pi_x1")
-            server.model.failures = FailureOdds(noLeader: 1_000)
+            server.backend.failures = FailureOdds(noLeader: 1_000)
             let headers = Self.header(body)
             let answer = try await client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body)
             expectEqual(answer.status, 503)
-            server.model.failures = .none
+            server.backend.failures = .none
             try await expectEqual(client.send(.post, "/v1/gateway/callbacks", as: nil, headers, body: body).status, 200)
         }
     }

@@ -40,7 +40,7 @@ import Testing
             try await expectEqual(scene.get(reservation)["status"].string, "held")
 
             scene.world.renewKey()
-            try await scene.pass(120, steps: 4)
+            try await scene.runJobs(after: .seconds(120), steps: 4)
             expectEmpty(scene.charges)
             expectEmpty(scene.sessions)
             // The 503 was not stored under its key.

@@ -15,7 +15,7 @@ import Testing
     private static func pay(_ begun: APIResponse, with method: String, _ scene: CheckoutScene) async throws {
         let url = try require(begun.json["nextAction"]["url"].string, "\(begun.text)")
         scene.world.pay(session: url, method: method, at: scene.now)
-        try await scene.pass(10, steps: 2)
+        try await scene.runJobs(after: .seconds(10), steps: 2)
     }
 
     @Test(
@@ -33,7 +33,7 @@ import Testing
                 ["amount": "40", "source": "card"]
             )
             scene.world.pay(session: try require(scene.sessions.first).id, method: method, at: scene.now)
-            try await scene.pass(10, steps: 2)
+            try await scene.runJobs(after: .seconds(10), steps: 2)
             scene.server.backend.level = .newest
 
             let list = try await browser.open("/me/gifts")

@@ -76,7 +76,7 @@ import Testing
             expectEqual(refusal.json["detail"].string, detail)
 
             let admin = try await client.user("carl")
-            try await world.setRole("admin", of: admin)
+            try await world.client.setRoles("admin", of: admin.id)
             let browser = try await world.browser(admin)
             let page = try await browser.open("/console/payouts/\(id)")
             expectContains(page.text, detail)

@@ -22,8 +22,8 @@ import Testing
     }
 
     private static func renew(_ scene: CheckoutScene, after seconds: Int = week) async throws {
-        try await scene.pass(seconds)
-        try await scene.pass(30, steps: 3)
+        try await scene.runJobs(after: .seconds(seconds))
+        try await scene.runJobs(after: .seconds(30), steps: 3)
     }
 
     private static func changeCard(
@@ -81,7 +81,7 @@ import Testing
             try await expectEqual(Self.changeCard(scene, made).bytes, first.bytes)
             let second = try await Self.changeCard(scene, made, key: "d")
             try scene.pay(first, with: .customerFails)
-            try await scene.pass(30, steps: 3)
+            try await scene.runJobs(after: .seconds(30), steps: 3)
             try await expectEqual(scene.follow(made)["nextAction"], second.json["nextAction"])
             try await Self.renew(scene)
             try await expectEqual(scene.follow(made)["cardChange"].string, "expired")
@@ -94,7 +94,7 @@ import Testing
             _ = try await scene.post("/v1/wallet/top-ups", #"{"amount": 2000, "currency": "USD", "source": "tok_ok"}"#)
             let made = try await scene.give(500, #"{"type": "wallet"}"#, interval: "weekly")
             try scene.pay(try await Self.changeCard(scene, made))
-            try await scene.pass(20, steps: 2)
+            try await scene.runJobs(after: .seconds(20), steps: 2)
             try await Self.renew(scene)
             expectEqual(scene.charges, [2_000, 500])
             try await expectEqual(scene.get("/v1/wallet")["balances"].array?.first?["amount"].int, 1_500)
@@ -133,7 +133,7 @@ import Testing
         try await CheckoutScene.run { scene in
             let made = try await scene.give(500, interval: "weekly")
             _ = try await scene.client.send(.delete, try require(made.headers[.location]), as: scene.payer)
-            try await scene.pass(2)
+            try await scene.runJobs(after: .seconds(2))
             expect(try !scene.pay(made))
         }
     }

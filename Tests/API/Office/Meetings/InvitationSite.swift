@@ -57,13 +57,7 @@ struct InvitationSite: Sendable {
 
     /// Signs in, by default as Olga.
     func browser(of user: TestUser? = nil) async throws -> Browser {
-        let browser = Browser(client.client)
-        let user = user ?? olga
-        _ = try await browser.send(
-            browser.open("/sign-in").form(),
-            ["username": user.username, "password": user.password]
-        )
-        return browser
+        try await Browser(client.client, as: user ?? olga)
     }
 
     /// Returns a list below the meeting, as Olga sees it.

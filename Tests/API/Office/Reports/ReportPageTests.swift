@@ -68,14 +68,14 @@ import Testing
             for user in [author, manager] {
                 _ = try await scene.client.send(.put, members + user.id, as: owner, body: #"{"role": "manager"}"#)
             }
-            let authors = try await scene.browser(of: author)
+            let authors = try await scene.browser(author)
             let editor = try await authors.open("/reports/of/\(club)/schedules/new").form()
             let page = try await authors.send(editor, ["timeZone": "UTC", "to-\(owner.id)": "yes"]).address
             try await expectComparison(scene.client.send(.delete, members + author.id, as: owner).status, <, 300)
             try await scene.lastMail(to: "joe@example.org").text.expect(has: "/reports/of/\(club)/schedules")
 
             for (user, result) in [(manager, "Ask an owner to confirm"), (owner, "Active Every month")] {
-                let browser = try await scene.browser(of: user)
+                let browser = try await scene.browser(user)
                 let paused = try await browser.open(page)
                 paused.text.expect(has: "Paused", "Confirm the recipients and resume")
                 try await browser.send(paused.form(page + "?confirm"), ["step": "resume"]).text.expect(has: result)

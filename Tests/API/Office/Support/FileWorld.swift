@@ -29,7 +29,7 @@ struct FileWorld: ServerScene {
             let world = FileWorld(server: server, client: client, outside: outside)
             world.settings.set(.supportInbound, to: true)
             try await script(world)
-            try await expectEqual(Verification(Database(server.backend)).run().breaches, [])
+            try await server.verify()
         }
     }
 

@@ -41,11 +41,11 @@ import Testing
             try await expectEqual(scene.post(path + "/reopen", as: jo).json["status"].string, "open")
 
             try await scene.post(path + "/wait", as: gil)
-            try await scene.pass(hours: 14 * 24 - 1)
+            try await scene.runJobs(after: .hours(14 * 24 - 1))
             try await expectEqual(scene.status(path), "pending")
-            try await scene.pass(hours: 2)
+            try await scene.runJobs(after: .hours(2))
             try await expectEqual(scene.status(path), "closed")
-            try await scene.pass(hours: 30 * 24 + 1)
+            try await scene.runJobs(after: .hours(30 * 24 + 1))
             try await expectEqual(scene.say("Late", in: path, as: jo).code, "illegal-transition")
             try await expectEqual(scene.post(path + "/reopen", as: jo).code, "illegal-transition")
             let events = [
@@ -110,7 +110,7 @@ import Testing
             _ = try await scene.raise()
             let body = #"{"subject": "A", "text": "B"}"#
             try await expectEqual(scene.post(SupportScene.cases, as: scene.jo, body).code, "too-many-cases")
-            try await scene.pass(hours: 24)
+            try await scene.runJobs(after: .hours(24))
             _ = try await scene.raise()
         }
     }
@@ -130,16 +130,16 @@ import Testing
             try await expectEqual(dues(), ["2025-06-16T10", nil])
 
             // To Tuesday, just after 15:00. Eight working hours from then end on Wednesday.
-            try await scene.pass(hours: 48)
+            try await scene.runJobs(after: .hours(48))
             try await expectEqual(scene.get(path, as: scene.jo).json["escalated"], .bool(true))
             try await scene.say("Well?", in: path, as: scene.jo)
             try await scene.say("Sorry", in: path, as: gil)
             try await expectEqual(dues(), [nil, "2025-06-18T15"])
-            try await scene.pass(hours: 25)
+            try await scene.runJobs(after: .hours(25))
             try await scene.post(path + "/close", as: gil)
             try await expectEqual(dues(), [nil, nil])
             try await scene.post(path + "/reopen", as: gil)
-            try await scene.pass(hours: 100)
+            try await scene.runJobs(after: .hours(100))
             let overdue = ["[#1001] The first answer is overdue", "[#1001] Closing the case is overdue"]
             try await expectEqual(scene.notices(of: gil).filter { $0.contains("overdue") }, overdue)
             expect(try await scene.notices(of: scene.jo).allSatisfy { !$0.contains("overdue") })
@@ -193,7 +193,7 @@ import Testing
             let path = try await scene.raise("A", #", "category": "RUCKZAHLUNG""#)
             try await expectEqual(scene.get(path, as: gil).json["team"].string, "big money")
             _ = try await scene.raise("B")
-            try await scene.pass()
+            try await scene.runJobs()
             try await scene.post(path + "/claim", as: gil)
             try await scene.say("More", in: path, as: scene.jo)
             try await scene.say("Answer", in: path, as: gil)
@@ -279,9 +279,9 @@ import Testing
                 return try await platform.supportCases.open(id, subject: "Pills", first, in: txn)
             }
             try await scene.post(path + "/claim", as: scene.gil)
-            try await scene.pass()
+            try await scene.runJobs()
             try await scene.say("No thanks", in: path, as: scene.gil)
-            try await scene.pass()
+            try await scene.runJobs()
             let mails = scene.mails(to: "x@example.com")
             try requireComparison(mails.count, ==, 2)
             let subject = Data("[#1001] We have received your message".utf8).base64EncodedString()

@@ -27,7 +27,7 @@ import Testing
                 body: large
             )
             let ids = [uploaded.json["id"].string ?? "", try await scene.upload(as: scene.gil)]
-            try await scene.pass()
+            try await scene.runJobs()
             try await scene.say("Here", in: path, as: scene.gil, #", "attachmentIds": \#(ids)"#)
             let mail = try await scene.lastMail(to: ada)
             expectEqual(mail.files.map(\.name), ["a.txt"])
@@ -76,7 +76,7 @@ import Testing
 
     @Test func eachMailHasItsOwnIDAndSaysWhatHappened() async throws {
         try await SupportScene.withInbound { scene in
-            try await scene.pass()
+            try await scene.runJobs()
             let path = try await scene.mail("Hello")
             var ids: Set<String?> = []
             for address in [ada, "gil@example.org", "hana@example.org"] {
@@ -92,7 +92,7 @@ import Testing
         try await SupportScene.withInbound { scene in
             let path = try await scene.mail("Hello", from: "web@example.com", "Reply-To: Ada <\(ada)>")
             try await expectEqual(scene.lastMessage(path)["envelope"]["sentBy"].string, "web@example.com")
-            try await scene.pass()
+            try await scene.runJobs()
             try await scene.say("Yes?", in: path, as: scene.gil)
             let answer = try await scene.lastMail(to: ada)
             expectContains(answer.text, "Yes?")
@@ -118,7 +118,7 @@ import Testing
             let file = "/v1/attachments/\(message["envelope"]["originalId"].string ?? "")"
             try await expectEqual(scene.get(file, as: scene.gil).text, original)
             try await expectEqual(scene.get(file, as: scene.jo).status, 404)
-            let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path))
+            let page = try await scene.browser(scene.gil).open(SupportScene.page(path))
             expectContains(page.text, "The roof")
             expectContains(page.text, "Original email")
         }
@@ -136,17 +136,17 @@ import Testing
         try await SupportScene.withInbound { scene in
             let path = try await scene.mail("Hello")
             try await scene.post(path + "/close", as: scene.gil)
-            try await scene.pass()
+            try await scene.runJobs()
             try await scene.say("First", in: path, as: scene.gil)
             try await scene.bounce(ada)
             try await expectEqual(scene.status(path), "open")
             try await expectEqual(scene.list("event", path + "/history", as: scene.gil).last, "undelivered")
             try await expectEqual(scene.notices(of: scene.gil).last, "[#1001] An answer was not delivered")
-            let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path))
+            let page = try await scene.browser(scene.gil).open(SupportScene.page(path))
             expectContains(page.text, "Email bounced")
             expectContains(page.text, "Email to this address has bounced")
             try await expectEqual(scene.say("Second", in: path, as: scene.gil).json["mailStatus"].string, "blocked")
-            try await scene.pass()
+            try await scene.runJobs()
 
             try await scene.mail("It works again", reply)
             try await scene.say("Third", in: path, as: scene.gil)
@@ -174,7 +174,7 @@ import Testing
         try await SupportScene.withInbound { scene in
             try await scene.bounce("joe@example.org", status: "5.2.2")
             let path = try await scene.mail("Hello")
-            try await scene.pass()
+            try await scene.runJobs()
             try await scene.say("Yes?", in: path, as: scene.gil)
             try await scene.bounce(ada, status: "5.2.2")
             try await expectEqual(scene.list("reason", SupportScene.held, as: scene.gil), ["report"])
@@ -192,7 +192,7 @@ import Testing
             try await scene.receive("From: \(scene.ownAddress)\n\(automatic)\n\nFrom the site")
             try await scene.receive("From: \(ada)\n\(automatic)\nReferences: <1@example.net>\n\nTicket 1")
             let spam = try await scene.receive("Subject: Pills\n\nBuy").json["heldId"].string ?? ""
-            try await scene.pass(hours: 1)
+            try await scene.runJobs(after: .hours(1))
             try await expectEqual(
                 scene.list("reason", SupportScene.held, as: scene.gil),
                 [
@@ -200,7 +200,7 @@ import Testing
                 ]
             )
 
-            let gil = try await scene.browser(of: scene.gil)
+            let gil = try await scene.browser(scene.gil)
             expect(try await gil.open("/support").text.contains("Review the held email"))
             let queue = try await gil.open("/support/held").form()
             let released = try await gil.send(queue, ["release": id])
@@ -252,7 +252,7 @@ import Testing
             for name in ["ann", "ann", "ben"] { try await expectEqual(scan(from: name), 200) }
             try await expectEqual(scan(from: "cleo"), 429)
             try await scene.mail("A plain question")
-            try await scene.pass(hours: 25)
+            try await scene.runJobs(after: .hours(25))
             try await expectEqual(scan(from: "cleo"), 200)
         }
     }
@@ -261,7 +261,7 @@ import Testing
 
     @Test func anAgentAnswersByMail() async throws {
         try await SupportScene.withInbound { scene in
-            try await scene.pass()
+            try await scene.runJobs()
             let path = try await scene.raise()
             let gil = "gil@example.org"
             let notice = try await scene.lastMail(to: gil)
@@ -288,7 +288,7 @@ import Testing
 
     @Test func agentsDoNotSeeEachOthersReplyAddress() async throws {
         try await SupportScene.withInbound { scene in
-            try await scene.pass()
+            try await scene.runJobs()
             let path = try await scene.raise()
             let gil = "gil@example.org"
             let address = try require(try await scene.lastMail(to: gil).replyTo?.address)

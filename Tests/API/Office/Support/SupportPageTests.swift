@@ -7,20 +7,12 @@ import Testing
 
 /// The support pages, in a browser without scripts.
 @Suite struct SupportPageTests {
-    private static func browser(_ username: String, _ password: String, _ scene: SupportScene) async throws -> Browser {
-        try await Browser(scene.client.client, username: username, password: password)
-    }
-
-    private static func browser(of user: TestUser, _ scene: SupportScene) async throws -> Browser {
-        try await browser(user.username, user.password, scene)
-    }
-
     @Test func aCaseIsTranslatedForItsRequesterButNotForAgents() async throws {
         try await SupportScene.run { scene in
-            let jo = try await Self.browser(of: scene.jo, scene)
+            let jo = try await scene.browser(scene.jo)
             let page = try await jo.send(jo.open("/support/new?lang=de").form(), ["subject": "Beleg", "text": "Fehlt"])
             expectContains(page.text, "Anfrage schließen")
-            let desk = try await Self.browser(of: scene.gil, scene).open(page.address + "?lang=de")
+            let desk = try await scene.browser(scene.gil).open(page.address + "?lang=de")
             expectContains(desk.html, #"<html lang="en">"#)
             expectContains(desk.text, "Close the case")
         }
@@ -28,8 +20,8 @@ import Testing
 
     @Test func aDraftSurvivesEachStepWithoutBeingSent() async throws {
         try await SupportScene.run { scene in
-            let jo = try await Self.browser(of: scene.jo, scene)
-            let gil = try await Self.browser(of: scene.gil, scene)
+            let jo = try await scene.browser(scene.jo)
+            let gil = try await scene.browser(scene.gil)
             let address = try await jo.send(jo.open("/support/new").form(), ["subject": "Hi", "text": "Help"]).address
             var form = try await gil.open(address).form()
             form.fields.merge(["text": "Unfinished", "priority": "high"]) { $1 }
@@ -53,8 +45,8 @@ import Testing
         try await SupportScene.run { scene in
             _ = try await scene.raise()
             let address = "/support/cases/" + SupportScene.id(in: try await scene.raise())
-            let gil = try await Self.browser(of: scene.gil, scene)
-            let hana = try await Self.browser(of: scene.hana, scene)
+            let gil = try await scene.browser(scene.gil)
+            let hana = try await scene.browser(scene.hana)
             let form = try await gil.open(address).form()
             _ = try await hana.send(hana.open(address).form(), ["step": "merge", "into": "1001"])
             let page = try await gil.send(form, ["text": "Unfinished", "save": "yes"])
@@ -64,9 +56,9 @@ import Testing
 
     @Test func aRequesterAndTwoAgentsWorkOnACase() async throws {
         try await SupportScene.run { scene in
-            let jo = try await Self.browser(of: scene.jo, scene)
-            let gil = try await Self.browser(of: scene.gil, scene)
-            let hana = try await Self.browser(of: scene.hana, scene)
+            let jo = try await scene.browser(scene.jo)
+            let gil = try await scene.browser(scene.gil)
+            let hana = try await scene.browser(scene.hana)
             let form = try await jo.open("/support/new").form()
             let refused = try await jo.send(form, ["text": "Kept"])
             expectEqual(refused.status, 422)
@@ -110,7 +102,7 @@ import Testing
     @Test func theAnswerAndTheFieldsAreOneForm() async throws {
         try await SupportScene.run { scene in
             let path = try await scene.raise()
-            let gil = try await Self.browser(of: scene.gil, scene)
+            let gil = try await scene.browser(scene.gil)
             try await scene.post(path + "/close", as: scene.gil)
             let form = try await gil.open(SupportScene.page(path)).form()
             let saved = try await gil.send(form, ["text": "A draft", "priority": "high", "save": "yes"])
@@ -135,7 +127,7 @@ import Testing
             )
             let paths = try await [scene.raise("Refund"), scene.raise("Parking")]
             let boxes = paths.map { "select-" + SupportScene.id(in: $0) }
-            let gil = try await Self.browser(of: scene.gil, scene)
+            let gil = try await scene.browser(scene.gil)
             let form = try await gil.open("/support").form()
             _ = try await gil.send(form, ["step": "move", "newTeam": "money", boxes[0]: "on"])
             let filtered = try await gil.open("/support?team=money").text
@@ -156,7 +148,7 @@ import Testing
             let pages = try await [scene.raise("A"), scene.raise("B")].map {
                 "/support/cases/" + SupportScene.id(in: $0)
             }
-            let gil = try await Self.browser(of: scene.gil, scene)
+            let gil = try await scene.browser(scene.gil)
             let form = try await gil.open(pages[0]).form(pages[0] + "?merge")
             expect(try await gil.send(form, ["into": "7"]).text.contains("There is no case with this number"))
             let target = try await gil.send(form, ["into": "# 1002"])
@@ -168,8 +160,8 @@ import Testing
 
     @Test func anAdminGrantsTheRoleAndKeepsTeams() async throws {
         try await SupportScene.run { scene in
-            let admin = try await Self.browser("admin", "secret", scene)
-            let jo = try await Self.browser(of: scene.jo, scene)
+            let admin = try await scene.browser("admin", "secret")
+            let jo = try await scene.browser(scene.jo)
             try await expectEqual(jo.open("/console/support").status, 403)
             let form = try await admin.open("/console/support").form()
             expect(try await admin.send(form, ["username": "nobody"]).text.contains("No account has this username"))

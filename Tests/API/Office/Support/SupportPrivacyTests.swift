@@ -16,7 +16,7 @@ import Testing
         let parts = ["", "/messages", "/messages?limit=1", "/messages?limit=2", "/history"]
         var uris = lists.map { SupportScene.cases + $0 } + paths.flatMap { path in parts.map { path + $0 } }
         uris += ["/v1/notifications"]
-        try await scene.pass()
+        try await scene.runJobs()
         var seen = scene.mails(to: "\(user.username)@example.org")
         for uri in uris {
             let answer = try await scene.get(uri, as: user)
@@ -77,7 +77,7 @@ import Testing
             try await scene.post(path + "/rating", as: cleo, #"{"score": 2, "comment": "Zebra"}"#)
             expect(try await scene.get("/v1/users/me/export", as: cleo).text.contains("Zebra"))
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(cleo.id)").status, <, 300)
-            try await scene.pass(hours: 1)
+            try await scene.runJobs(after: .hours(1))
             try await expectEqual(
                 scene.get(path, as: jo).json["rating"],
                 .object(["score": .int(2), "comment": .null])
@@ -94,10 +94,10 @@ import Testing
             try await scene.post(path + "/close", as: scene.jo)
             try await scene.post(path + "/rating", as: scene.jo, #"{"score": 2, "comment": "Zebra"}"#)
             try await scene.post(path + "/reopen", as: scene.jo)
-            try await scene.pass()
+            try await scene.runJobs()
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
-            try await scene.pass()
-            try await scene.pass(hours: 1)
+            try await scene.runJobs()
+            try await scene.runJobs(after: .hours(1))
 
             try await expectEqual(scene.status(path), "closed")
             try await expectEqual(scene.get("/v1/attachments/\(file)", as: scene.gil).status, 404)

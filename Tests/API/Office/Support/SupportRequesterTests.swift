@@ -56,7 +56,7 @@ import Testing
             )
             try await expectEqual(scene.mail("Me too", from: "ben@example.com", "To: \(ada)\n\(reply)"), path)
             try await expectComparison(scene.mail("Me too", from: "eve@example.com", "To: \(ada)\n\(reply)"), !=, path)
-            let page = try await scene.browser(of: scene.gil).open(SupportScene.page(path)).text
+            let page = try await scene.browser(scene.gil).open(SupportScene.page(path)).text
             expectContains(page, "Also to ben@example.com.")
             expectContains(page, "From ben@example.com.")
         }
@@ -65,7 +65,7 @@ import Testing
     @Test func anAgentChangesTheRequester() async throws {
         try await SupportScene.withInbound { scene in
             let path = try await scene.mail("Hello", from: joe)
-            let gil = try await scene.browser(of: scene.gil)
+            let gil = try await scene.browser(scene.gil)
             try await expectEqual(scene.get(path, as: scene.jo).status, 404)
             let form = try await gil.open(SupportScene.page(path)).form(SupportScene.page(path) + "?requester")
             // A bare word may be a caller's first name, even if an account has it as its username.
@@ -84,7 +84,7 @@ import Testing
             try await expectEqual(scene.get(path, as: scene.jo).status, 404)
             expect(try await !scene.get("/v1/users/me/export", as: scene.jo).text.contains("Kept"))
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
-            try await scene.pass()
+            try await scene.runJobs()
             try await expectEqual(
                 scene.list("subject", SupportScene.cases + "?prefix=true&q=lovelace+kept", as: scene.gil),
                 [
@@ -104,11 +104,11 @@ import Testing
             )
             try await scene.merge(scene.mail("zebra again", from: from, "Subject: zebra"), into: path)
             for number in 0..<21 { try await scene.note("zebra \(number)", in: path, as: scene.gil) }
-            try await scene.pass()
+            try await scene.runJobs()
             expect(!tables(with: "zebra", scene).isEmpty)
             try await expectEqual(scene.client.send(.delete, scene.raise(), as: scene.jo).status, 403)
             try await expectEqual(scene.client.send(.delete, path, as: scene.gil).status, 204)
-            for _ in 0..<2 { try await scene.pass(hours: 1) }
+            for _ in 0..<2 { try await scene.runJobs(after: .hours(1)) }
             expectEqual(tables(with: "zebra", scene), [])
             try await expectEqual(scene.status(path), "closed")
         }
@@ -123,7 +123,7 @@ import Testing
             let adas = try await scene.mail("Hers", "Message-ID: <first@example.com>\nCc: \(joe)")
             try await scene.mail("zebra too", from: joe, "To: \(ada)\n\(reply)")
             try await scene.receive("From: \(joe)\nPrecedence: bulk\nReferences: <1@example.net>\n\nzebra held")
-            try await scene.pass()
+            try await scene.runJobs()
             let export = try await scene.get("/v1/users/me/export", as: scene.jo).json
             expectEqual(export["supportCases"].array?.map { $0["subject"].string }, ["zebra"])
             expectEqual(
@@ -133,7 +133,7 @@ import Testing
             expectEqual(export["supportHeldMails"].array?.count, 1)
 
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
-            for _ in 0..<2 { try await scene.pass(hours: 1) }
+            for _ in 0..<2 { try await scene.runJobs(after: .hours(1)) }
             expectEqual(tables(with: "zebra", scene), [])
             try await expectEqual(scene.list("text", adas + "/messages", as: scene.gil), ["Hers", "(deleted)"])
             // Ada's own mail still says whom she copied: in its envelope and in its original.
@@ -150,13 +150,13 @@ import Testing
                 scene.patch("/v1/users/me", as: scene.jo, #"{"email": "jo@example.net"}"#).status,
                 200
             )
-            try await scene.pass()
+            try await scene.runJobs()
             let export = try await scene.get("/v1/users/me/export", as: scene.jo).json
             expectEqual(export["supportCases"].array?.count, 1)
             expectEqual(export["supportHeldMails"].array?.count, 1)
 
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
-            for _ in 0..<2 { try await scene.pass(hours: 1) }
+            for _ in 0..<2 { try await scene.runJobs(after: .hours(1)) }
             expectEqual(tables(with: "zebra", scene), [])
         }
     }
@@ -172,10 +172,10 @@ import Testing
             try await expectEqual(scene.client.send(.delete, member, as: jo).status, 204)
             try await scene.say("Ours", in: path, as: jo)
             try await scene.say("Soon", in: path, as: scene.gil)
-            try await scene.pass()
+            try await scene.runJobs()
 
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(cleo.id)").status, <, 300)
-            for _ in 0..<2 { try await scene.pass(hours: 1) }
+            for _ in 0..<2 { try await scene.runJobs(after: .hours(1)) }
             try await expectEqual(scene.list("text", path + "/messages", as: scene.gil), ["(deleted)", "Ours", "Soon"])
             try await expectEqual(scene.status(path), "open")
             expect(try await !scene.get(path, as: scene.gil).text.contains("zebra"))
@@ -213,7 +213,7 @@ import Testing
 
     @Test func anAgentLogsACall() async throws {
         try await SupportScene.run { scene in
-            let gil = try await scene.browser(of: scene.gil)
+            let gil = try await scene.browser(scene.gil)
             let form = try await gil.open("/support/call").form()
             let typed = ["requester": "+49 30 901820", "name": "Ada", "subject": "Receipt", "text": "It is missing"]
             let page = try await gil.send(form, typed)

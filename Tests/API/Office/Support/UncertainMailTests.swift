@@ -171,7 +171,7 @@ import Testing
 
     @Test func anAgentsReplyIsCutAtTheMarkerAndANoteStaysInternal() async throws {
         try await SupportScene.withInbound { scene in
-            try await scene.pass()
+            try await scene.runJobs()
             let path = try await scene.mail("What does\n#note mean?")
             let notice = try await scene.lastMail(to: gil)
             let to = "To: \(notice.replyTo?.address ?? "")"
@@ -202,12 +202,12 @@ import Testing
 
     @Test func aLateReleaseShowsItsText() async throws {
         try await SupportScene.withInbound { scene in
-            try await scene.pass()
+            try await scene.runJobs()
             let path = try await scene.raise()
             let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
             let id = try await scene.hold("From: \(gil)\n\(to)\n\nPerhaps\n\n> A secret")
-            let first = try await scene.browser(of: scene.gil)
-            let second = try await scene.browser(of: scene.hana)
+            let first = try await scene.browser(scene.gil)
+            let second = try await scene.browser(scene.hana)
             let form = try await first.open("/support/held").form()
             let late = try await second.open("/support/held").form()
             for _ in 0..<2 {
@@ -224,7 +224,7 @@ import Testing
 
     @Test func anAnswerWithAnAccessLinkIsHeldUntilTheLinkWorks() async throws {
         try await SupportScene.withInbound { scene in
-            try await scene.pass()
+            try await scene.runJobs()
             let answer = "Open https://example.org/rsvps/" + String(repeating: "secret", count: 7)
             let path = try await scene.mail(answer)
             let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
@@ -233,7 +233,7 @@ import Testing
             try await expectEqual(scene.list("reason", SupportScene.held, as: scene.gil), ["masked-link"])
             try await expectEqual(scene.lastMail(to: gil).subject, "[#1001] Your reply was held")
 
-            let browser = try await scene.browser(of: scene.gil)
+            let browser = try await scene.browser(scene.gil)
             let form = try await browser.open("/support/held").form()
             let refused = try await browser.send(form, ["answer": id, "text": AccessLinks.masked(text: answer)])
             refused.text.expect(has: "Paste it again")
@@ -252,7 +252,7 @@ import Testing
     ) async throws {
         try await SupportScene.withInbound { scene in
             scene.server.backend.level = level
-            try await scene.pass()
+            try await scene.runJobs()
             _ = try await scene.raise()
             let mail = """
                 From: \(gil)
@@ -269,7 +269,7 @@ import Testing
                 --outer--
                 """
             let id = try await scene.hold(mail)
-            let browser = try await scene.browser(of: scene.gil)
+            let browser = try await scene.browser(scene.gil)
             let refused = try await browser.send(browser.open("/support/held").form(), ["answer": id, "text": "Kept"])
             refused.html.expect(has: "files no longer works", "Kept")
             let reason = level == 7 ? "masked-link" : "unverified-agent"
@@ -279,7 +279,7 @@ import Testing
 
     @Test func heldAnswersAreReleasedIntoTheirCase() async throws {
         try await SupportScene.withInbound { scene in
-            try await scene.pass()
+            try await scene.runJobs()
             let path = try await scene.raise()
             let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
             let second = try await scene.hold("From: gil@example.net\n\(to)\n\nFrom home")
@@ -290,7 +290,7 @@ import Testing
                 expectEqual(released.json["id"].string, SupportScene.id(in: path), "\(released.text)")
             }
             let edited = try await scene.hold("From: \(gil)\n\(to)\n\nYes\n\n> A secret")
-            let browser = try await scene.browser(of: scene.gil)
+            let browser = try await scene.browser(scene.gil)
             _ = try await browser.send(browser.open("/support/held").form(), ["answer": edited, "text": "Yes"])
             let noted = try await scene.hold("From: \(gil)\n\(to)\n\nPerhaps\n\n> A secret")
             _ = try await browser.send(browser.open("/support/held").form(), ["release": noted, "text": "Ask Hana"])

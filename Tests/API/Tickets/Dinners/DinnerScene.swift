@@ -75,19 +75,10 @@ struct DinnerScene: Sendable {
 
     func items(_ path: String) async throws -> [ReadJSON] { try require(try await get(path)["items"].array) }
 
-    func browser(_ user: TestUser? = nil) async throws -> Browser {
-        let browser = Browser(base.client.client)
-        let user = user ?? base.organizer
-        _ = try await browser.send(
-            browser.open("/sign-in").form(),
-            ["username": user.username, "password": user.password]
-        )
-        return browser
-    }
+    func browser(_ user: TestUser? = nil) async throws -> Browser { try await base.browser(user ?? base.organizer) }
 
     func wait(hours: Int) async throws {
-        base.server.backend.advance(by: .seconds(hours * 3_600 + 1))
-        try await base.runJobs()
+        try await base.runJobs(after: .seconds(hours * 3_600 + 1))
     }
 
     // MARK: Parties

@@ -85,7 +85,7 @@ import Testing
             let added = try await scene.must(.post, scene.event + "/staff-orders", order, as: cleo)
             let ticket = "/v1/tickets/\(try DinnerScene.Party(added).tickets[0])"
             scene.base.server.backend.level = .newest
-            try await Backfills(scene.base.server.platform.services.database, capabilities: Capabilities.all).complete()
+            try await scene.base.server.backfill()
             try await scene.must(.delete, member)
             try await expectEqual(scene.send(.get, ticket, as: cleo).status, 404)
             try await expectEqual(

@@ -38,7 +38,7 @@ extension CharityWorld {
 
     func beginSeries() async throws {
         try await runJobs(after: .seconds(1))
-        try await Backfills(server.platform.services.database, capabilities: Capabilities.all).complete()
+        try await server.backfill()
         try await runJobs(after: .seconds(1))
     }
 

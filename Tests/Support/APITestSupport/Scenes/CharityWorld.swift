@@ -37,7 +37,7 @@ struct CharityWorld: ServerScene {
             let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(world.organization)"}"#
             world.event = try await world.create("/v1/events", roofs)
             try await script(world)
-            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
+            try await server.verify()
         }
     }
 
@@ -61,7 +61,7 @@ struct CharityWorld: ServerScene {
     }
 
     func post(_ uri: String, _ body: String, as user: TestUser? = nil) async throws -> APIResponse {
-        try await PersonalDataWorld.post(client, uri, body, as: user ?? owner)
+        try await client.postOnce(uri, body, as: user ?? owner)
     }
 
     @discardableResult func create(_ uri: String, _ body: String, as user: TestUser? = nil) async throws -> String {
@@ -77,18 +77,6 @@ struct CharityWorld: ServerScene {
             "source": {"type": "wallet"}, "anonymous": \(anonymous)}
             """
         return try await create("/v1/donations", gift, as: donor)
-    }
-
-    /// Gives a user one platform role, as the operator.
-    func setRole(_ role: String, of user: TestUser) async throws {
-        let uri = "/v1/users/\(user.id)"
-        let version = try require(try await client.send(.get, uri).headers[.eTag])
-        let answer = try await client.send(.put, uri + "/roles", [.ifMatch: version], body: #"{"roles": ["\#(role)"]}"#)
-        try requireComparison(answer.status, ==, 200)
-    }
-
-    func browser(_ user: TestUser) async throws -> Browser {
-        try await Browser(client.client, as: user)
     }
 
     // MARK: Time and mail

@@ -14,10 +14,6 @@ extension CheckoutScene {
     var organizationPath: String { "/v1/organizations/\(organizer.id)" }
     var currentDay: CalendarDate { CalendarDate(daysSince1970: Int(now / 86_400_000)) }
 
-    func buildIndexes() async throws {
-        try await Backfills(server.platform.services.database, capabilities: Capabilities.all).complete()
-    }
-
     /// Sends a request that must succeed; a POST if it has a body.
     @discardableResult
     func asOrganizer(_ path: String, _ body: String? = nil, key: String? = nil) async throws -> APIResponse {
@@ -31,10 +27,6 @@ extension CheckoutScene {
         )
         try requireComparison(response.status, <, 300, "\(path): \(response.text)")
         return response
-    }
-
-    func organizerBrowser() async throws -> Browser {
-        try await Browser(client.client, username: "organizer", password: organizer.password)
     }
 
     @discardableResult
@@ -60,7 +52,7 @@ extension CheckoutScene {
     @discardableResult
     func donate(_ amount: Int, _ members: String = "", key: String) async throws -> APIResponse {
         let answer = try await give(amount, Self.card("tok_ok") + members, key: key)
-        try await pass(4, steps: 2)
+        try await runJobs(after: .seconds(4), steps: 2)
         return answer
     }
 }

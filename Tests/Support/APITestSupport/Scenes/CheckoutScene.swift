@@ -14,7 +14,7 @@ import Testing
 @testable import DomainCore
 
 /// A server without `gateway.cardPage`, with an event, its organizer and a payer.
-struct CheckoutScene: Sendable {
+struct CheckoutScene: ServerScene, Sendable {
     static let checkout = #"{"type": "checkout", "returnUrl": "https://example.org/thanks"}"#
 
     let server: TestServer
@@ -42,8 +42,7 @@ struct CheckoutScene: Sendable {
                 currency: currency
             )
             try await script(scene)
-            let report = try await Verification(server.platform.services.database).run()
-            expectEmpty(report.breaches)
+            try await server.verify()
         }
     }
 
@@ -52,13 +51,6 @@ struct CheckoutScene: Sendable {
     var now: Int64 { Int64(server.backend.estimatedNow.milliseconds) }
     var charges: [Int64] { world.charges(at: now).map(\.amount) }
     var sessions: [SandboxSession] { world.sessions(at: now) }
-
-    /// Lets the store's time pass and jobs run. Access tokens stay valid.
-    func pass(_ seconds: Int, steps: Int = 1) async throws {
-        for _ in 0..<steps {
-            try await server.runJobs(after: .seconds(seconds / steps))
-        }
-    }
 
     /// Submits a card on the page that a response leads to.
     @discardableResult

@@ -19,23 +19,8 @@ struct ConsentScene: Sendable {
     /// Parts of Zelda's name, address, residence and position, in lower case.
     static let marks = ["zelda", "quixote", "windmill", "lamancha", "toboso", "47.0009", "8.0007"]
 
-    actor Outbox: OutboundTransport {
-        var mails: [OutgoingMail] = []
-        var posts: [OutgoingPost] = []
-
-        func send(_ mail: OutgoingMail) -> CallResult {
-            mails.append(mail)
-            return .done
-        }
-
-        func post(_ request: OutgoingPost) -> CallResult {
-            posts.append(request)
-            return .done
-        }
-    }
-
     let api: DispatchAPI
-    let outbox: Outbox
+    let outbox: RecordingTransport
     let zelda: TestUser
     /// The organization's records, by the name of their path parameter.
     private(set) var ids: [String: [String]]
@@ -45,16 +30,16 @@ struct ConsentScene: Sendable {
     /// Runs a script, and then verifies the store.
     static func run(_ setup: TestingSetup = .router, _ script: @Sendable (inout Self) async throws -> Void) async throws
     {
-        let outbox = Outbox()
+        let outbox = RecordingTransport()
         let server = try await TestServer(.unthrottled, hasMail: true, outside: outbox)
         try await server.test(setup) { client async throws in
             var scene = try await ConsentScene(DispatchAPI(server, client), outbox)
             try await script(&scene)
-            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
+            try await server.verify()
         }
     }
 
-    private init(_ api: DispatchAPI, _ outbox: Outbox) async throws {
+    private init(_ api: DispatchAPI, _ outbox: RecordingTransport) async throws {
         self.api = api
         self.outbox = outbox
         let profile = [

@@ -16,7 +16,7 @@ import Testing
 
 /// A server with an organization that Mia owns, its associate Alan, who is online 100 m from the place of requests, and
 /// the requester Rita.
-struct DispatchAPI: Sendable {
+struct DispatchAPI: ServerScene, Sendable {
     let server: TestServer
     let client: TestServer.Client
     let mia: TestUser
@@ -24,7 +24,6 @@ struct DispatchAPI: Sendable {
     let alan: TestUser
     /// The organization's path.
     let organization: String
-    private let keys = NIOLockedValueBox(0)
 
     static let place = #"{"latitude": 47, "longitude": 8}"#
     static let zones = #"[{"name": "City", "latitude": 47, "longitude": 8, "radiusMeters": 20000}]"#
@@ -41,7 +40,7 @@ struct DispatchAPI: Sendable {
         let server = try await TestServer(.unthrottled, sandbox: sandbox, hasMail: true, outside: outside)
         try await server.test(setup) { client async throws in
             try await script(DispatchAPI(server, client))
-            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
+            try await server.verify()
         }
     }
 
@@ -66,12 +65,7 @@ struct DispatchAPI: Sendable {
     @discardableResult
     func post(_ path: String, as user: TestUser, _ body: String? = nil, key: String? = nil) async throws -> APIResponse
     {
-        let number = keys.withLockedValue { count in
-            count += 1
-            return count
-        }
-        let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: key ?? "key-\(number)"]
-        return try await client.send(.post, path, headers, body: body.map { Array($0.utf8) })
+        try await client.postOnce(path, body, as: user, key: key)
     }
 
     /// Returns one member of each item of a list.

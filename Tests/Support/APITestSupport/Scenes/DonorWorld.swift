@@ -27,7 +27,7 @@ struct DonorWorld: ServerScene {
         let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(.unthrottled, hasMail: true, outside: outside)
         if let level { server.backend.level = level }
-        try await Backfills(Database(server.backend), capabilities: [DonorsCapability.self]).complete()
+        try await server.backfill([DonorsCapability.self])
         try await server.test { client async throws in
             let tess = try await client.user("tess")
             let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)
@@ -41,7 +41,7 @@ struct DonorWorld: ServerScene {
             )
             world.event = try await world.cause()
             try await script(world)
-            try await expectEqual(Verification(Database(server.backend)).run().breaches, [])
+            try await server.verify()
         }
     }
 

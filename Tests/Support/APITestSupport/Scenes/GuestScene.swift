@@ -22,7 +22,7 @@ struct GuestScene: ServerScene, Sendable {
     let client: TestServer.Client
     let world: SandboxWorld
     let organizer: TestUser
-    let outside: Site.RecordingTransport
+    let outside: RecordingTransport
     private(set) var event = ""
     private(set) var seat = ""
     private(set) var free = ""
@@ -36,7 +36,7 @@ struct GuestScene: ServerScene, Sendable {
         // No rate limit refills, however slow the machine is.
         options.now = { 1_000_000_000 }
         let world = SandboxWorld()
-        let outside = Site.RecordingTransport()
+        let outside = RecordingTransport()
         let server = try await TestServer(
             options,
             sandbox: world,
@@ -55,16 +55,13 @@ struct GuestScene: ServerScene, Sendable {
             scene.free = try await scene.make(types, #"{"name": "Lawn", "price": 0, "maxPerUser": 3}"#, token)
             try await script(scene)
             try await scene.runJobs()
-            let report = try await Verification(server.platform.services.database).run()
-            expect(report.holds, "\(report.breaches)")
+            try await server.verify()
         }
     }
 
     var now: Int64 { Int64(server.backend.estimatedNow.milliseconds) }
 
     // MARK: Requests
-
-    private static let keys = NIOLockedValueBox(0)
 
     /// - Parameter token: Empty for none.
     func send(
@@ -74,12 +71,8 @@ struct GuestScene: ServerScene, Sendable {
         _ body: String? = nil,
         key: String? = nil
     ) async throws -> APIResponse {
-        let number = Self.keys.withLockedValue { number in
-            number += 1
-            return number
-        }
         let headers: HTTPFields = [
-            .authorization: token.isEmpty ? "" : "Bearer \(token)", .idempotencyKey: key ?? "key-\(number)",
+            .authorization: token.isEmpty ? "" : "Bearer \(token)", .idempotencyKey: key ?? client.newIdempotencyKey(),
         ]
         return try await client.send(method, path, headers, body: body.map { Array($0.utf8) })
     }
@@ -93,10 +86,7 @@ struct GuestScene: ServerScene, Sendable {
     /// Creates a user who is an admin. Unlike the operator, they get notifications.
     func admin() async throws -> TestUser {
         let user = try await client.user("adam")
-        let path = "/v1/users/\(user.id)"
-        let headers: HTTPFields = [.ifMatch: try require(try await client.send(.get, path).headers[.eTag])]
-        let changed = try await client.send(.put, path + "/roles", headers, body: #"{"roles": ["admin"]}"#)
-        try requireComparison(changed.status, <, 300, "\(changed.text)")
+        try await client.setRoles("admin", of: user.id)
         return user
     }
 

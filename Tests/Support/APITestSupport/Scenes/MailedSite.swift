@@ -83,7 +83,7 @@ struct MailedSite: Sendable {
 
     /// Runs the jobs that are due, and returns the mails sent so far to an address.
     func mails(to address: String, _ kind: String? = nil) async throws -> [Mail] {
-        try await workers.drain()
+        try await server.runJobs(with: workers)
         return await outbox.mails.filter { $0.recipient == address && (kind == nil || $0.kind == kind) }
     }
 
@@ -93,7 +93,7 @@ struct MailedSite: Sendable {
     }
 
     func textMessages() async throws -> [String] {
-        try await workers.drain()
+        try await server.runJobs(with: workers)
         return await outbox.textMessages
     }
 
@@ -101,7 +101,7 @@ struct MailedSite: Sendable {
 
     func advance(seconds: Int64) async throws {
         server.advance(seconds: seconds)
-        try await workers.drain()
+        try await server.runJobs(with: workers)
         try await server.readRevocations()
     }
 
@@ -119,8 +119,7 @@ struct MailedSite: Sendable {
     /// Runs a script, and then verifies the store.
     func test(_ script: @Sendable (TestServer.Client) async throws -> Void) async throws {
         try await server.test { try await script($0) }
-        let report = try await Verification(server.platform.services.database).run()
-        expectEmpty(report.breaches)
+        try await server.verify()
     }
 }
 

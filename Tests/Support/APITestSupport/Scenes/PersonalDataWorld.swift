@@ -12,7 +12,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with an organizer, their event, and Zelda, whose data is easy to recognize.
-struct PersonalDataWorld {
+struct PersonalDataWorld: ServerScene {
     static let name = "Zelda Quixote"
     static let username = "zquixote"
     static let email = "zq.windmill@lamancha.example"
@@ -28,8 +28,8 @@ struct PersonalDataWorld {
     let organizer: TestUser
     let organization: String
     let event: String
-    /// A second node. It runs the jobs, and its providers refuse every message with a reply that quotes it.
-    private let worker: Platform
+    /// The workers of a second node, whose providers refuse every message with a reply that quotes it.
+    let workers: JobWorkers
 
     private struct QuotingTransport: OutboundTransport {
         func send(_ mail: OutgoingMail) async -> CallResult { .refusedForNow(reason: "451 <\(mail.recipient)> later") }
@@ -50,7 +50,7 @@ struct PersonalDataWorld {
         self.client = client
         self.sandbox = sandbox
         let provider = NotificationSettings.Provider(url: "https://provider.example/", key: [1])
-        worker = Platform(
+        let second = Platform(
             server.platform.services,
             gateway: SandboxGateway(),
             cards: CardSettings(sandbox: sandbox, server.backend),
@@ -58,6 +58,7 @@ struct PersonalDataWorld {
             settings: NotificationSettings(hasMail: true, sms: provider, push: provider, linkKeys: [[7]]),
             outside: QuotingTransport()
         )
+        workers = second.work.workers
         let body = """
             {"username": "\(Self.username)", "password": "\(Self.password)", "name": "\(Self.name)", \
             "email": "\(Self.email)", "location": "El Toboso", "dateOfBirth": "1961-02-03"}
@@ -78,29 +79,7 @@ struct PersonalDataWorld {
     var data: PersonalData { server.platform.registry[PersonalData.self] }
     var zeldaID: UserID { UserID(UInt64(zelda.id) ?? 0) }
 
-    /// Lets time pass in the store only, so that access tokens stay valid, and runs the jobs on the second node.
-    func runJobs(after duration: Duration = .zero) async throws {
-        server.backend.advance(by: duration)
-        try await worker.work.workers.drain()
-    }
-
     // MARK: Requests
-
-    /// Posts with a new idempotency key.
-    static func post(
-        _ client: TestServer.Client,
-        _ uri: String,
-        _ body: String,
-        as user: TestUser
-    ) async throws -> APIResponse {
-        let key = "key-" + String(UInt64.random(in: 0 ... .max), radix: 2)
-        return try await client.send(
-            .post,
-            uri,
-            [.authorization: user.authorization, .idempotencyKey: key],
-            body: body
-        )
-    }
 
     private static func create(
         _ client: TestServer.Client,
@@ -108,7 +87,7 @@ struct PersonalDataWorld {
         _ body: String,
         as user: TestUser
     ) async throws -> String {
-        let answer = try await post(client, uri, body, as: user)
+        let answer = try await client.postOnce(uri, body, as: user)
         try require((200...201).contains(answer.status), "\(uri): \(answer.text)")
         return answer.json["id"].string ?? ""
     }
@@ -146,10 +125,7 @@ struct PersonalDataWorld {
     }
 
     func browser(_ username: String, password: String? = nil) async throws -> Browser {
-        let browser = Browser(client.client)
-        let fields = ["username": username, "password": password ?? "password of \(username)"]
-        _ = try await browser.send(browser.open("/sign-in").form(), fields)
-        return browser
+        try await Browser(client.client, username: username, password: password ?? "password of \(username)")
     }
 
     // MARK: Checks
@@ -178,9 +154,4 @@ struct PersonalDataWorld {
     static let payoutsTable: UInt8 = 0x33
 
     func count(in table: Table) -> Int { server.backend.contents.count { $0.key[3] == table.rawValue } }
-
-    func expectValid(sourceLocation: SourceLocation = #_sourceLocation) async throws {
-        let report = try await Verification(server.platform.services.database).run()
-        expect(report.holds, "\(report.breaches)", sourceLocation: sourceLocation)
-    }
 }

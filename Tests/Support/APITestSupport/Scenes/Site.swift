@@ -17,6 +17,8 @@ import Testing
 struct Site: ServerScene, Sendable {
     let server: TestServer
     let client: TestServer.Client
+    let outside: RecordingTransport
+    let sandbox: SandboxWorld
     let olga: TestUser
     let dora: TestUser
     private(set) var event = ""
@@ -24,31 +26,13 @@ struct Site: ServerScene, Sendable {
 
     static let eventName = "A well for Tamale"
 
-    /// Records outbound calls, and returns scripted results.
-    final class RecordingTransport: OutboundTransport {
-        let mailResult = NIOLockedValueBox(CallResult.done)
-        let accepted = NIOLockedValueBox<[OutgoingMail]>([])
-        let posts = NIOLockedValueBox<[OutgoingPost]>([])
-
-        func send(_ mail: OutgoingMail) async -> CallResult {
-            let result = mailResult.withLockedValue { $0 }
-            if result == .done { accepted.withLockedValue { $0.append(mail) } }
-            return result
-        }
-
-        func post(_ request: OutgoingPost) async -> CallResult {
-            posts.withLockedValue { $0.append(request) }
-            return .done
-        }
-    }
-
     /// Runs a test, and then verifies the store.
     static func test(
         policy: SecurityPolicy = SecurityPolicy(),
         outside: RecordingTransport = RecordingTransport(),
-        sandbox: SandboxWorld = SandboxWorld(),
         _ script: @Sendable (Site) async throws -> Void
     ) async throws {
+        let sandbox = SandboxWorld()
         let server = try await TestServer(
             .unthrottled,
             sandbox: sandbox,
@@ -60,6 +44,8 @@ struct Site: ServerScene, Sendable {
             var site = Site(
                 server: server,
                 client: client,
+                outside: outside,
+                sandbox: sandbox,
                 olga: try await client.user("olga"),
                 dora: try await client.user("dora")
             )
@@ -79,21 +65,12 @@ struct Site: ServerScene, Sendable {
                 as: site.dora
             )
             try await script(site)
-            let report = try await Verification(server.platform.services.database).run()
-            expect(report.holds, "\(report.breaches)")
+            try await server.verify()
         }
     }
 
-    private static let keys = NIOLockedValueBox(0)
-
     func post(_ path: String, _ body: String = "{}", as user: TestUser?) async throws -> APIResponse {
-        let key = Self.keys.withLockedValue { key in
-            key += 1
-            return key
-        }
-        var headers: HTTPFields = [.idempotencyKey: "key-\(key)"]
-        headers[.authorization] = user?.authorization
-        return try await client.send(.post, path, headers, body: body)
+        try await client.postOnce(path, body, as: user)
     }
 
     /// Posts as the admin, and returns the status.
@@ -125,13 +102,4 @@ struct Site: ServerScene, Sendable {
         let items = try await client.send(.get, "/v1/notifications", as: user).json["items"].array ?? []
         return items.compactMap { $0["kind"].string }
     }
-
-    func browser(_ username: String, _ password: String) async throws -> Browser {
-        let browser = Browser(client.client)
-        let form = try await browser.open("/sign-in").form()
-        try await expectEqual(browser.send(form, ["username": username, "password": password]).status, 200)
-        return browser
-    }
-
-    func browser(_ user: TestUser) async throws -> Browser { try await browser(user.username, user.password) }
 }

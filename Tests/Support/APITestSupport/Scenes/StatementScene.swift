@@ -20,13 +20,11 @@ struct StatementScene {
     let organizer: Browser
     let organization: String
     let event: String
-    private let sandbox: SandboxWorld
-    private let outside: Site.RecordingTransport
+
+    private var sandbox: SandboxWorld { site.sandbox }
 
     static func run(_ script: @Sendable (StatementScene) async throws -> Void) async throws {
-        let sandbox = SandboxWorld()
-        let outside = Site.RecordingTransport()
-        try await Site.test(outside: outside, sandbox: sandbox) { site in
+        try await Site.test { site in
             let organization = try await site.make("/v1/organizations", #"{"name": "River Homes"}"#, as: site.olga)
             let path = "/v1/organizations/\(organization)"
             let saved = try await site.client.send(.put, path + "/profile", as: site.olga, body: CharityWorld.profile)
@@ -39,9 +37,7 @@ struct StatementScene {
                 payer: try await site.browser(site.dora),
                 organizer: try await site.browser(site.olga),
                 organization: organization,
-                event: try await site.make("/v1/events", roofs, as: site.olga),
-                sandbox: sandbox,
-                outside: outside
+                event: try await site.make("/v1/events", roofs, as: site.olga)
             )
             try await script(scene)
         }
@@ -125,7 +121,7 @@ struct StatementScene {
     }
 
     private func sent(to user: TestUser) -> [OutgoingMail] {
-        outside.accepted.withLockedValue { $0 }.filter { $0.recipient == "\(user.username)@example.org" }
+        site.outside.accepted.withLockedValue { $0 }.filter { $0.recipient == "\(user.username)@example.org" }
     }
 
     /// Returns the texts of the PDFs that are attached to the payer's mails of one kind.

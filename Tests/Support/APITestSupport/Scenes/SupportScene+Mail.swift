@@ -48,13 +48,13 @@ extension SupportScene {
     }
 
     func lastMail(to address: String) async throws -> ParsedMail {
-        try await pass()
+        try await runJobs()
         return ParsedMail(try require(outside.mails.last { $0.recipient == address }).message)
     }
 
     /// Returns the last mail to an address, as its mail server would.
     func bounce(_ address: String, status: String = "5.1.1") async throws {
-        try await pass()
+        try await runJobs()
         try await receive(
             """
             From: MAILER-DAEMON@example.com
@@ -73,7 +73,7 @@ extension SupportScene {
             --report--
             """
         )
-        try await pass()
+        try await runJobs()
     }
 
     func lastMessage(_ path: String, as user: TestUser? = nil) async throws -> ReadJSON {
@@ -88,10 +88,6 @@ extension SupportScene {
             <,
             300
         )
-    }
-
-    func browser(of user: TestUser) async throws -> Browser {
-        try await Browser(client.client, as: user)
     }
 
     static func page(_ path: String) -> String { String(path.dropFirst("/v1".count)) }

@@ -13,7 +13,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with the requester Jo and the agents Gil and Hana. The model's clock starts on Sunday, 15 June 2025.
-struct SupportScene: Sendable {
+struct SupportScene: ServerScene, Sendable {
     let server: TestServer
     let client: TestServer.Client
     let outside: SimulatedOutbound
@@ -29,7 +29,7 @@ struct SupportScene: Sendable {
     ) async throws {
         let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(.unthrottled, hasMail: true, outside: outside)
-        try await Backfills(server.platform.services.database, capabilities: [SupportCapability.self]).complete()
+        try await server.backfill([SupportCapability.self])
         try await server.test(setup) { client async throws in
             let scene = SupportScene(
                 server: server,
@@ -40,15 +40,13 @@ struct SupportScene: Sendable {
                 hana: try await agent("hana", client)
             )
             try await script(scene)
-            try await expectEqual(Verification(server.platform.services.database).run().breaches.map(\.detail), [])
+            try await server.verify()
         }
     }
 
     static func agent(_ name: String, _ client: TestServer.Client) async throws -> TestUser {
         let id = try require(try await client.signUp(name).json["id"].string)
-        let tag = try await client.send(.get, "/v1/users/\(id)").headers[.eTag] ?? ""
-        let body = #"{"roles": ["donor", "agent"]}"#
-        try await expectEqual(client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: body).status, 200)
+        try await client.setRoles("donor", "agent", of: id)
         return try await client.again(name, id: id)
     }
 
@@ -96,14 +94,9 @@ struct SupportScene: Sendable {
 
     func status(_ path: String) async throws -> String? { try await get(path, as: gil).json["status"].string }
 
-    /// Advances cluster time, and runs the jobs that are due.
-    func pass(hours: Int = 0) async throws {
-        try await server.runJobs(after: .seconds(hours * 3_600))
-    }
-
     /// Runs the jobs, and returns the titles of a user's notifications about cases, oldest first.
     func notices(of user: TestUser) async throws -> [String] {
-        try await pass()
+        try await runJobs()
         return try await list("title", "/v1/notifications", as: user).filter { $0.hasPrefix("[#") }.reversed()
     }
 

@@ -29,6 +29,7 @@ final class TestServer: Sendable {
     let users: UserAccounts
     let operators: Operators
     private let clock: Clock
+    private let keyCount = NIOLockedValueBox(0)
     let service: HTTPService
     /// Makes another service on the same platform. The caches of its pages are empty.
     let makeService: @Sendable () -> HTTPService
@@ -52,6 +53,7 @@ final class TestServer: Sendable {
 
     init(
         _ options: HTTPOptions = HTTPOptions(host: "127.0.0.1", port: 0),
+        moreOperators: [Account] = [],
         failuresPerMinute: Int = 120,
         sandbox: SandboxWorld? = nil,
         hasCardPage: Bool = true,
@@ -85,7 +87,7 @@ final class TestServer: Sendable {
             policy: policy,
             now: { started + .seconds(clock.now - Clock.start) }
         )
-        operators = Operators(try AccountFile([admin, user]))
+        operators = Operators(try AccountFile([admin, user] + moreOperators))
         let sessions = Sessions(
             operators: operators,
             users: users,
@@ -133,6 +135,17 @@ final class TestServer: Sendable {
     /// Polls the revocation log once, as a running node does periodically.
     func readRevocations() async throws { try await users.revocations.read() }
 
+    /// Adds the existing records to the indexes of some capabilities, as a running node does after it starts.
+    func backfill(_ capabilities: [any Capability.Type] = Capabilities.all) async throws {
+        try await Backfills(platform.services.database, capabilities: capabilities).complete()
+    }
+
+    /// Expects that the store breaches no rule.
+    func verify(sourceLocation: SourceLocation = #_sourceLocation) async throws {
+        let report = try await Verification(platform.services.database).run()
+        expect(report.holds, "\(report.breaches)", sourceLocation: sourceLocation)
+    }
+
     func adminToken() async throws -> String { try await tokens.issue(to: admin, seconds: 600) }
 
     /// Runs a script against the routes, or against a live server.
@@ -143,7 +156,10 @@ final class TestServer: Sendable {
         let token = try await adminToken()
         try await users.revocations.read()
         return try await service.application().test(setup) { client in
-            try await script(Client(client: client, token: token, contract: Contract.of(service), platform: platform))
+            let contract = Contract.of(service)
+            return try await script(
+                Client(client: client, token: token, contract: contract, platform: platform, keyCount: keyCount)
+            )
         }
     }
 
@@ -155,6 +171,8 @@ final class TestServer: Sendable {
         var contract: Contract?
         /// For running jobs.
         var platform: Platform?
+        /// The number of idempotency keys that the server's clients have made.
+        var keyCount = NIOLockedValueBox(0)
 
         var port: Int? { client.port }
 

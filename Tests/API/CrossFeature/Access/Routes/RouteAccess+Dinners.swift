@@ -71,7 +71,7 @@ extension RouteAccess.Part {
         ids["commitments"] = commitment
         let order =
             #"{"ticketTypeId": "\#(ids["ticket-types"] ?? "")", "name": "Bea", "payment": "cash", "amount": 100, "date": "2020-01-01"}"#
-        let sold = try await PersonalDataWorld.post(client, event + "/staff-orders", order, as: user)
+        let sold = try await client.postOnce(event + "/staff-orders", order, as: user)
         let sale: String = try require(sold.json["id"].string, "\(sold.text)")
         ids["offline-sales"] = sale
     }

@@ -29,7 +29,7 @@ extension RouteAccess.Part {
         loggedReads: ["GET \(giftAidPath)claims/:claim/schedule.csv"]
     ) { user, client, ids in
         func make(_ uri: String, _ body: String) async throws -> String {
-            try await PersonalDataWorld.post(client, uri, body, as: user).requiredID()
+            try await client.postOnce(uri, body, as: user).requiredID()
         }
         let organization = try require(ids["organizations"])
         let root = giftAidPath.replacing(":id", with: organization)

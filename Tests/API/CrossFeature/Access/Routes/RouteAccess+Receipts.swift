@@ -24,7 +24,7 @@ extension RouteAccess.Part {
         loggedReads: ["GET /v1/organizations/:id/receipts.csv"]
     ) { user, client, ids in
         func make(_ uri: String, _ body: String) async throws -> String {
-            try await PersonalDataWorld.post(client, uri, body, as: user).requiredID()
+            try await client.postOnce(uri, body, as: user).requiredID()
         }
         let organization = ids["organizations"] ?? ""
         let event = try await make(

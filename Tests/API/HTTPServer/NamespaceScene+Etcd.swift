@@ -10,14 +10,14 @@ import Testing
 @testable import APITestSupport
 @testable import EtcdGateway
 
-/// An etcd gateway on the model store, with the namespace `etcd`.
-enum EtcdScene {
-    static func run(
+extension NamespaceScene {
+    /// Runs a script with an etcd gateway on the model store, and with the namespace `etcd`.
+    static func runWithEtcd(
         namespace: String? = nil,
         readiness: @escaping @Sendable () async -> [ReadinessCheck] = { [] },
         _ script: @Sendable (NamespaceScene, EtcdAPI) async throws -> Void
     ) async throws {
-        try await NamespaceScene.run { scene in
+        try await run { scene in
             let body = #"{"name": "etcd", "keyMetadata": true}"#
             try await expectEqual(
                 scene.client.send(.post, "/v1/namespaces", body: body).json["keyMetadata"],
@@ -36,14 +36,13 @@ enum EtcdScene {
         }
     }
 
-    static func serve<Value>(
+    func serve<Value>(
         _ etcd: EtcdAPI,
-        _ scene: NamespaceScene,
         _ script: (_ port: Int, ServiceGroup) async throws -> Value
     ) async throws -> Value {
         let (ports, serving) = AsyncStream.makeStream(of: Int.self)
         let logger = Logger(label: "test") { JSONLogHandler(label: $0, level: .critical) }
-        let listener = EtcdListener(etcd, sharing: scene.server.service.resources, logger: logger) {
+        let listener = EtcdListener(etcd, sharing: server.service.resources, logger: logger) {
             serving.yield($0)
         }
         let group = ServiceGroup(services: [listener], logger: logger)
