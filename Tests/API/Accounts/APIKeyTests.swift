@@ -16,18 +16,18 @@ import Testing
     // MARK: Secrets
 
     @Test func onlyTheFirstResponseHasTheSecret() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { scene in
             // This request has an idempotency key.
-            let made = try await world.post("/v1/api-keys", world.keyBody(#"["gifts:read"]"#))
+            let made = try await scene.post("/v1/api-keys", scene.keyBody(#"["gifts:read"]"#))
             let random = try require(made.json["secret"].string).suffix(43)
-            for row in world.server.backend.contents {
+            for row in scene.server.backend.contents {
                 guard case .bytes(let value) = row.entry.content else { continue }
                 expectNil((row.key + value).firstRange(of: random.utf8))
             }
             let id = try require(made.json["id"].string)
-            let list = "/v1/api-keys?organizationId=\(world.organization)"
+            let list = "/v1/api-keys?organizationId=\(scene.organization)"
             for uri in ["/v1/api-keys/\(id)", list, "/v1/users/me/export"] {
-                let text = try await world.get(uri).text
+                let text = try await scene.get(uri).text
                 expectContains(text, "CRM", "\(uri)")
                 expectNotContains(text, random, "\(uri)")
             }
@@ -154,41 +154,41 @@ import Testing
     // MARK: Organizations
 
     @Test func aKeyNeedsAManagerAndScopesOfItsKind() async throws {
-        try await CharityWorld.run { world in
-            let client = world.client
-            let body = world.keyBody(#"["gifts:read"]"#)
-            let staff = try await world.add("carl", as: "member")
-            try await expectEqual(world.post("/v1/api-keys", body, as: staff).status, 403)
+        try await CharityScene.run { scene in
+            let client = scene.client
+            let body = scene.keyBody(#"["gifts:read"]"#)
+            let staff = try await scene.add("carl", as: "member")
+            try await expectEqual(scene.post("/v1/api-keys", body, as: staff).status, 403)
             try await expectEqual(client.send(.post, "/v1/api-keys", body: body).status, 403)
-            try await expectEqual(world.get("/v1/api-keys").status, 403)
+            try await expectEqual(scene.get("/v1/api-keys").status, 403)
             let foreign = #"{"name": "A", "namespace": "none", "scopes": ["read"]}"#
-            try await expectEqual(world.post("/v1/api-keys", foreign).status, 403)
+            try await expectEqual(scene.post("/v1/api-keys", foreign).status, 403)
             for invalid in [
                 #"["write"]"#, #"["gifts:read"], "prefix": "a""#, #"["gifts:read"], "namespace": "a""#,
                 #"["gifts:read"], "expiresAt": "2020-01-01T00:00:00Z""#,
             ] {
-                try await expectEqual(world.post("/v1/api-keys", world.keyBody(invalid)).status, 422, "\(invalid)")
+                try await expectEqual(scene.post("/v1/api-keys", scene.keyBody(invalid)).status, 422, "\(invalid)")
             }
-            world.server.backend.level = 4
-            try await expectEqual(world.post("/v1/api-keys", body).code, "upgrade-not-finished")
-            world.server.backend.level = .newest
+            scene.server.backend.level = 4
+            try await expectEqual(scene.post("/v1/api-keys", body).code, "upgrade-not-finished")
+            scene.server.backend.level = .newest
         }
     }
 
     /// Grant `organization-api-keys` ends with: block, removal.
     @Test(arguments: ["demotion": 403, "block": 403, "removal": 403, "erasure": 401])
     func aKeyLosesTheRightsThatItsCreatorLoses(ending: String, status: Int) async throws {
-        try await CharityWorld.run { world in
-            let client = world.client
-            let carl = try await world.add("carl", as: "manager")
-            let key = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
-            try await expectEqual(client.send(.get, world.uri + "/gifts", key.headers).status, 200)
-            expectNil(world.server.knownCaller(key))
+        try await CharityScene.run { scene in
+            let client = scene.client
+            let carl = try await scene.add("carl", as: "manager")
+            let key = try await client.apiKey(of: scene.organization, [.readGifts], as: carl)
+            try await expectEqual(client.send(.get, scene.uri + "/gifts", key.headers).status, 200)
+            expectNil(scene.server.knownCaller(key))
             let ended =
                 switch ending {
-                case "demotion": try await world.put("/members/\(carl.id)", #"{"role": "member"}"#)
+                case "demotion": try await scene.put("/members/\(carl.id)", #"{"role": "member"}"#)
                 case "block": try await client.send(.post, "/v1/users/\(carl.id)/block")
-                case "removal": try await client.send(.delete, world.uri + "/members/\(carl.id)", as: world.owner)
+                case "removal": try await client.send(.delete, scene.uri + "/members/\(carl.id)", as: scene.owner)
                 default:
                     try await client.send(
                         .delete,
@@ -198,21 +198,21 @@ import Testing
                     )
                 }
             try requireComparison(ended.status, <, 300, "\(ended.text)")
-            try await expectEqual(client.send(.get, world.uri + "/gifts", key.headers).status, status)
+            try await expectEqual(client.send(.get, scene.uri + "/gifts", key.headers).status, status)
         }
     }
 
     @Test func aKeyDoesNotReturnWithItsCreator() async throws {
-        try await CharityWorld.run { world in
-            let client = world.client
-            let carl = try await world.add("carl", as: "manager")
-            let old = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
-            try await expectEqual(client.send(.delete, world.uri + "/members/\(carl.id)", as: world.owner).status, 204)
-            world.server.advance(seconds: 1)
-            try await world.put("/members/\(carl.id)", #"{"role": "manager"}"#)
-            let new = try await client.apiKey(of: world.organization, [.readGifts], as: carl)
-            try await expectEqual(client.send(.get, world.uri + "/gifts", old.headers).status, 403)
-            try await expectEqual(client.send(.get, world.uri + "/gifts", new.headers).status, 200)
+        try await CharityScene.run { scene in
+            let client = scene.client
+            let carl = try await scene.add("carl", as: "manager")
+            let old = try await client.apiKey(of: scene.organization, [.readGifts], as: carl)
+            try await expectEqual(client.send(.delete, scene.uri + "/members/\(carl.id)", as: scene.owner).status, 204)
+            scene.server.advance(seconds: 1)
+            try await scene.put("/members/\(carl.id)", #"{"role": "manager"}"#)
+            let new = try await client.apiKey(of: scene.organization, [.readGifts], as: carl)
+            try await expectEqual(client.send(.get, scene.uri + "/gifts", old.headers).status, 403)
+            try await expectEqual(client.send(.get, scene.uri + "/gifts", new.headers).status, 200)
         }
     }
 
@@ -220,7 +220,7 @@ import Testing
     func recoveringAnAccountEndsItsKeysOnlyUnderStrictLogins(isStrict: Bool, step: String) async throws {
         var policy = SecurityPolicy()
         policy.hasStrictStaffLogins = isStrict
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.server.test { client async throws in
             let ada = try await client.user("ada")
             let gifts = "/v1/organizations/\(ada.id)/gifts"
@@ -242,69 +242,69 @@ import Testing
     }
 
     @Test func anAdminsKeyHasOnlyTheirRoleInTheOrganization() async throws {
-        try await CharityWorld.run { world in
-            let carl = try await world.add("carl", as: "manager")
-            try await world.client.setRoles("admin", of: carl.id)
-            let admin = try await world.client.again("carl", id: carl.id)
-            let key = try await world.client.apiKey(of: world.organization, APIKeyScope.ofOrganizations, as: admin)
-            try await world.put("/members/\(carl.id)", #"{"role": "member"}"#)
-            try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 403)
-            try await expectEqual(world.client.send(.get, "/v1/cluster", key.headers).status, 403)
+        try await CharityScene.run { scene in
+            let carl = try await scene.add("carl", as: "manager")
+            try await scene.client.setRoles("admin", of: carl.id)
+            let admin = try await scene.client.again("carl", id: carl.id)
+            let key = try await scene.client.apiKey(of: scene.organization, APIKeyScope.ofOrganizations, as: admin)
+            try await scene.put("/members/\(carl.id)", #"{"role": "member"}"#)
+            try await expectEqual(scene.client.send(.get, scene.uri + "/gifts", key.headers).status, 403)
+            try await expectEqual(scene.client.send(.get, "/v1/cluster", key.headers).status, 403)
         }
     }
 
     @Test func aKeySeesNoAnonymousDonorNotEvenItsCreator() async throws {
-        try await CharityWorld.run { world in
-            try await world.give(777, as: world.owner, anonymous: true)
-            try await world.runJobs()
-            let key = try await world.client.apiKey(of: world.organization, [.readGifts], as: world.owner)
+        try await CharityScene.run { scene in
+            try await scene.give(777, as: scene.owner, anonymous: true)
+            try await scene.runJobs()
+            let key = try await scene.client.apiKey(of: scene.organization, [.readGifts], as: scene.owner)
             for list in ["/gifts", "/gifts.csv", "/donors", "/donors.csv"] {
-                let text = try await world.client.send(.get, world.uri + list, key.headers).text
+                let text = try await scene.client.send(.get, scene.uri + list, key.headers).text
                 expectNotContains(text, "amelie", "\(list)")
-                expectNotContains(text, "\"\(world.owner.id)\"", "\(list)")
+                expectNotContains(text, "\"\(scene.owner.id)\"", "\(list)")
                 if list == "/gifts" { expectContains(text, "777") }
             }
         }
     }
 
     @Test func theActivityLogNamesTheKeyAfterItsRevocation() async throws {
-        try await CharityWorld.run { world in
-            let key = try await world.client.apiKey(of: world.organization, [.recordGifts], as: world.owner)
-            let gift = #"{"eventId": "\#(world.event)", "amount": 1, "date": "2024-05-01", "method": "cash"}"#
+        try await CharityScene.run { scene in
+            let key = try await scene.client.apiKey(of: scene.organization, [.recordGifts], as: scene.owner)
+            let gift = #"{"eventId": "\#(scene.event)", "amount": 1, "date": "2024-05-01", "method": "cash"}"#
             try await expectEqual(
-                world.client.send(.post, world.uri + "/offline-gifts", key.headers, body: gift).status,
+                scene.client.send(.post, scene.uri + "/offline-gifts", key.headers, body: gift).status,
                 201
             )
-            try await expectEqual(world.client.send(.delete, "/v1/api-keys/\(key.id)", as: world.owner).status, 204)
-            let entries = try await world.get(world.uri + "/activity").json["items"].array?.prefix(3) ?? []
+            try await expectEqual(scene.client.send(.delete, "/v1/api-keys/\(key.id)", as: scene.owner).status, 204)
+            let entries = try await scene.get(scene.uri + "/activity").json["items"].array?.prefix(3) ?? []
             expectEqual(
                 entries.map { $0["action"].string },
                 ["api-key-revoked", "offline-gift-recorded", "api-key-created"]
             )
             expectEqual(entries.map { $0["apiKeyId"].string }, [nil, key.id, nil])
-            let page = try await world.browser(world.owner).open("/organizations/\(world.organization)/activity")
+            let page = try await scene.browser(scene.owner).open("/organizations/\(scene.organization)/activity")
             expectContains(page.text, "with the API key Sync")
         }
     }
 
     @Test func thePageShowsASecretOnceAndNoPageAcceptsIt() async throws {
-        try await CharityWorld.run { world in
-            let browser = try await world.browser(world.owner)
-            let path = "/organizations/\(world.organization)/api-keys"
+        try await CharityScene.run { scene in
+            let browser = try await scene.browser(scene.owner)
+            let path = "/organizations/\(scene.organization)/api-keys"
             let form = try await browser.open(path).form(path + "?send")
             let typed = ["name": "CRM", "gifts:read": "on"]
             let shown = try await browser.send(form, typed)
             let key = TestAPIKey(id: "", secret: String(try require(shown.html.firstMatch(of: #/gala_[\w-]+/#)).0))
             expectEqual(shown.headers[.cacheControl]?.contains("no-store"), true)
             expectContains(try await browser.send(form, typed).text, "Another key has this name")
-            try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 200)
-            try await expectNil(world.server.authentication.caller(key.secret))
+            try await expectEqual(scene.client.send(.get, scene.uri + "/gifts", key.headers).status, 200)
+            try await expectNil(scene.server.authentication.caller(key.secret))
 
             let list = try await browser.open(path)
             expectNotContains(list.html, key.secret)
             let action = try require(list.html.firstMatch(of: #/action="([^"]*/revoke)"/#)).1
             _ = try await browser.send(list.form(String(action)))
-            try await expectEqual(world.client.send(.get, world.uri + "/gifts", key.headers).status, 401)
+            try await expectEqual(scene.client.send(.get, scene.uri + "/gifts", key.headers).status, 401)
         }
     }
 
@@ -331,7 +331,7 @@ extension TestServer {
     }
 }
 
-extension CharityWorld {
+extension CharityScene {
     fileprivate func keyBody(_ scopes: String) -> String {
         #"{"name": "CRM", "organizationId": "\#(organization)", "scopes": \#(scopes)}"#
     }

@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test func aConfirmationLinkActsOnlyAfterItsButtonAndThePassword() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let browser = Browser(client.client)
             let phone = Browser(client.client)
@@ -44,7 +44,7 @@ import Testing
     }
 
     @Test func signInTriesTheUserNameAndTheConfirmedAddress() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let browser = Browser(client.client)
             try await browser.signUp("ada")
@@ -68,7 +68,7 @@ import Testing
     }
 
     @Test func aUserWhoseNameIsTheirAddressGetsOneResetLink() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             _ = try await client.signedUp("ada@example.org", email: "ada@example.org")
             let browser = Browser(client.client)
@@ -84,7 +84,7 @@ import Testing
     }
 
     @Test func aChangeOfAddressIsUndoneAfterAButton() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let thief = Browser(client.client)
             let owner = Browser(client.client)
@@ -109,7 +109,7 @@ import Testing
     }
 
     @Test func aNumberIsConfirmedOnItsPage() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let browser = Browser(client.client)
             try await browser.signUp("ada")
@@ -125,7 +125,7 @@ import Testing
     @Test func anAdminIsLedToTheSetUpAndThenSignsInWithACode() async throws {
         var policy = SecurityPolicy()
         policy.requiresAdminSecondFactor = true
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.test { client async throws in
             let id = try await client.user("ada").id
             let tag = try await client.send(.get, "/v1/users/\(id)").headers[.eTag] ?? ""

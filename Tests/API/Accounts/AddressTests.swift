@@ -41,7 +41,7 @@ extension TestServer.Client {
 
 @Suite struct AddressConfirmationTests {
     @Test func aLinkNeedsTheSessionOrThePasswordOfItsAccount() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             let bob = try await client.user("bob")
@@ -66,7 +66,7 @@ extension TestServer.Client {
     }
 
     @Test func aLinkIsBoundToItsAddressAndExpires() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             let first = try await site.token("welcome", to: "ada@example.org")
@@ -90,7 +90,7 @@ extension TestServer.Client {
     }
 
     @Test func anAddressIsConfirmedForOneAccountAndSignsInOnlyThere() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             func login(_ member: String, _ user: TestUser) async throws -> Int {
                 try await client.post(
@@ -159,7 +159,7 @@ extension TestServer.Client {
     }
 
     @Test func sixtyFreeReservationsSendAStrangerTenMessages() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let event = try await Self.freeEvent(client)
             let mallory = try await client.signedUp("mallory", email: "stranger@example.org")
@@ -199,7 +199,7 @@ extension TestServer.Client {
     @Test func confirmedAddressesAndUsersOfEarlierReleasesHaveNoLimit() async throws {
         var policy = SecurityPolicy()
         policy.unconfirmedPerDay = 2
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.test { client async throws in
             site.server.backend.level = 2
             let old = try await client.user("old")
@@ -223,7 +223,7 @@ extension TestServer.Client {
     }
 
     @Test func aNumberIsConfirmedByItsNewestCodeForOneAccount() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let settings = me + "/notification-settings"
             func newestCode() async throws -> String { String(try await site.textMessages().last?.prefix(6) ?? "") }
@@ -256,7 +256,7 @@ extension TestServer.Client {
 
 @Suite struct AddressChangeTests {
     @Test func aTokenAloneDoesNotTakeTheAccount() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             try await client.confirm(site.token("welcome", to: "ada@example.org"), as: ada)
@@ -288,7 +288,7 @@ extension TestServer.Client {
     }
 
     @Test func theOldAddressProtectsTheAccountForSevenDaysAndIsThenDeleted() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             try await client.changeAddress(to: "king@example.org", as: client.user("ada"))
             let undo = try await site.token("email-changed", to: "ada@example.org")
@@ -306,7 +306,7 @@ extension TestServer.Client {
     }
 
     @Test func withThePasswordResetsMoveAtOnce() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             let wrong = try await client.patchCurrent(
@@ -327,7 +327,7 @@ extension TestServer.Client {
     @Test func theOwnerIsNotifiedBeyondTheLimitButAStrangerIsNotFlooded() async throws {
         var policy = SecurityPolicy()
         policy.unconfirmedPerDay = 1
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             try await expectEqual(site.mails(to: "ada@example.org").count, 1)
@@ -342,7 +342,7 @@ extension TestServer.Client {
     }
 
     @Test(arguments: [true, false]) func aThiefGetsNoUndoLinkWhenTheOwnerRepairsIt(withPassword: Bool) async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let id = try await client.user("ada").id
             try await client.changeAddress(to: "thief@example.org", as: client.again("ada", id: id))
@@ -361,7 +361,7 @@ extension TestServer.Client {
     @Test func undoingAndRepeatingAChangeDoesNotFloodAStranger() async throws {
         var policy = SecurityPolicy()
         policy.unconfirmedPerDay = 1
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.test { client async throws in
             let id = try await client.user("ada").id
             try await client.confirm(site.token("welcome", to: "ada@example.org"), as: client.again("ada", id: id))
@@ -377,7 +377,7 @@ extension TestServer.Client {
     }
 
     @Test func anErasureLeavesNoAddressOrNumberInAKeyOrValue() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.signedUp("ada", email: "first@erased.example")
             try await client.changeAddress(to: "second@erased.example", as: ada)
@@ -408,7 +408,7 @@ extension TestServer.Client {
     }
 
     @Test func aBounceFromTheOldAddressDoesNotMarkTheNewOne() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             _ = try await site.mails(to: "ada@example.org")
@@ -421,7 +421,7 @@ extension TestServer.Client {
     }
 
     @Test func aResetByAddressFindsEveryAccountAlsoOfEarlierReleases() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             site.server.backend.level = 2
             _ = try await client.signedUp("old", email: "home@example.org")

@@ -15,7 +15,7 @@ import Testing
 /// Consent to a membership, and the end of access with a membership or a session.
 @Suite(.timeLimit(.minutes(5))) struct MembershipGuardTests {
     /// Olga creates an organization and adds Dora. Returns its path.
-    private static func organization(_ site: Site, doraAs role: String) async throws -> String {
+    private static func organization(_ site: SiteScene, doraAs role: String) async throws -> String {
         let path =
             "/v1/organizations/" + (try await site.make("/v1/organizations", #"{"name": "Water"}"#, as: site.olga))
         let added = try await site.client.send(
@@ -30,7 +30,7 @@ import Testing
 
     @Test(arguments: ["nothing", "reads", "event", "webhook", "member", "payout", "refund", "earlier release"])
     func aLastOwnerLeavesOnlyIfTheyWereAddedAndNeverActed(action: String) async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let client = site.client
             let dora = site.dora
             if action == "earlier release" { site.server.backend.level = .jobs }
@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func aComplimentaryTicketDoesNotRevealItsHoldersName() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let given = try await site.reserve(
                 as: site.olga,
                 more: #", "complimentary": true, "userId": "\#(site.dora.id)""#
@@ -93,7 +93,7 @@ import Testing
         isRemoved: Bool
     ) async throws {
         let outside = RecordingTransport()
-        try await Site.test(outside: outside) { site async throws in
+        try await SiteScene.run(outside: outside) { site async throws in
             let client = site.client
             let olga = site.olga
             let path = try await Self.organization(site, doraAs: "manager")

@@ -29,26 +29,26 @@ import Testing
     }
 
     @Test func aClustersKeyNeedsAnAdminAndABackupKeyAnOperator() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { scene in
             func create(_ scopes: String, as user: TestUser) async throws -> Int {
-                try await world.post("/v1/api-keys", #"{"name": "A", "scopes": \#(scopes)}"#, as: user).status
+                try await scene.post("/v1/api-keys", #"{"name": "A", "scopes": \#(scopes)}"#, as: user).status
             }
-            let carl = try await world.client.user("carl")
+            let carl = try await scene.client.user("carl")
             try await expectEqual(create(#"["metrics"]"#, as: carl), 403)
-            try await world.client.setRoles("admin", of: carl.id)
-            let admin = try await world.client.again("carl", id: carl.id)
+            try await scene.client.setRoles("admin", of: carl.id)
+            let admin = try await scene.client.again("carl", id: carl.id)
             try await expectEqual(create(#"["metrics", "cluster"]"#, as: admin), 201)
             try await expectEqual(create(#"["metrics", "backup"]"#, as: admin), 403)
             for invalid in [#"["metrics", "read"]"#, #"["metrics"], "prefix": "a""#] {
                 try await expectEqual(create(invalid, as: admin), 422, "\(invalid)")
             }
             try await expectEqual(
-                create(#"["metrics"], "organizationId": "\#(world.organization)""#, as: world.owner),
+                create(#"["metrics"], "organizationId": "\#(scene.organization)""#, as: scene.owner),
                 422
             )
-            world.server.backend.level = 5
+            scene.server.backend.level = 5
             try await expectEqual(create(#"["metrics"]"#, as: admin), 409)
-            world.server.backend.level = .newest
+            scene.server.backend.level = .newest
         }
     }
 
@@ -77,7 +77,7 @@ import Testing
     }
 
     @Test func theConsoleCreatesAndRevokesTheClustersKeys() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let admin = try await site.browser("admin", "secret")
             let path = "/console/cluster/api-keys"
             let shown = try await admin.send(admin.open(path).form(), ["name": "Ansible", "access": "cluster"])

@@ -15,7 +15,7 @@ import Testing
 
     private static func enroll(
         _ user: TestUser,
-        _ site: MailedSite,
+        _ site: MailScene,
         _ client: TestServer.Client
     ) async throws -> (secret: String, recoveryCodes: [String]) {
         let secret = try require(
@@ -52,7 +52,7 @@ import Testing
     }
 
     @Test func addingAndRemovingNeedThePassword() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             try await expectEqual(
@@ -91,7 +91,7 @@ import Testing
     }
 
     @Test func eachCodeWorksOnceAndOnlyNearItsTime() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             let (secret, recoveryCodes) = try await Self.enroll(ada, site, client)
@@ -125,7 +125,7 @@ import Testing
     }
 
     @Test func wrongCodesDelayTheAppButNotRecoveryCodes() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             let (secret, recoveryCodes) = try await Self.enroll(ada, site, client)
@@ -142,7 +142,7 @@ import Testing
     }
 
     @Test func neitherAResetNorAnUndoLinkSkipsIt() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             _ = try await Self.enroll(ada, site, client)
@@ -161,7 +161,7 @@ import Testing
     @Test func whenRequiredTheAdminRoleAppliesOnlyWithIt() async throws {
         var policy = SecurityPolicy()
         policy.requiresAdminSecondFactor = true
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.test { client async throws in
             func listUsers(_ session: APIResponse) async throws -> Int {
                 let token = try require(session.json["accessToken"].string)
@@ -202,7 +202,7 @@ import Testing
     @Test func whenRequiredOnlyASessionThatPassedItApprovesAPayout() async throws {
         var policy = SecurityPolicy()
         policy.requiresAdminSecondFactor = true
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.test { client async throws in
             let olga = try await client.user("olga")
             func create(_ uri: String, _ body: String) async throws -> String {
@@ -252,7 +252,7 @@ import Testing
     }
 
     @Test func anOperatorHelpsAUserWhoLostIt() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             _ = try await Self.enroll(ada, site, client)
@@ -268,7 +268,7 @@ import Testing
     @Test func belowLevelThreeItIsNeitherOfferedNorRequired() async throws {
         var policy = SecurityPolicy()
         policy.requiresAdminSecondFactor = true
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         site.server.backend.level = 2
         try await site.test { client async throws in
             let ada = try await client.user("ada")

@@ -11,7 +11,7 @@ import Testing
 @Suite struct SignInGuardTests {
     @Test(arguments: [("ada", "password of ada"), ("admin", "secret")])
     func aStrangersFailuresDoNotLockOutAClientThatHasLoggedIn(username: String, password: String) async throws {
-        let site = try await MailedSite(failuresPerMinute: 8)
+        let site = try await MailScene(failuresPerMinute: 8)
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             _ = try await client.user("mallory")
@@ -42,7 +42,7 @@ import Testing
     func theAPIRefusesCommonPasswordsOnlyIfSet(refuses: Bool) async throws {
         var policy = SecurityPolicy()
         policy.refusesCommonPasswords = refuses
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             let applicant = ["username": "bob", "password": "Password123", "name": "Bob", "email": "bob@example.org"]

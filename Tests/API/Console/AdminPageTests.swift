@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct AdminPageTests {
     @Test func theMenusLeadToEachPage() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let admin = try await site.browser("admin", "secret")
             let start = try await admin.open("/console").html
             for (section, page) in [
@@ -23,7 +23,7 @@ import Testing
     }
 
     @Test func anAdminNamesAndRemovesAnother() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let admin = try await site.browser("admin", "secret")
             let page = try await admin.open("/console/moderation/users?q=dora")
             expect(
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test func anAdminRemovesALostSecondFactor() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = Browser(client.client)
             let admin = Browser(client.client)
@@ -82,7 +82,7 @@ import Testing
     }
 
     @Test func theLogDoesNotIdentifyAnAnonymousDonor() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             try await expectEqual(site.give(more: #", "anonymous": true"#).status, 201)
             try await site.runJobs()
             let admin = try await site.browser("admin", "secret")
@@ -100,7 +100,7 @@ import Testing
 
     @Test func aRefusalDoesNotIdentifyAnAnonymousDonor() async throws {
         let outside = RecordingTransport()
-        try await Site.test(outside: outside) { site async throws in
+        try await SiteScene.run(outside: outside) { site async throws in
             try await site.runJobs()
             outside.mailResult.withLockedValue { $0 = .refusedForNow(reason: "554 <dora@example.org>: Relay denied") }
             try await expectEqual(site.give(more: #", "anonymous": true"#).status, 201)
@@ -116,7 +116,7 @@ import Testing
 
     @Test func aTestEmailShowsTheServersReply() async throws {
         let outside = RecordingTransport()
-        try await Site.test(outside: outside) { site async throws in
+        try await SiteScene.run(outside: outside) { site async throws in
             let admin = try await site.browser("admin", "secret")
             let form = try await admin.open("/console/mail-test").form()
             let typed = ["address": "tim@example.org"]
@@ -129,7 +129,7 @@ import Testing
     }
 
     @Test func theLedgerShowsFeesAsTheAPIDoes() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             try await site.runJobs()
             let balances = try await site.client.send(.get, "/v1/ledger/balances").json["items"].array ?? []
             let fee = -(try require(balances.first { $0["account"].string == "gateway-fees" }?["amount"].int))

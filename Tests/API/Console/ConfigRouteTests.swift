@@ -167,16 +167,16 @@ import Testing
     }
 
     @Test func anErasedAdminLeavesTheValuesButNoNameOrComment() async throws {
-        try await PersonalDataWorld.run { world in
-            let store = world.server.platform.configuration
-            let client = world.client
-            let author = ConfigurationAuthor(world.zeldaID, comment: "Zelda asked")
+        try await PersonalDataScene.run { scene in
+            let store = scene.server.platform.configuration
+            let client = scene.client
+            let author = ConfigurationAuthor(scene.zeldaID, comment: "Zelda asked")
             _ = try await store.set("log.level", to: "debug", ifTag: .zero, by: author)
             _ = try await store.set("effects", to: "run", ifTag: store.status(of: "effects").tag, by: author)
-            let export = try await client.send(.get, "/v1/users/me/export", as: world.zelda)
+            let export = try await client.send(.get, "/v1/users/me/export", as: scene.zelda)
             expectEqual(export.json["configurationChanges"].array?.map { $0["name"].string }, ["effects", "log.level"])
-            try await expectComparison(client.send(.delete, "/v1/users/\(world.zelda.id)").status, <, 300)
-            try await world.runJobs(after: .seconds(5))
+            try await expectComparison(client.send(.delete, "/v1/users/\(scene.zelda.id)").status, <, 300)
+            try await scene.runJobs(after: .seconds(5))
             for path in ["/v1/config", "/v1/config/history"] {
                 let text = try await client.send(.get, path).text
                 expectContains(text, "debug")

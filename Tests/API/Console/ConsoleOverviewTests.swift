@@ -15,7 +15,7 @@ import Testing
     @Test func theConsoleBeginsWithWhatWaits() async throws {
         var policy = SecurityPolicy()
         policy.listsApprovedOnly = true
-        try await Site.test(policy: policy) { site async throws in
+        try await SiteScene.run(policy: policy) { site async throws in
             let admin = try await site.browser("admin", "secret")
             expect(try await admin.open("/console").text.contains("Waiting for you Causes and events to approve 1"))
             _ = try await admin.send(admin.open("/console/moderation/events/\(site.event)").form(), ["step": "approve"])
@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test func findingsAreKeptButIncidentsAppearAtOnce() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let admin = try await site.browser("admin", "secret")
             let checks = try await admin.open("/console/checks")
             expectContains(checks.text, "Backup There is no backup")
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test func anOutageIsNotReportedAsNothingToDo() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let admin = try await site.browser("admin", "secret")
             site.server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
             let page = try await admin.open("/console")
@@ -66,7 +66,7 @@ import Testing
     }
 
     @Test func withoutALeaderTheFrameKeepsItsLinksAndReadsNothing() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let olga = try await site.browser(site.olga)
             expect(try await olga.open("/forgot-password").text.contains("Manage"))
             site.server.cluster.state.withLockedValue { $0.leaders = [1, nil] }
@@ -79,7 +79,7 @@ import Testing
     }
 
     @Test func theScanForPayoutsEndsBehindTheOldestOpenOne() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             try await expectEqual(site.give().status, 201)
             let body = #"{"from": "gifts", "amount": 100, "bankAccount": "DE89370400440532013000"}"#
             var ids: [String] = []

@@ -21,7 +21,7 @@ import Testing
 
     @Test func doctorAndMetricsSayWhyMailWaitsOnEveryNode() async throws {
         let outside = RecordingTransport()
-        try await Site.test(outside: outside) { site async throws in
+        try await SiteScene.run(outside: outside) { site async throws in
             try await site.runJobs()
             try await expectEqual(Self.mailCheck(site.client)["status"].string, "ok")
             let reply = "554 5.7.1 <dora@example.org>: Relay access denied"
@@ -50,7 +50,7 @@ import Testing
 
     @Test func aMistypedAddressDoesNotFailDoctor() async throws {
         let outside = RecordingTransport()
-        try await Site.test(outside: outside) { site async throws in
+        try await SiteScene.run(outside: outside) { site async throws in
             try await site.runJobs()
             let reason = MailDeferral.recipientPrefix + "450 4.1.2 Domain not found"
             outside.mailResult.withLockedValue { $0 = .refusedForNow(reason: reason) }
@@ -74,7 +74,7 @@ import Testing
 
     @Test func aTestMailReportsItsResultAndMarksNobody() async throws {
         let outside = RecordingTransport()
-        try await Site.test(outside: outside) { site async throws in
+        try await SiteScene.run(outside: outside) { site async throws in
             let body = #"{"address": "dora@example.org"}"#
             try await expectEqual(site.post("/v1/mail/test", body, as: nil).json["result"].string, "accepted")
             outside.mailResult.withLockedValue { $0 = .refusedForGood(reason: "550 5.1.1 unknown", isRecipient: true) }
@@ -89,7 +89,7 @@ import Testing
     {
         let outside = RecordingTransport()
         outside.mailResult.withLockedValue { $0 = .refusedForGood(reason: "550 5.1.1 unknown", isRecipient: true) }
-        try await Site.test(outside: outside) { site async throws in
+        try await SiteScene.run(outside: outside) { site async throws in
             let client = site.client
             let dora = site.dora
             let settings = "/v1/users/me/notification-settings"

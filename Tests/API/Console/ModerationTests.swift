@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func aHiddenEventIsOnNoRouteListOrPage() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let client = site.client
             let path = "/v1/events/\(site.event)"
             let before = try require(try await client.send(.get, path + "/totals").json["at"].string)
@@ -56,7 +56,7 @@ import Testing
     /// Grant `open-causes` ends with: hiding.
     /// Grant `ticket-sales` ends with: hiding.
     @Test func aHiddenEventTakesNoMoneyUntilItIsShown() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             try await expectEqual(site.reserve(as: site.dora).status, 201)
             try await expectEqual(site.admin("/v1/events/\(site.event)/hide"), 200)
             let card = #"{"type": "card", "token": "tok_ok"}"#
@@ -74,7 +74,7 @@ import Testing
     }
 
     @Test func adminsCloseAndCancelAnyEventAndShowingDoesNotReopenIt() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             for step in ["hide", "close", "show"] {
                 try await expectEqual(site.admin("/v1/events/\(site.event)/\(step)"), 200)
             }
@@ -89,7 +89,7 @@ import Testing
     /// Grant `recurring-gifts` ends with: block, hiding.
     @Test(arguments: [#"{"type": "wallet"}"#, #"{"type": "card", "token": "tok_ok"}"#], [true, false])
     func recurringGiftsSkipTheDatesOfAHiddenEventOrBlockedDonor(source: String, hides: Bool) async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             try await expectEqual(
                 site.give(to: "/v1/recurring-gifts", source: source, more: #", "interval": "monthly""#).status,
                 201
@@ -112,7 +112,7 @@ import Testing
     }
 
     @Test func onlyApprovedOrganizersAreListedAndOthersSeeTheReason() async throws {
-        try await Site.test(policy: Self.approvedOnly) { site async throws in
+        try await SiteScene.run(policy: Self.approvedOnly) { site async throws in
             let visitor = Browser(site.client.client)
             let organizer = try await site.browser(site.olga)
             for page in ["/", "/?q=well"] { expect(try await !visitor.open(page).text.contains("Tamale")) }
@@ -140,7 +140,7 @@ import Testing
 
     /// Grant `sessions` ends with: block.
     @Test func aBlockedUsersSessionsEndAndTheyCannotSignIn() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let client = site.client
             let dora = site.dora
             let browser = try await site.browser(dora)
@@ -167,7 +167,7 @@ import Testing
     }
 
     @Test func nothingIsModeratedBeforeTheUpgradeIsFinished() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             site.server.backend.level = .jobs
             let before = site.server.backend.contents
             for path in [
@@ -181,7 +181,7 @@ import Testing
     }
 
     @Test func theConsoleApprovesHidesClosesAndBlocks() async throws {
-        try await Site.test(policy: Self.approvedOnly) { site async throws in
+        try await SiteScene.run(policy: Self.approvedOnly) { site async throws in
             try await expectEqual(site.browser(site.olga).open("/console/moderation").status, 403)
             let admin = try await site.browser("admin", "secret")
             expect(try await admin.open("/console/moderation?only=awaiting-approval").text.contains("Tamale by olga"))
@@ -203,7 +203,7 @@ import Testing
     @Test func metricsCanRequireAnOperatorsToken() async throws {
         var policy = SecurityPolicy()
         policy.metricsRequireToken = true
-        try await Site.test(policy: policy) { site async throws in
+        try await SiteScene.run(policy: policy) { site async throws in
             try await expectEqual(site.client.send(.get, "/metrics", [.authorization: ""]).status, 401)
             try await expectEqual(site.client.send(.get, "/metrics", as: site.dora).status, 403)
             expect(try await site.client.send(.get, "/metrics").text.contains("gala_http_connections"))

@@ -159,7 +159,7 @@ import Testing
     }
 
     @Test func aReceiptByMailSaysThatItIsATest() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client in
             let donor = try await client.user("dora")
             let made = try await client.send(.post, "/v1/events", as: donor, body: #"{"name": "A", "currency": "USD"}"#)

@@ -13,52 +13,52 @@ import Testing
 
 @Suite struct SiteKindTests {
     @Test func aCharityCannotTakeTheSiteWhileOthersHaveOpenEventsOrMoney() async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            let cause = try await world.personalCause("Boats", of: berta)
-            try await world.fund(cause: cause)
-            expect(try await world.ownSite(expecting: 409).text.contains("is open"))
-            try await expectEqual(world.post("/v1/events/\(cause)/close", "{}", as: berta).status, 200)
-            expect(try await world.ownSite(expecting: 409).text.contains("holds money"))
-            try await expectEqual(world.siteKind, "platform")
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            let cause = try await scene.personalCause("Boats", of: berta)
+            try await scene.fund(cause: cause)
+            expect(try await scene.ownSite(expecting: 409).text.contains("is open"))
+            try await expectEqual(scene.post("/v1/events/\(cause)/close", "{}", as: berta).status, 200)
+            expect(try await scene.ownSite(expecting: 409).text.contains("holds money"))
+            try await expectEqual(scene.siteKind, "platform")
 
-            let payout = try require(try await world.askForPayout(1_000, of: cause, as: berta).json["id"].string)
-            try await world.ownSite()
-            try await expectEqual(world.siteKind, "charity")
-            try await expectEqual(world.client.send(.post, "/v1/payouts/\(payout)/approve", body: "{}").status, 200)
+            let payout = try require(try await scene.askForPayout(1_000, of: cause, as: berta).json["id"].string)
+            try await scene.ownSite()
+            try await expectEqual(scene.siteKind, "charity")
+            try await expectEqual(scene.client.send(.post, "/v1/payouts/\(payout)/approve", body: "{}").status, 200)
         }
     }
 
     @Test func anotherOrganizersPaymentInProgressStopsTheChange() async throws {
-        try await CharityWorld.run(sandbox: SandboxWorld()) { world in
-            let cause = try await world.personalCause("Boats", of: world.owner)
+        try await CharityScene.run(sandbox: SandboxWorld()) { scene in
+            let cause = try await scene.personalCause("Boats", of: scene.owner)
             let shares = #""allocations": [{"eventId": "\#(cause)", "amount": 1000}]"#
             let gift = #"{\#(shares), "currency": "USD", "source": \#(CheckoutScene.checkout)}"#
-            try await expectEqual(world.post("/v1/donations", gift).status, 202)
-            try await expectEqual(world.post("/v1/events/\(cause)/close", "{}").status, 200)
-            expect(try await world.ownSite(expecting: 409).text.contains("payment in progress"))
+            try await expectEqual(scene.post("/v1/donations", gift).status, 202)
+            try await expectEqual(scene.post("/v1/events/\(cause)/close", "{}").status, 200)
+            expect(try await scene.ownSite(expecting: 409).text.contains("payment in progress"))
         }
     }
 
     @Test(arguments: [false, true])
     func anotherOrganizersOpenEventStaysHiddenOnACharitysSite(withItsOrganization: Bool) async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            let event = "/v1/events/\(try await world.personalCause("Boats", of: berta))"
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            let event = "/v1/events/\(try await scene.personalCause("Boats", of: berta))"
             let hidden = withItsOrganization ? "/v1/organizations/\(berta.id)" : event
-            try await expectComparison(world.client.send(.post, hidden + "/hide").status, <, 300)
-            try await world.runJobs()
-            try await world.ownSite()
+            try await expectComparison(scene.client.send(.post, hidden + "/hide").status, <, 300)
+            try await scene.runJobs()
+            try await scene.ownSite()
             if withItsOrganization {
-                try await expectComparison(world.client.send(.post, hidden + "/show").status, <, 300)
-                try await world.runJobs()
+                try await expectComparison(scene.client.send(.post, hidden + "/show").status, <, 300)
+                try await scene.runJobs()
             }
-            try await expectEqual(world.client.send(.post, event + "/show").code, "other-organizers")
-            try await expectEqual(world.get(event).status, 404)
+            try await expectEqual(scene.client.send(.post, event + "/show").code, "other-organizers")
+            try await expectEqual(scene.get(event).status, 404)
 
-            try await expectEqual(world.post(event + "/close", "{}", as: berta).status, 200)
-            try await expectEqual(world.client.send(.post, event + "/show").status, 200)
-            try await expectEqual(world.get(event).status, 200)
+            try await expectEqual(scene.post(event + "/close", "{}", as: berta).status, 200)
+            try await expectEqual(scene.client.send(.post, event + "/show").status, 200)
+            try await expectEqual(scene.get(event).status, 200)
         }
     }
 
@@ -77,12 +77,12 @@ import Testing
     }
 
     @Test func anEventCreatedDuringThePreparationStopsTheChange() async throws {
-        try await CharityWorld.run { world in
-            let services = world.server.platform.services
-            let value = SettingValue.text(world.organization)
+        try await CharityScene.run { scene in
+            let services = scene.server.platform.services
+            let value = SettingValue.text(scene.organization)
             let hook = try require(Setting.siteOrganization.hook)
             try await hook.prepare(for: value, services)
-            _ = try await world.personalCause("Boats", of: world.owner)
+            _ = try await scene.personalCause("Boats", of: scene.owner)
             let error = await expectThrows(DomainError.self) {
                 _ = try await services.database.transact { try await hook.apply(value, by: nil, in: $0) }
             }
@@ -92,22 +92,22 @@ import Testing
 
     @Test(arguments: ["site.organization", "site.operator"])
     func theSettingNeedsAnOrganizationAndTheFeatureLevel(name: String) async throws {
-        try await CharityWorld.run { world in
-            for value in ["river", "5", world.owner.id] {
-                try await world.client.configure(name, "\"\(value)\"", expecting: 422)
+        try await CharityScene.run { scene in
+            for value in ["river", "5", scene.owner.id] {
+                try await scene.client.configure(name, "\"\(value)\"", expecting: 422)
             }
-            world.server.backend.level = .realMoney
-            let early = try await world.client.configure(name, "\"\(world.organization)\"", expecting: 409)
+            scene.server.backend.level = .realMoney
+            let early = try await scene.client.configure(name, "\"\(scene.organization)\"", expecting: 409)
             expectEqual(early.code, "upgrade-not-finished")
-            world.server.backend.level = .newest
+            scene.server.backend.level = .newest
         }
     }
 
     @Test(arguments: [nil, "site.organization", "site.operator"])
     func aHiddenNameIsGuaranteedOnlyAgainstOrganizersWithoutTheGatewayAccount(setting: String?) async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { scene in
             func isGuaranteed(_ cause: String) async throws -> Bool {
-                let text = try await Browser(world.client.client).open("/causes/\(cause)").text
+                let text = try await Browser(scene.client.client).open("/causes/\(cause)").text
                 let isGuaranteed = text.contains("The organizer does not see it either")
                 expectComparison(
                     isGuaranteed,
@@ -117,80 +117,80 @@ import Testing
                 )
                 return isGuaranteed
             }
-            if let setting { try await world.client.configure(setting, "\"\(world.organization)\"") }
-            try await expectEqual(isGuaranteed(world.event), setting == nil)
+            if let setting { try await scene.client.configure(setting, "\"\(scene.organization)\"") }
+            try await expectEqual(isGuaranteed(scene.event), setting == nil)
             guard setting == "site.operator" else { return }
-            expect(try await isGuaranteed(world.personalCause("Boats", of: world.client.user("berta"))))
+            expect(try await isGuaranteed(scene.personalCause("Boats", of: scene.client.user("berta"))))
         }
     }
 
     @Test func onlyTheTeamCreatesCausesAndTheyAreTheCharitys() async throws {
-        try await CharityWorld.run { world in
-            try await world.ownSite()
-            let berta = try await world.client.user("berta")
+        try await CharityScene.run { scene in
+            try await scene.ownSite()
+            let berta = try await scene.client.user("berta")
             let body = #"{"name": "Boats", "currency": "USD"}"#
-            try await expectEqual(world.post("/v1/events", body, as: berta).status, 403)
-            try await expectEqual(world.browser(berta).open("/organize/new").status, 403)
-            try await expectEqual(world.post("/v1/events", body).json["organizationId"].string, world.organization)
-            let personal = #"{"name": "Mine", "currency": "USD", "organizationId": "\#(world.owner.id)"}"#
-            try await expectEqual(world.post("/v1/events", personal).status, 403)
+            try await expectEqual(scene.post("/v1/events", body, as: berta).status, 403)
+            try await expectEqual(scene.browser(berta).open("/organize/new").status, 403)
+            try await expectEqual(scene.post("/v1/events", body).json["organizationId"].string, scene.organization)
+            let personal = #"{"name": "Mine", "currency": "USD", "organizationId": "\#(scene.owner.id)"}"#
+            try await expectEqual(scene.post("/v1/events", personal).status, 403)
         }
     }
 
     @Test func aCharitysPagesShowDepositsInPlaceOfTopUpsAndPayouts() async throws {
-        try await CharityWorld.run { world in
-            let browser = try await world.browser(world.owner)
+        try await CharityScene.run { scene in
+            let browser = try await scene.browser(scene.owner)
             for isOwn in [false, true] {
-                try await world.ownSite(isOwn)
-                let money = try await browser.open("/organize/\(world.event)/money").html
+                try await scene.ownSite(isOwn)
+                let money = try await browser.open("/organize/\(scene.event)/money").html
                 expectComparison(money.contains(#"name="bankAccount""#), !=, isOwn)
                 expectEqual(money.contains("Deposits and fees"), isOwn)
                 try await expectComparison(browser.open("/me/wallet").html.contains(#"name="amount""#), !=, isOwn)
-                expectEqual(world.server.platform.payments.deductsFees, isOwn)
+                expectEqual(scene.server.platform.payments.deductsFees, isOwn)
             }
             expect(try await browser.open("/me/wallet?add").html.contains(#"name="amount""#))
         }
     }
 
     @Test func moneyThatReachedTheBankIsNotPayableAfterLeaving() async throws {
-        try await CharityWorld.run { world in
-            try await world.ownSite()
-            let early = try await world.fund(cause: world.event)
-            try await world.ownSite(false)
-            try await expectEqual(world.askForPayout(1, of: world.event).code, "insufficient-funds")
+        try await CharityScene.run { scene in
+            try await scene.ownSite()
+            let early = try await scene.fund(cause: scene.event)
+            try await scene.ownSite(false)
+            try await expectEqual(scene.askForPayout(1, of: scene.event).code, "insufficient-funds")
 
             // The platform pays this refund, so it comes out of later income.
-            try await world.create("/v1/donations/\(early)/refunds", "{}")
-            for _ in 0..<2 { try await world.fund(cause: world.event) }
-            let outlook = try await world.server.platform.payouts.outlook(of: require(EventID(world.event)))
+            try await scene.create("/v1/donations/\(early)/refunds", "{}")
+            for _ in 0..<2 { try await scene.fund(cause: scene.event) }
+            let outlook = try await scene.server.platform.payouts.outlook(of: require(EventID(scene.event)))
             expectEqual(outlook.payableGifts, 1_000)
             expectEqual(outlook.banked, 1_000)
-            try await expectEqual(world.askForPayout(1_001, of: world.event).code, "insufficient-funds")
-            try await expectEqual(world.askForPayout(1_000, of: world.event).status, 201)
+            try await expectEqual(scene.askForPayout(1_001, of: scene.event).code, "insufficient-funds")
+            try await expectEqual(scene.askForPayout(1_000, of: scene.event).status, 201)
         }
     }
 
     @Test func neitherAnOpenPayoutNorARollbackReleasesBankedMoney() async throws {
-        try await CharityWorld.run { world in
-            try await world.ownSite()
-            try await world.fund(cause: world.event)
-            let payout = try require(try await world.askForPayout(400, of: world.event).json["id"].string)
-            try await expectEqual(world.ownSite(false, expecting: 409).code, "payouts-open")
-            try await expectEqual(world.client.send(.post, "/v1/config/rollback", body: #"{"version": 0}"#).status, 200)
-            try await expectEqual(world.siteKind, "charity")
-            try await expectEqual(world.post("/v1/payouts/\(payout)/cancel", "{}").status, 200)
-            try await world.ownSite(false)
-            try await expectEqual(world.askForPayout(1, of: world.event).code, "insufficient-funds")
+        try await CharityScene.run { scene in
+            try await scene.ownSite()
+            try await scene.fund(cause: scene.event)
+            let payout = try require(try await scene.askForPayout(400, of: scene.event).json["id"].string)
+            try await expectEqual(scene.ownSite(false, expecting: 409).code, "payouts-open")
+            try await expectEqual(scene.client.send(.post, "/v1/config/rollback", body: #"{"version": 0}"#).status, 200)
+            try await expectEqual(scene.siteKind, "charity")
+            try await expectEqual(scene.post("/v1/payouts/\(payout)/cancel", "{}").status, 200)
+            try await scene.ownSite(false)
+            try await expectEqual(scene.askForPayout(1, of: scene.event).code, "insufficient-funds")
         }
     }
 
     @Test func aPlatformShowsItsOperatorsContactAndLegalPages() async throws {
-        try await CharityWorld.run { world in
-            let visitor = Browser(world.client.client)
-            let admin = Browser(world.client.client)
+        try await CharityScene.run { scene in
+            let visitor = Browser(scene.client.client)
+            let admin = Browser(scene.client.client)
             try await expectEqual(visitor.open("/contact").status, 404)
-            try await expectEqual(world.setupCheck("site-owner"), "warning")
-            try await world.put(
+            try await expectEqual(scene.setupCheck("site-owner"), "warning")
+            try await scene.put(
                 "/profile",
                 """
                 {"contactEmail": "help@river.example", "privacyNotice": "We keep little.", "terms": "Be kind.", \
@@ -211,22 +211,22 @@ import Testing
                 expectContains(start, "href=\"\(path)\"")
                 expect(try await visitor.open(path).text.contains(text))
             }
-            try await expectEqual(world.siteKind, "platform")
-            try await expectEqual(world.setupCheck("site-owner"), "ok")
+            try await expectEqual(scene.siteKind, "platform")
+            try await expectEqual(scene.setupCheck("site-owner"), "ok")
         }
     }
 
     @Test func doctorWarnsOnceASecondOrganizerHoldsLiveMoney() async throws {
         let sandbox = SandboxWorld()
         sandbox.mode = .live
-        try await CharityWorld.run(sandbox: sandbox) { world in
-            let other = try await world.personalCause("Boats", of: world.client.user("berta"))
-            try await world.fund(cause: world.event)
-            try await expectEqual(world.setupCheck("pooling"), "ok")
-            try await world.fund(cause: other)
-            try await expectEqual(world.setupCheck("pooling"), "warning")
-            try await world.client.configure("site.poolingApproved", "true")
-            try await expectEqual(world.setupCheck("pooling"), "ok")
+        try await CharityScene.run(sandbox: sandbox) { scene in
+            let other = try await scene.personalCause("Boats", of: scene.client.user("berta"))
+            try await scene.fund(cause: scene.event)
+            try await expectEqual(scene.setupCheck("pooling"), "ok")
+            try await scene.fund(cause: other)
+            try await expectEqual(scene.setupCheck("pooling"), "warning")
+            try await scene.client.configure("site.poolingApproved", "true")
+            try await expectEqual(scene.setupCheck("pooling"), "ok")
         }
     }
 

@@ -9,12 +9,12 @@ import Testing
 
 /// The pages of dispatch and reports, with lists that are longer than one page.
 @Suite struct LongListPageTests {
-    private func browser(_ name: String, _ api: DispatchAPI) async throws -> Browser {
+    private func browser(_ name: String, _ api: DispatchScene) async throws -> Browser {
         try await Browser(api.client.client, username: name, password: "password of \(name)")
     }
 
     @Test func requestFormOffersAllOpenEvents() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             for number in 1...35 {
                 try await api.post("/v1/events", as: api.rita, #"{"name": "Fair \#(number)", "currency": "USD"}"#)
             }
@@ -24,7 +24,7 @@ import Testing
     }
 
     @Test func orderPageShowsAllRefundsAndPosts() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.finishedOrder(api.service())
             let id = order.dropFirst("/v1/orders/".count)
             let count = PageRequest.usualLimit + 1
@@ -42,14 +42,14 @@ import Testing
     }
 
     @Test func schedulePageLinksToEarlierReports() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let body = """
                 {"report": "donations", "format": "csv", "start": "2025-01-01T08:00", "timeZone": "UTC",
                  "recurrence": "FREQ=DAILY", "period": "day"}
                 """
             let made = try await api.post("/v1/report-schedules", as: api.mia, body)
             let id = try require(made.json["id"].string, "\(made.text)")
-            try await api.pass(seconds: 12 * 86_400)
+            try await api.runJobs(after: .seconds(12 * 86_400))
             let mia = try await browser("mia", api)
             let first = try await mia.open("/report-schedules/\(id)")
             let link = try require(first.html.firstMatch(of: /href="([^"]*)">More<\/a><\/p>/)?.1)

@@ -47,13 +47,13 @@ import Testing
     }
 
     @Test func everyPageOfAnOrganizerHasTheSameSectionsAndShowsItsPosition() async throws {
-        try await CharityWorld.run { world in
-            let pages = try await Self.walk(from: "/organize/\(world.event)", world.browser(world.owner))
+        try await CharityScene.run { scene in
+            let pages = try await Self.walk(from: "/organize/\(scene.event)", scene.browser(scene.owner))
             for page in pages {
                 expectEqual(Self.sections(of: page), Self.sections, "\(page.address)")
                 expectEqual(
                     page.menu("Sections").first?.address,
-                    "/dashboards/\(world.organization)",
+                    "/dashboards/\(scene.organization)",
                     "\(page.address)"
                 )
                 expectEqual(page.html.ranges(of: "<h1").count, 1, "\(page.address)")
@@ -71,10 +71,10 @@ import Testing
     }
 
     @Test func aMemberIsOfferedOnlyPagesThatOpen() async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
-            let pages = try await Self.walk(from: "/organizations/\(world.organization)", world.browser(berta))
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            try await scene.put("/members/\(berta.id)", #"{"role": "member"}"#)
+            let pages = try await Self.walk(from: "/organizations/\(scene.organization)", scene.browser(berta))
             expectEqual(
                 pages.first.map { Self.sections(of: $0) },
                 [
@@ -85,30 +85,30 @@ import Testing
     }
 
     @Test func anAgentFindsSupportInTheSidebar() async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
-            try await world.client.setRoles("agent", of: berta.id)
-            let page = try await world.browser(berta).open("/organizations/\(world.organization)")
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            try await scene.put("/members/\(berta.id)", #"{"role": "member"}"#)
+            try await scene.client.setRoles("agent", of: berta.id)
+            let page = try await scene.browser(berta).open("/organizations/\(scene.organization)")
             expectContains(Self.sections(of: page), "Support")
         }
     }
 
     @Test func theDoorOfAnEventWithoutTicketsSaysSo() async throws {
-        try await CharityWorld.run { world async throws in
-            let door = "/events/\(world.event)/door"
-            expect(try await world.browser(world.owner).open(door).text.contains("“Roofs” has no tickets."))
-            try await expectEqual(world.browser(world.client.user("berta")).open(door).status, 404)
+        try await CharityScene.run { scene async throws in
+            let door = "/events/\(scene.event)/door"
+            expect(try await scene.browser(scene.owner).open(door).text.contains("“Roofs” has no tickets."))
+            try await expectEqual(scene.browser(scene.client.user("berta")).open(door).status, 404)
         }
     }
 
     @Test func anAdminOutsideTheTeamIsLedToPublicPagesAndBackToTheConsole() async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            try await world.client.setRoles("admin", of: berta.id)
-            let page = try await world.browser(berta).open("/organizations/\(world.organization)")
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            try await scene.client.setRoles("admin", of: berta.id)
+            let page = try await scene.browser(berta).open("/organizations/\(scene.organization)")
             expectEqual(page.menu("Main").first?.address, "/console")
-            expectContains(page.html, "/events/\(world.event)")
+            expectContains(page.html, "/events/\(scene.event)")
             expectNotContains(page.html, "/organize/")
         }
     }
@@ -122,8 +122,8 @@ import Testing
     }
 
     @Test func aRefusalShowsNoMenuAndNoName() async throws {
-        try await CharityWorld.run { world in
-            let page = try await world.browser(world.client.user("berta")).open("/organize/\(world.event)/gifts")
+        try await CharityScene.run { scene in
+            let page = try await scene.browser(scene.client.user("berta")).open("/organize/\(scene.event)/gifts")
             expectEqual(page.status, 403)
             expectNotContains(page.text, "Roofs")
             expectNotContains(page.text, "River Homes")
@@ -131,12 +131,12 @@ import Testing
     }
 
     @Test func aCauseShowsTicketsAndGuestsOnlyOnceItSellsTickets() async throws {
-        try await CharityWorld.run { world in
-            let browser = try await world.browser(world.owner)
-            let start = "/organize/\(world.event)"
+        try await CharityScene.run { scene in
+            let browser = try await scene.browser(scene.owner)
+            let start = "/organize/\(scene.event)"
             let before = try await browser.open(start)
             expectEqual(Self.sections(of: before, in: "Event"), ["Summary", "Gifts", "Balance", "Edit"])
-            try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "Seat", "price": 100}"#)
+            try await scene.create("/v1/events/\(scene.event)/ticket-types", #"{"name": "Seat", "price": 100}"#)
             let pages = try await Self.walk(from: start, browser).filter { !$0.menu("Event").isEmpty }
             expect(Set(pages.flatMap { $0.entries(of: "Event") }).isSuperset(of: ["Sales", "Seating", "Door"]))
             for page in pages {
@@ -150,30 +150,30 @@ import Testing
     }
 
     @Test func theHeaderNamesOnlyATeamThatTheUserHasJoined() async throws {
-        try await CharityWorld.run { world in
-            let link = try await world.browser(world.owner).open("/me").menu("Main").first
+        try await CharityScene.run { scene in
+            let link = try await scene.browser(scene.owner).open("/me").menu("Main").first
             expectEqual(link?.text, "River Homes")
-            expectEqual(link?.address, "/dashboards/\(world.organization)")
-            let berta = try await world.client.user("berta")
-            let browser = try await world.browser(berta)
+            expectEqual(link?.address, "/dashboards/\(scene.organization)")
+            let berta = try await scene.client.user("berta")
+            let browser = try await scene.browser(berta)
             try await expectEqual(browser.open("/me").entries(of: "Main"), ["Causes", "Events"])
-            try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
+            try await scene.put("/members/\(berta.id)", #"{"role": "manager"}"#)
             try await expectEqual(browser.open("/me").entries(of: "Main"), ["Manage", "Causes", "Events"])
         }
     }
 
     @Test func theListOfEventsHasNoMenuForAnUnusedPersonalOrganization() async throws {
-        try await CharityWorld.run { world in
-            let page = try await world.browser(world.owner).open("/organize")
+        try await CharityScene.run { scene in
+            let page = try await scene.browser(scene.owner).open("/organize")
             expectContains(page.text, "Roofs")
-            expectNotContains(page.html, "/\(world.owner.id)/")
+            expectNotContains(page.html, "/\(scene.owner.id)/")
         }
     }
 
     @Test func aDonorsMenuHasOnlyWhatTheyUse() async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            let browser = try await world.browser(berta)
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            let browser = try await scene.browser(berta)
             let before = try await browser.open("/me").entries(of: "Sections")
             expectContains(before, "Gifts")
             expect(
@@ -181,13 +181,13 @@ import Testing
                     "Tickets", "Recurring gifts", "Invitations", "Meetings", "Orders", "Shift",
                 ])
             )
-            try await world.put("/members/\(berta.id)", #"{"role": "member"}"#)
+            try await scene.put("/members/\(berta.id)", #"{"role": "member"}"#)
             expect(try await browser.open("/me").entries(of: "Sections").contains("Invitations"))
         }
     }
 
     @Test(arguments: [false, true]) func helpersAreAdvertisedOnlyIfOffered(isOffered: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             if isOffered { _ = try await api.service() }
             let page = try await Browser(api.client.client).open("/")
             expectEqual(page.html.contains(#"href="/helpers""#), isOffered)

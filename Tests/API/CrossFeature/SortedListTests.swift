@@ -11,7 +11,7 @@ import Testing
     }
 
     @Test func aValidTicketComesBeforeNewerOnesThatWereGivenBack() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             let types = "/v1/events/\(world.event)/ticket-types"
             let type = try await world.create(types, #"{"name": "Lawn", "price": 0, "maxPerUser": 20}"#)
             for count in [1, 10, 10, 10, 10, 2] {
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func theNextMeetingIsOnTheFirstPage() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             for number in 0...100 {
                 let (name, year) = number == 0 ? ("Soonest", 2026) : ("Later", 2027)
                 let body =
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test func anOrganizationsNextEventIsOnItsFirstPage() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             try await world.put("/profile", #"{"slug": "river"}"#)
             for number in 0...60 {
                 let (name, year) = number == 0 ? ("Soonest", 2026) : ("Later", 2027)

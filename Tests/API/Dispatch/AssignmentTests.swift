@@ -10,7 +10,7 @@ import Testing
 @testable import APISiteServices
 @testable import APITestSupport
 
-extension DispatchAPI {
+extension DispatchScene {
     /// Makes a request that starts in so many minutes, and returns its path.
     func booking(_ service: String, inMinutes minutes: Int, _ members: String = "") async throws -> String {
         let start = server.platform.services.now.advanced(by: .seconds(minutes * 60))
@@ -36,7 +36,7 @@ extension DispatchAPI {
 /// A manager's offers to a chosen associate.
 @Suite struct AssignmentTests {
     @Test func aBookingLeavesItsAssociateFreeUntilItIsDue() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let request = try await api.booking(service, inMinutes: 3 * 1_440, #", "address": "Zebra Street""#)
             try await api.shift(api.alan, online: false)
@@ -44,15 +44,15 @@ extension DispatchAPI {
             try await expectEqual(api.notices(of: api.alan), ["order-assignment"])
             expect(try await !api.get("/v1/associates/me", as: api.alan).text.contains("Zebra"))
             try await expectEqual(api.get(request, as: api.rita).json["assignment"], .null)
-            try await api.pass(seconds: 20 * 3_600)
+            try await api.runJobs(after: .seconds(20 * 3_600))
             for _ in 0..<2 { try await expectEqual(api.confirm(request).json["address"].string, "Zebra Street") }
 
             try await api.shift(api.alan, online: true)
             _ = try await api.closedOrder(service)
             try await api.shift(api.alan, online: false)
-            try await api.pass(seconds: 51 * 3_600)
+            try await api.runJobs(after: .seconds(51 * 3_600))
             try await expectEqual(api.status(of: request), "scheduled")
-            try await api.pass(seconds: 1_800)
+            try await api.runJobs(after: .seconds(1_800))
             try await expectEqual(api.me(api.alan)["order"]["status"].string, "accepted")
             try await expectEqual(api.notices(of: api.alan).last, "order-due")
             try await expectEqual(api.client.send(.delete, api.assignment(request), as: api.alan).status, 409)
@@ -61,7 +61,7 @@ extension DispatchAPI {
 
     @Test(arguments: ["expiry", "decline", "withdrawal", "revocation", "leaving", "block"])
     func theSearchTakesOverWhenAnAssignmentEnds(cause: String) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let request = try await api.booking(api.service(), inMinutes: 60)
             let bea = try await api.client.user("bea")
             try await api.assign(request, to: api.alan)
@@ -74,9 +74,9 @@ extension DispatchAPI {
             case "block": _ = try await api.client.send(.post, "/v1/users/\(api.alan.id)/block")
             default: _ = try await api.client.send(.delete, api.assignment(request), as: api.alan)
             }
-            try await api.pass(seconds: 1)
+            try await api.runJobs(after: .seconds(1))
             try await expectEqual((api.get(request, as: api.mia).json["assignment"] == .null), cause != "expiry")
-            try await api.pass(seconds: 1_800)
+            try await api.runJobs(after: .seconds(1_800))
             try await expectEqual(api.confirm(request).status, cause == "block" ? 401 : 404)
             try await expectEqual(api.alerts(of: api.mia).contains("dispatch-declined"), cause != "revocation")
             try await api.engage(bea)
@@ -85,7 +85,7 @@ extension DispatchAPI {
     }
 
     @Test(arguments: [true, false]) func aDueAssignmentWaitsForABusyAssociate(finishes: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let order = try await api.order(service).order
             try await api.start(order)
@@ -97,7 +97,7 @@ extension DispatchAPI {
                 try await api.post(order + "/stop", as: api.alan)
                 try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
             }
-            try await api.pass(seconds: finishes ? 2 : 1_801)
+            try await api.runJobs(after: .seconds(finishes ? 2 : 1_801))
             try await expectEqual(api.status(of: request), finishes ? "matched" : "searching")
             try await expectEqual(api.me(api.alan)["assignments"].array?.count, 0)
             try await expectEqual(api.get(older, as: api.mia).json["offers"].int, 0)
@@ -105,32 +105,32 @@ extension DispatchAPI {
     }
 
     @Test func anAssociateWhoSetsOutAfterTheBookedStartEarnsNoFee() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let request = try await api.booking(api.service(), inMinutes: 1)
             try await api.assign(request, to: api.alan)
-            try await api.pass(seconds: 120)
+            try await api.runJobs(after: .seconds(120))
             let order = try await api.confirm(request).json["orderId"].string ?? ""
-            try await api.pass(seconds: 300)
+            try await api.runJobs(after: .seconds(300))
             try await api.post(request + "/cancel", as: api.rita)
             try await expectEqual(api.status(of: "/v1/orders/" + order), "cancelled")
         }
     }
 
     @Test func bookingsThatAnOutageHasMissedSendNobody() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let plain = try await api.booking(service, inMinutes: 60)
             let assigned = try await api.booking(service, inMinutes: 60)
             try await api.assign(assigned, to: api.alan)
             try await api.confirm(assigned)
-            try await api.pass(seconds: 3 * 3_600)
+            try await api.runJobs(after: .seconds(3 * 3_600))
             for request in [plain, assigned] { try await expectEqual(api.status(of: request), "no-associate") }
             try await expectEqual(api.notices(of: api.alan).last, "order-cancelled")
         }
     }
 
     @Test func anAssignmentReplacesAutomaticOffers() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let request = try await api.request(service)
             let first = try await api.offer(to: api.alan)
@@ -145,7 +145,7 @@ extension DispatchAPI {
     }
 
     @Test func anUnservedRequestCanBeAssignedForADayAndHasNoFee() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let promo = #"{"code": "HELLO", "currency": "USD", "amountOff": 300, "budget": 3000}"#
             try await expectEqual(api.client.send(.post, "/v1/dispatch/promo-codes", body: promo).status, 201)
@@ -153,14 +153,14 @@ extension DispatchAPI {
             let request = try await api.request(service, #", "promoCode": "HELLO""#)
             let unwanted = try await api.request(service)
             let forgotten = try await api.request(service)
-            try await api.pass(seconds: 601)
+            try await api.runJobs(after: .seconds(601))
             func order(of request: String) async throws -> String {
                 try await expectEqual(api.status(of: request), "no-associate")
                 try await api.assign(request, to: api.alan)
                 return "/v1/orders/" + (try await api.confirm(request).json["orderId"].string ?? "")
             }
             let cancelled = try await order(of: unwanted)
-            try await api.pass(seconds: 300)
+            try await api.runJobs(after: .seconds(300))
             try await api.post(unwanted + "/cancel", as: api.rita)
             try await expectEqual(api.status(of: cancelled), "cancelled")
 
@@ -168,13 +168,13 @@ extension DispatchAPI {
             try api.move(api.alan, to: 100)
             try await api.start(worked)
             try await expectEqual(api.post(worked + "/stop", as: api.alan).json["bill"]["discount"].int, 300)
-            try await api.pass(seconds: 86_400)
+            try await api.runJobs(after: .seconds(86_400))
             try await expectEqual(api.assign(forgotten, to: api.alan).code, "illegal-transition")
         }
     }
 
     @Test func onlyAQualifiedAssociateWhoHasConsentedCanBeChosen() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let request = try await api.booking(api.service(), inMinutes: 60, #", "skills": ["piano"]"#)
             let bea = try await api.client.user("bea")
             let skills = #"{"skills": ["Piano"]}"#
@@ -192,12 +192,12 @@ extension DispatchAPI {
     }
 
     @Test(arguments: [true, false]) func aBookingSearchesUntilItsStart(isUpgraded: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             if !isUpgraded { api.server.backend.level = 6 }
             let request = try await api.booking(api.service(), inMinutes: 60)
-            for seconds in [1_801, 1_740] { try await api.pass(seconds: seconds) }
+            for seconds in [1_801, 1_740] { try await api.runJobs(after: .seconds(seconds)) }
             try await expectEqual(api.status(of: request), isUpgraded ? "searching" : "no-associate")
-            try await api.pass(seconds: 60)
+            try await api.runJobs(after: .seconds(60))
             try await expectEqual(api.status(of: request), "no-associate")
             try await expectEqual(api.assign(request, to: api.alan).code, isUpgraded ? nil : "upgrade-not-finished")
         }

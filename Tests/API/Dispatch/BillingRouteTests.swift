@@ -13,25 +13,25 @@ import Testing
 
 /// Unless a test says otherwise, a bill is 1,500 plus 122 tax, with a commission of 225.
 @Suite struct BillingRouteTests {
-    private static let prices = DispatchAPI.prices + #", "taxBasisPoints": 810"#
+    private static let prices = DispatchScene.prices + #", "taxBasisPoints": 810"#
     private static let wallet = #"{"source": {"type": "wallet"}, "tip": 200}"#
     private static let cash = #"{"source": {"type": "cash"}, "tip": 100}"#
 
-    private static func unpaid(_ api: DispatchAPI, _ members: String = "") async throws -> String {
+    private static func unpaid(_ api: DispatchScene, _ members: String = "") async throws -> String {
         try await api.finishedOrder(api.service(prices), members)
     }
 
-    private static func topUp(_ api: DispatchAPI, _ user: TestUser) async throws {
+    private static func topUp(_ api: DispatchScene, _ user: TestUser) async throws {
         let body = #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#
         try await requireComparison(api.post("/v1/wallet/top-ups", as: user, body).status, ==, 201)
     }
 
-    private static func balance(_ api: DispatchAPI) async throws -> Int? {
+    private static func balance(_ api: DispatchScene) async throws -> Int? {
         try await api.me(api.alan)["balances"].array?.first?["amount"].int
     }
 
     @Test func aWalletPaymentIsBookedInvoicedAndRefunded() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let code = #"{"code": "Spring", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 900}"#
             try await expectEqual(api.client.send(.post, "/v1/dispatch/promo-codes", body: code).status, 201)
             try await expectEqual(
@@ -94,7 +94,7 @@ import Testing
     }
 
     @Test func aPromoCodeCanBeLimitedToOneOrganizationAndEnded() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let own = api.organization.dropFirst("/v1/organizations/".count)
             for (code, organization, status) in [("A", api.rita.id, 422), ("B", String(own), 201)] {
@@ -114,7 +114,7 @@ import Testing
     }
 
     @Test func aCancelledOrderHidesItsPlaceFromTheAssociate() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let (request, order) = try await api.order(api.service(), #", "address": "Elm Street 1""#)
             try await expectEqual(api.get(order, as: api.alan).json["address"].string, "Elm Street 1")
             try await api.post(request + "/cancel", as: api.rita)
@@ -128,7 +128,7 @@ import Testing
 
     @Test func aCheckoutClosesTheOrderWhenItIsPaid() async throws {
         let sandbox = SandboxWorld()
-        try await DispatchAPI.run(sandbox: sandbox) { api in
+        try await DispatchScene.run(sandbox: sandbox) { api in
             let order = try await Self.unpaid(api)
             let declined = try await api.post(
                 order + "/payment",
@@ -148,7 +148,7 @@ import Testing
             let now = Int64(api.server.backend.estimatedNow.milliseconds)
             let url = try require(begun.json["nextAction"]["url"].string)
             expect(sandbox.pay(session: url, method: "paypal", at: now))
-            try await api.pass(seconds: 10)
+            try await api.runJobs(after: .seconds(10))
             let closed = try await api.get(order, as: api.rita).json
             expectEqual(closed["status"].string, "closed")
             expectEqual(closed["payment"]["type"].string, "card")
@@ -159,7 +159,7 @@ import Testing
     }
 
     @Test func aManagerDecidesOnDisputedCashAndTheAssociateRepays() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await Self.unpaid(api)
             let yes = #"{"received": true}"#
             let no = #"{"received": false}"#
@@ -194,7 +194,7 @@ import Testing
     }
 
     @Test func earningsArePaidOutThroughTheAdminsQueue() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             try await Self.topUp(api, api.rita)
             let order = try await Self.unpaid(api)
             try await api.post(order + "/payment", as: api.rita, Self.wallet)
@@ -224,21 +224,21 @@ import Testing
                 200
             )
             try await expectEqual(api.list("status", "/v1/associates/me/payouts", as: api.alan), ["paid", "cancelled"])
-            try await api.pass()
+            try await api.runJobs()
             expect(try await api.list("kind", "/v1/notifications", as: api.alan).contains("earnings-paid"))
 
             let export = try await api.get("/v1/users/me/export", as: api.alan).text
             expectContains(export, "DE02 1203")
             expectContains(export, "order-commission")
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
-            try await api.pass(seconds: 60)
+            try await api.runJobs(after: .seconds(60))
             try await expectEqual(api.client.send(.get, first).json["bankAccount"].string, "[deleted]")
             expect(try await api.client.send(.get, second).text.contains("DE02 1203"))
         }
     }
 
     @Test func anInvoiceKeepsTheLetterheadOfItsIssue() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             func save(_ profile: String) async throws {
                 try await requireComparison(
                     api.client.send(.put, api.organization + "/profile", as: api.mia, body: profile).status,
@@ -246,13 +246,13 @@ import Testing
                     200
                 )
             }
-            try await save(CharityWorld.profile)
+            try await save(CharityScene.profile)
             let order = try await api.finishedOrder(api.service(Self.prices))
             let closed = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
             let path = "/v1/invoices/\(closed.json["invoiceId"].string ?? "")/paper"
             let original = try await api.get(path, as: api.rita)
             try original.pdfText.expect(has: "River Homes Trust", "Charity 112233", lacks: "Gala", "UTC", api.rita.id)
-            try await api.pass()
+            try await api.runJobs()
             let inbox = try await api.get("/v1/notifications", as: api.rita).text
             inbox.expect(has: "New_York", lacks: "UTC")
             try await save(#"{"legalName": "Marina"}"#)
@@ -261,10 +261,10 @@ import Testing
     }
 
     @Test func anInvoicePrintsUsersTextAsTextAndOutlivesItsBuyer() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             // U+0600 forms one character with the `<` that follows it.
             let body =
-                #"{"name": "\u0600<b>Song & \"dance\"", "currency": "USD", "zones": \#(DispatchAPI.zones)\#(Self.prices)}"#
+                #"{"name": "\u0600<b>Song & \"dance\"", "currency": "USD", "zones": \#(DispatchScene.zones)\#(Self.prices)}"#
             let service = try require(
                 try await api.post(api.organization + "/services", as: api.mia, body).json["id"].string
             )
@@ -287,7 +287,7 @@ import Testing
             expectEqual(before.json["kind"].string, "invoice")
             try await expectEqual(api.get("/v1/users/me/export", as: api.rita).json["invoices"].array?.count, 1)
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
-            try await api.pass(seconds: 60)
+            try await api.runJobs(after: .seconds(60))
             try await expectEqual(get("*/*").bytes, before.bytes)
         }
     }

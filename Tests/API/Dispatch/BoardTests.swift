@@ -16,7 +16,7 @@ import Testing
     private static let caller = #", "callerName": "Edna Zebra", "contactPhone": "+49 30 901820""#
 
     @Test(arguments: [true, false]) func theBoardPutsWhatNeedsAttentionFirst(isIndexed: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             if isIndexed {
                 try await api.server.backfill([DispatchCapability.self])
             }
@@ -24,7 +24,7 @@ import Testing
             _ = try await api.booking(service, inMinutes: 1_440)
             _ = try await api.order(service)
             try await api.request(service)
-            try await api.pass(seconds: 1_801)
+            try await api.runJobs(after: .seconds(1_801))
             try await api.request(service)
             let mia = try await api.browser("mia")
             for path in ["", "/board", "/orders", "/requests"] {
@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test func aManagerEntersABookingAndOffersItFromTheBoard() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let mia = try await api.browser("mia")
             let alan = try await api.browser("alan")
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test func aCallerIsTheBuyerAndBlocksNobody() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             try await expectEqual(api.ask(service, Self.caller).status, 403)
             try await expectEqual(api.ask(service, by: api.mia, Self.caller + #", "promoCode": "A""#).status, 422)
@@ -72,7 +72,7 @@ import Testing
                 try await expectEqual(api.post("\(order)/\(step)", as: api.mia, #"{"code": "\#(code)"}"#).status, 200)
             }
             try await api.post(order + "/stop", as: api.alan)
-            try await api.pass(seconds: 301)
+            try await api.runJobs(after: .seconds(301))
             for members in ["", Self.caller] {
                 try await expectEqual(api.ask(service, by: api.mia, members).status, 201)
             }
@@ -86,12 +86,12 @@ import Testing
             for path in [request, order] { expect(try await !api.get(path, as: api.mia).text.contains("Zebra")) }
             let invoice = "/v1/invoices/" + (paid.json["invoiceId"].string ?? "")
             expect(try await api.get(invoice, as: api.mia).text.contains("Edna Zebra"))
-            try await api.pass()
+            try await api.runJobs()
         }
     }
 
     @Test func aRequestShowsItsContactNumberOnlyToItsRequester() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let request = try await api.request(api.service(), #", "contactPhone": "+49 30 901820""#)
             try await expectEqual(api.get(request, as: api.rita).json["contactPhone"].string, "+4930901820")
             for path in [request, "/v1/dispatch/requests"] {
@@ -110,7 +110,7 @@ import Testing
     }
 
     @Test func aManagerIsWarnedOfAnEarlierComplaint() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             try await api.post(api.closedOrder(service) + "/feedback", as: api.rita, #"{"rating": 1}"#)
             let page = try await api.booking(service, inMinutes: 60).replacing("/v1/dispatch", with: "/helpers")
@@ -119,7 +119,7 @@ import Testing
     }
 
     @Test func aPausedServiceTakesNoRequestsAndFinishesItsWork() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let mia = try await api.browser("mia")
             try await api.request(service)
@@ -137,7 +137,7 @@ import Testing
     }
 
     @Test func anUnfinishedUpgradeStoresNoCallerAndNoPause() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             api.server.backend.level = 6
             let service = try await api.service()
             try await expectEqual(api.ask(service, by: api.mia, Self.caller).code, "upgrade-not-finished")
@@ -147,9 +147,9 @@ import Testing
     }
 
     @Test func onlyTheCharityCreatesServicesOnItsSite() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let path = "/v1/organizations/\(api.rita.id)/services"
-            let body = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchAPI.zones)}"#
+            let body = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchScene.zones)}"#
             let earlier = try await api.post(path, as: api.rita, body).json["id"].string ?? ""
             let charity = api.organization.dropFirst("/v1/organizations/".count)
             try await api.client.configure("site.organization", "\"\(charity)\"")
@@ -167,7 +167,7 @@ import Testing
     }
 
     @Test func aRemovedAssociateIsNotToldToWait() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
             try await api.browser("alan").open("/associate").shows("You no longer work for any organization")
         }

@@ -10,7 +10,7 @@ import Testing
 @testable import APISiteServices
 @testable import APITestSupport
 
-extension DispatchAPI {
+extension DispatchScene {
     /// Returns the path of a booking for an hour, which Alan has accepted.
     @discardableResult
     fileprivate func confirmedBooking(_ service: String, inMinutes minutes: Int) async throws -> String {
@@ -24,7 +24,7 @@ extension DispatchAPI {
 /// A booking counts wherever an order does.
 @Suite struct BookingTests {
     @Test(arguments: [10, 180]) func theSearchSkipsAnAssociateWhoseBookingWouldOverlap(minutes: Int) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let bea = try await api.client.user("bea")
             try await api.confirmedBooking(service, inMinutes: 45)
@@ -38,7 +38,7 @@ extension DispatchAPI {
     }
 
     @Test func aBookingExcludesAnOpenOfferAndAReassignmentButNoAssignment() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let bea = try await api.client.user("bea")
             let request = try await api.request(service, #", "minutes": 180"#)
@@ -56,16 +56,16 @@ extension DispatchAPI {
             try await api.browser("mia").take("reassign", on: "/orders/" + order).shows("Also booked for")
             try await api.assign(request, to: api.alan)
             try await expectComparison(api.confirm(request).json["orderId"], !=, .null)
-            try await api.pass(seconds: 901)
+            try await api.runJobs(after: .seconds(901))
             try await expectEqual(api.alerts(of: api.mia).last, "dispatch-late")
         }
     }
 
     @Test func theClientGetsAConfirmationAndTheBoardLeadsWithTheStart() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let request = try await api.confirmedBooking(api.service(), inMinutes: 60)
             try await expectEqual(api.notices(of: api.rita), ["order-booked", "order-confirmed"])
-            try await api.pass(seconds: 1_801)
+            try await api.runJobs(after: .seconds(1_801))
             let page = request.replacing("/v1/dispatch", with: "/helpers")
             try await api.browser("rita").open(page).shows("Name of alan is expected")
             let start = try await api.get(request, as: api.rita).json["startsAt"].string ?? ""
@@ -81,7 +81,7 @@ extension DispatchAPI {
     /// There are more bookings than one page of a sweep holds.
     @Test(arguments: ["service", "organization", "client"]) func moderationCancelsBookings(target: String) async throws
     {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             if target == "service" {
                 try await api.server.backfill([DispatchCapability.self])
             }
@@ -100,20 +100,20 @@ extension DispatchAPI {
     }
 
     @Test func theErasureOfASellerCancelsTheirBookings() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let bea = try await api.client.user("bea")
-            let body = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchAPI.zones)}"#
+            let body = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchScene.zones)}"#
             let service = try await api.post("/v1/organizations/\(bea.id)/services", as: bea, body).json["id"].string
             let request = try await api.booking(service ?? "", inMinutes: 1_440)
             try await requireComparison(api.client.send(.delete, "/v1/users/\(bea.id)").status, <, 300)
-            try await api.pass(seconds: 700)
+            try await api.runJobs(after: .seconds(700))
             try await expectEqual(api.notices(of: api.rita).last, "order-withdrawn")
             try await expectEqual(api.status(of: request), "cancelled")
         }
     }
 
     @Test func onlyTheSitesCharityLearnsOfAnAssociatesDebt() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             try await api.client.configure("dispatch.debtLimit", "100")
             _ = try await api.closedOrder(service)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import APITestSupport
 
-extension DispatchAPI {
+extension DispatchScene {
     func browser(_ username: String, password: String? = nil) async throws -> Browser {
         try await Browser(client.client, username: username, password: password ?? "password of \(username)")
     }

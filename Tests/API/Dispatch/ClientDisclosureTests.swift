@@ -8,7 +8,7 @@ import Testing
     private static let details = #", "address": "Zebra Street", "recipient": "Mrs Zebra", "note": "Zebra 4711""#
 
     @Test func aReleasedAssociateNoLongerReadsTheAddressOrTheNote() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.finishedOrder(api.service(), minutes: 1, Self.details)
             expect(try await api.get(order, as: api.alan).text.contains("Zebra"))
             try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test func aRemovedAssociateLosesTheDetailsAtOnceAndTheClientsName() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.finishedOrder(api.service(), minutes: 1, Self.details)
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
             let seen = try await api.get(order, as: api.alan)

@@ -54,10 +54,10 @@ private struct Proofreader {
 @Suite struct ClientLanguageTests {
     @Test(arguments: [Language.german, .spanish, .french])
     func noEnglishRemainsFromTheSearchToTheBill(language: Language) async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
             let reader = Proofreader(language)
             let rita = try await api.browser("rita")
-            _ = try await api.service(DispatchAPI.prices + #", "taxBasisPoints": 810"#)
+            _ = try await api.service(DispatchScene.prices + #", "taxBasisPoints": 810"#)
             let found = reader.read(try await rita.open("/helpers?place=47,8&lang=\(language.rawValue)"))
             let form = try reader.read(await rita.follow("Cheer", on: found)).form()
             let mistakes = ["when": "later", "startsAt": "1", "timeZone": "1", "contactPhone": "1", "minutes": "-1"]
@@ -67,7 +67,7 @@ private struct Proofreader {
             try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
             let page = reader.read(try await rita.open(request)).address
             try await api.start("/v1" + page)
-            try await api.pass(seconds: 570)
+            try await api.runJobs(after: .seconds(570))
             reader.read(try await rita.open(page))
             reader.read(try await rita.take("stop", on: page))
             reader.read(try await rita.take("pay", on: page, ["source": "wallet"]), status: 409)
@@ -84,7 +84,7 @@ private struct Proofreader {
     }
 
     @Test func noEnglishRemainsWhenThingsGoWrong() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let reader = Proofreader(.german)
             let rita = try await api.browser("rita")
             let service = try await api.service()
@@ -93,12 +93,12 @@ private struct Proofreader {
             reader.read(try await rita.send(form, ["promoCode": "NONE"]), status: 422)
             let unserved = try await rita.send(form).address
             try await api.post(api.offer(to: api.alan) + "/decline", as: api.alan)
-            try await api.pass(seconds: 601)
+            try await api.runJobs(after: .seconds(601))
             for path in [unserved, "/me/orders?list=requests"] { reader.read(try await rita.open(path)) }
 
             let request = try await api.order(service).request.replacing("/v1/dispatch", with: "/helpers")
             let free = reader.read(try await rita.open(request + "/cancel"))
-            try await api.pass(seconds: 150)
+            try await api.runJobs(after: .seconds(150))
             let warned = reader.read(try await rita.send(free.form()), status: 409)
             let page = reader.read(try await rita.send(warned.form())).address
             reader.read(try await rita.take("pay", on: page, ["source": "cash"]))
@@ -106,13 +106,13 @@ private struct Proofreader {
             reader.read(try await api.browser("alan").open(page + "?lang=de"))
             try await api.post("/v1\(page)/cash", as: api.alan, #"{"received": false}"#)
             reader.read(try await rita.take("pay", on: page, ["source": "cash"]), status: 409)
-            try await api.pass(seconds: 301)
+            try await api.runJobs(after: .seconds(301))
             reader.read(try await rita.send(form, ["note": "2"]), status: 409)
         }
     }
 
     @Test func aManagerKeepsEnglishAndTheStaffMenu() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let mia = try await api.browser("mia")
             let rita = try await api.browser("rita")

@@ -16,15 +16,15 @@ import Testing
     private static let received = #"{"received": true}"#
     private static let writeOff = #"{"currency": "USD", "reason": "Hardship"}"#
 
-    private static func debts(_ api: DispatchAPI) async throws -> [String: Int] {
+    private static func debts(_ api: DispatchScene) async throws -> [String: Int] {
         let items = try await api.client.send(.get, "/v1/debts").json["items"].array ?? []
         return Dictionary(uniqueKeysWithValues: items.map { ($0["userId"].string ?? "", $0["amount"].int ?? 0) })
     }
 
     @Test func cashThatTheAssociateDidNotConfirmIsNotTheirDebt() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let (request, order) = try await api.order(api.service(#", "baseFee": 2000, "cancelFee": 100000000"#))
-            try await api.pass(seconds: 121)
+            try await api.runJobs(after: .seconds(121))
             try await api.post(request + "/cancel", as: api.rita)
             let closed = try await api.post(order + "/cash", as: api.mia, Self.received).json
             expectEqual(closed["bill"]["total"].int, 2_000)
@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test func anAdminWritesOffAnAssociatesDebtAndARefundDoesNotPayItOut() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.finishedOrder(api.service())
             try await api.post(order + "/cash", as: api.alan, Self.received)
             try await expectEqual(Self.debts(api), [api.alan.id: 225])
@@ -55,12 +55,12 @@ import Testing
     }
 
     @Test func aNoShowCostsAtMostTheEstimateAndAnAdminCanWaiveIt() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service(#", "baseFee": 100, "cancelFee": 100000000, "noShowSeconds": 0"#)
             let order = try await api.order(service, #", "address": "Zebra Street""#).order
             try await api.post(order + "/arrive", as: api.alan)
             try await expectEqual(api.post(order + "/no-show", as: api.alan).json["bill"]["total"].int, 100)
-            try await api.pass(seconds: 301)
+            try await api.runJobs(after: .seconds(301))
             try await expectEqual(api.ask(service).code, "unpaid-order")
             let unpaid = try await api.client.send(.get, "/v1/users/\(api.rita.id)/unpaid-orders")
             expectEqual(unpaid.json["items"].array?.count, 1)
@@ -76,7 +76,7 @@ import Testing
         let server = try await TestServer()
         server.backend.level = .realMoney
         try await server.test { client async throws in
-            let api = try await DispatchAPI(server, client)
+            let api = try await DispatchScene(server, client)
             let database = server.platform.services.database
             try await api.post(api.finishedOrder(api.service()) + "/cash", as: api.alan, Self.received)
             try await expectEqual(Self.debts(api), [:])

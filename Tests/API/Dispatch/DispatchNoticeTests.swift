@@ -20,7 +20,7 @@ import Testing
     // MARK: Money
 
     @Test(arguments: [false, true]) func theHolderOfRefundedCashIsAskedToReturnIt(isManager: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let holder = isManager ? try await api.secondManager() : api.alan
             let order = try await api.finishedOrder(api.service())
             try await api.post(order + "/cash", as: holder, #"{"received": true}"#)
@@ -36,7 +36,7 @@ import Testing
 
     @Test func refundsAndChargebacksOfACardReachTheAssociateAndTheManagers() async throws {
         let sandbox = SandboxWorld()
-        try await DispatchAPI.run(sandbox: sandbox) { api in
+        try await DispatchScene.run(sandbox: sandbox) { api in
             let max = try await api.secondManager()
             let order = try await api.finishedOrder(api.service())
             try await api.post(order + "/payment", as: api.rita, Self.card)
@@ -62,7 +62,7 @@ import Testing
     }
 
     @Test func aFreeVisitSendsNoBill() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             _ = try await api.finishedOrder(api.service(#", "baseFee": 0, "minuteFee": 0"#))
             for user in [api.rita, api.alan] {
                 try await expectEqual(api.notifications("order-bill", of: user), [])
@@ -73,10 +73,10 @@ import Testing
 
     @Test func anUnconfirmedAddressGetsTheBillsOfFourOrdersInADay() async throws {
         let outside = SimulatedOutbound(seed: 1)
-        try await DispatchAPI.run(sandbox: SandboxWorld(), outside: outside) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld(), outside: outside) { api in
             let service = try await api.service()
             for _ in 0..<4 { try await api.post(api.finishedOrder(service) + "/payment", as: api.rita, Self.card) }
-            try await api.pass()
+            try await api.runJobs()
             let mails = outside.mails.filter { $0.recipient.hasPrefix("rita") }
                 .map { String(decoding: $0.message, as: UTF8.self) }.filter { $0.contains("Cheer") }
             expectEqual(mails.count, 12)
@@ -87,19 +87,19 @@ import Testing
     // MARK: Debts
 
     @Test func aDebtGetsOneReminderAndIsArchivedOnlyAfterItsPayment() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             _ = try await api.closedOrder(service)
             let order = try await api.finishedOrder(service)
             for (seconds, reminders) in [(Self.day, 0), (301, 1), (100 * Self.day, 1)] {
-                try await api.pass(seconds: seconds)
+                try await api.runJobs(after: .seconds(seconds))
                 try await expectEqual(api.notifications("order-reminder", of: api.rita).count, reminders)
             }
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), ["unpaid"])
             try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
-            try await api.pass(seconds: 89 * Self.day)
+            try await api.runJobs(after: .seconds(89 * Self.day))
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), ["closed"])
-            try await api.pass(seconds: 2 * Self.day)
+            try await api.runJobs(after: .seconds(2 * Self.day))
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), [])
         }
     }
@@ -107,7 +107,7 @@ import Testing
     @Test func anUpgradeBringsBackAnArchivedDebtWithoutMail() async throws {
         try await Self.atLevelSix { api in
             _ = try await api.finishedOrder(api.service())
-            try await api.pass(seconds: 100 * Self.day)
+            try await api.runJobs(after: .seconds(100 * Self.day))
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), [])
             api.server.backend.level = .newest
             try await api.server.backfill()
@@ -119,9 +119,9 @@ import Testing
     // MARK: Endings
 
     @Test func anAssociateLearnsThatTheyAreOfflineOrRemoved() async throws {
-        try await DispatchAPI.run { api in
-            try await api.request(api.service(DispatchAPI.prices + #", "offerSeconds": 5"#))
-            for _ in 0..<6 { try await api.pass(seconds: 6) }
+        try await DispatchScene.run { api in
+            try await api.request(api.service(DispatchScene.prices + #", "offerSeconds": 5"#))
+            for _ in 0..<6 { try await api.runJobs(after: .seconds(6)) }
             try await expectEqual(api.notifications("associate-offline", of: api.alan).count, 1)
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
             try await expectEqual(api.notifications("associate-removed", of: api.alan).count, 1)
@@ -130,7 +130,7 @@ import Testing
     }
 
     @Test func managersLearnThatAnAssociateHasLeft() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.alan)
             try await expectEqual(api.alerts(of: api.mia), ["dispatch-associate-left"])
             try await expectEqual(api.notifications("associate-removed", of: api.alan), [])
@@ -138,7 +138,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func anAssignedBookingsCancellationReachesTheOthers(byManager: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let request = try await api.assignedBooking()
             try await api.post(request + "/cancel", as: byManager ? api.mia : api.rita)
             try await expectEqual(api.notices(of: api.alan), ["order-assignment", "order-cancelled"])
@@ -152,10 +152,10 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func bothPartiesLearnHowAnAcceptedAssignmentEnds(isRevoked: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let request = try await api.assignedBooking()
             if isRevoked { _ = try await api.client.send(.delete, request + "/assignment", as: api.mia) }
-            try await api.pass(seconds: 7 * Self.day - 1_500)
+            try await api.runJobs(after: .seconds(7 * Self.day - 1_500))
             try await expectEqual(api.notices(of: api.alan).last, isRevoked ? "order-cancelled" : "order-due")
             try await expectEqual(api.notices(of: api.rita).last, isRevoked ? "order-searching" : "order-accepted")
         }
@@ -164,7 +164,7 @@ import Testing
     // MARK: Ratings
 
     @Test func aComplaintGoesOnlyToTheManagersAndPartsThePair() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let feedback = try await api.closedOrder(service) + "/feedback"
             try await api.post(feedback, as: api.rita, #"{"rating": 1, "comment": "Zebra"}"#)
@@ -186,14 +186,14 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func aRatingIsHiddenWhileItCanBeAnswered(isAnswered: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let feedback = try await api.closedOrder(api.service()) + "/feedback"
             try await api.post(feedback, as: api.rita, #"{"rating": 3, "comment": "Slow"}"#)
             try await expectEqual(api.list("comment", feedback, as: api.alan), [])
             if isAnswered {
                 try await api.post(feedback, as: api.alan, #"{"rating": 5}"#)
             } else {
-                try await api.pass(seconds: 31 * Self.day)
+                try await api.runJobs(after: .seconds(31 * Self.day))
             }
             try await expectEqual(api.list("comment", feedback, as: api.alan), ["Slow"])
             try await expectEqual(api.alerts(of: api.mia), [])
@@ -223,7 +223,7 @@ import Testing
             for kind in ["associate-engaged", "order-offer"] {
                 try await expectEqual(api.notifications(kind, of: max).count, 1)
             }
-            try await api.pass(seconds: 601)
+            try await api.runJobs(after: .seconds(601))
             for kind in ["order-searching", "order-unserved"] {
                 try await expectEqual(api.notifications(kind, of: api.rita).count, 1)
             }
@@ -232,11 +232,11 @@ import Testing
         }
     }
 
-    private static func atLevelSix(_ script: @Sendable (DispatchAPI) async throws -> Void) async throws {
+    private static func atLevelSix(_ script: @Sendable (DispatchScene) async throws -> Void) async throws {
         let server = try await TestServer()
         server.backend.level = 6
         try await server.test { client async throws in
-            try await script(DispatchAPI(server, client))
+            try await script(DispatchScene(server, client))
             try await server.verify()
         }
     }
@@ -247,10 +247,10 @@ private struct ShownNotification: Equatable {
     let text: String
 }
 
-extension DispatchAPI {
+extension DispatchScene {
     /// Runs the jobs, and returns a user's notifications of one kind, newest first.
     fileprivate func notifications(_ kind: String, of user: TestUser) async throws -> [ShownNotification] {
-        try await pass()
+        try await runJobs()
         let items = try require(try await get("/v1/notifications", as: user).json["items"].array)
         return items.filter { $0["kind"].string == kind }.map {
             ShownNotification(title: $0["title"].string ?? "", text: $0["text"].string ?? "")
@@ -277,9 +277,9 @@ extension DispatchAPI {
         let id = try require(try await ask(service(), #", "startsAt": "\#(nextWeek)""#).json["id"].string)
         let path = "/v1/dispatch/requests/" + id
         _ = try await client.send(.put, path + "/assignment", as: mia, body: #"{"associateId": "\#(alan.id)"}"#)
-        try await pass()
+        try await runJobs()
         try await post("/v1/associates/me/assignments/\(id)/accept", as: alan)
-        try await pass()
+        try await runJobs()
         return path
     }
 }

@@ -10,7 +10,7 @@ import Testing
 /// The pages of dispatch, in a browser without scripts.
 @Suite struct DispatchPageTests {
     @Test func anOrderGoesFromTheSearchToTheRating() async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
             _ = try await api.service()
             let rita = try await api.browser("rita")
             let alan = try await api.browser("alan")
@@ -42,7 +42,7 @@ import Testing
             try await alan.take("no-show", on: page).shows("Please wait a little longer")
             try await alan.take("start", on: page, ["code": "x"]).shows("This code is incorrect")
             try await alan.take("start", on: page, ["code": code]).shows("You are at work")
-            try await api.pass(seconds: 570)
+            try await api.runJobs(after: .seconds(570))
             try await rita.take("stop", on: page).shows("10 min of help", "To pay $15.00")
             try await rita.take("pay", on: page, ["source": "wallet"]).shows("balance is too low")
             try await rita.take("pay", on: page, ["source": "cash", "tip": "2,50"]).shows("Give $17.50 in cash")
@@ -55,7 +55,7 @@ import Testing
             try await rita.take("rate", on: page, ["rating": "5", "comment": "Lovely"]).shows("You Lovely 5 of 5")
             try await rita.open("/me/orders?list=completed").shows("Cheer", "$17.50")
             try await alan.take("repay", on: "/associate/money").shows("You owe $2.25", "balance is too low")
-            try await api.pass()
+            try await api.runJobs()
             expect(try await rita.open("/me/inbox").html.contains("href=\"\(page)\""))
 
             _ = try await api.client.user("sam")
@@ -70,12 +70,12 @@ import Testing
     }
 
     @Test func aCancellationFeeIsChargedOnlyAfterItWasShown() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let rita = try await api.browser("rita")
             let order = try await api.order(api.service()).order
             let free = try await rita.follow("Cancel the request", on: rita.open(String(order.dropFirst(3))))
             free.shows("costs nothing")
-            try await api.pass(seconds: 150)
+            try await api.runJobs(after: .seconds(150))
             let warned = try await rita.send(free.form())
             warned.shows("no longer free", "a fee of $5.00")
             try await expectEqual(api.get(order, as: api.rita).json["status"].string, "accepted")
@@ -84,7 +84,7 @@ import Testing
     }
 
     @Test func aLaterRequestWaitsAndAnUnservedOneCanBeRepeated() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let rita = try await api.browser("rita")
             let alan = try await api.browser("alan")
             let form = try await rita.open("/helpers/services/\(try await api.service())?place=47,8").form()
@@ -96,7 +96,7 @@ import Testing
 
             let waiting = try await rita.send(form, ["address": "9 Mill Lane"])
             try await alan.take("decline", on: "/associate").shows("You are online")
-            try await api.pass(seconds: 601)
+            try await api.runJobs(after: .seconds(601))
             let unserved = try await rita.open(waiting.address)
             unserved.shows("No helper is available", "We asked one helper")
             let again = try await rita.follow("Ask again", on: unserved)
@@ -112,7 +112,7 @@ import Testing
     }
 
     @Test func aCardPaysWithItsTipAndTheHelperIsPaidOut() async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
             let page = try await api.billPage()
             let rita = try await api.browser("rita")
             let alan = try await api.browser("alan")
@@ -130,7 +130,7 @@ import Testing
     }
 
     @Test func aManagerDecidesOnCashRefundsAndWaives() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let page = try await api.billPage()
             let mia = try await api.browser("mia")
             _ = try await api.browser("rita").take("pay", on: page, ["source": "cash"])
@@ -150,14 +150,14 @@ import Testing
     }
 
     @Test func aManagerStopsLowersAndReassigns() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let mia = try await api.browser("mia")
             try await expectEqual(mia.open(api.scene).address, api.scene + "/board")
             let order = try await api.order(service).order
             let page = String(order.dropFirst(3))
             try await api.start(order)
-            try await api.pass(seconds: 570)
+            try await api.runJobs(after: .seconds(570))
             try await mia.take("stop", on: page).shows("To pay $15.00", "$2.25 of commission")
             try await mia.take("correct", on: page, ["price": "16", "why": "Slow"]).shows("at most $15.00")
             try await mia.take("correct", on: page, ["minutes": "11", "why": "Slow"]).shows("from 0 to 10")
@@ -176,13 +176,13 @@ import Testing
     }
 
     @Test func aPriceThatHasChangedIsShownBeforeItBinds() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let rita = try await api.browser("rita")
             let form = try await rita.open("/helpers/services/\(service)?place=47,8").form()
             let path = "\(api.organization)/services/\(service)"
             let version = try await api.get(path, as: api.mia).headers[.eTag]
-            try await api.pass(seconds: 1)
+            try await api.runJobs(after: .seconds(1))
             _ = try await api.client.send(.patch, path, as: api.mia, ifMatch: version, body: #"{"baseFee": 90000}"#)
             let warned = try await rita.send(form)
             warned.shows("service has changed", "$930.00")
@@ -191,7 +191,7 @@ import Testing
     }
 
     @Test func anAdminHidesAServiceWaivesABillAndWritesOffADebt() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let admin = try await api.browser("admin", password: "secret")
             _ = try await api.browser("alan").take("cash-received", on: api.billPage())
             let reason = "reason" + (try await api.billPage()).dropFirst("/orders/".count)
@@ -207,7 +207,7 @@ import Testing
     }
 
     @Test func theServiceFormSaysWhoGetsTheMoney() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             try await api.browser("mia").open(api.scene + "/services/new").shows(
                 "This site keeps 15",
                 "none of the money"
@@ -216,7 +216,7 @@ import Testing
     }
 
     @Test func aManagerKeepsServicesAndHelpers() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let mia = try await api.browser("mia")
             let form = try await mia.open(api.scene + "/services/new").form()
             var typed = [
@@ -247,7 +247,7 @@ import Testing
     }
 
     @Test func anAdminCreatesPromoCodesAndAttachesPosts() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let admin = try await api.browser("admin", password: "secret")
             let rita = try await api.browser("rita")
             try await expectEqual(rita.open("/console/dispatch").status, 403)

@@ -11,7 +11,7 @@ import Testing
 @testable import APISiteServices
 @testable import APITestSupport
 
-extension DispatchAPI {
+extension DispatchScene {
     func accept(_ kind: String, as user: TestUser) async throws {
         let body = #"{"kind": "\#(kind)", "id": "\#(organization.dropFirst("/v1/organizations/".count))"}"#
         try await requireComparison(post("/v1/users/me/invitations/accept", as: user, body).status, ==, 204)
@@ -27,7 +27,7 @@ extension DispatchAPI {
     private static let nearby = "/v1/services?latitude=47&longitude=8"
 
     @Test(arguments: [false, true]) func anInvitedAssociateGetsOffersAndStaysUnseen(takesOffer: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let bea = try await api.client.user("bea")
             let list = api.organization + "/associates"
@@ -56,8 +56,8 @@ extension DispatchAPI {
     /// Grant `dispatch-orders` ends with: block, removal.
     @Test(arguments: [false, true], [false, true])
     func aDismissedOrBlockedAssociateLosesTheirOrder(isBlocked: Bool, hasStarted: Bool) async throws {
-        try await DispatchAPI.run { api in
-            let service = try await api.service(DispatchAPI.prices + #", "paymentSeconds": 0"#)
+        try await DispatchScene.run { api in
+            let service = try await api.service(DispatchScene.prices + #", "paymentSeconds": 0"#)
             let (request, order) = try await api.order(service, #", "address": "Zebra Street""#)
             if hasStarted { try await api.start(order) }
             if isBlocked {
@@ -67,11 +67,11 @@ extension DispatchAPI {
                 try await expectEqual(api.get(order + "/feed", as: api.alan).code, "order-over")
                 expect(try await !api.get(order, as: api.alan).text.contains("Zebra"))
             }
-            try await api.pass(seconds: 1)
+            try await api.runJobs(after: .seconds(1))
             try await expectEqual(api.status(of: order), hasStarted ? "unpaid" : "cancelled")
             try await expectEqual(api.status(of: request), hasStarted ? "matched" : "searching")
             let next = try await api.request(service, by: api.mia)
-            try await api.pass(seconds: 2)
+            try await api.runJobs(after: .seconds(2))
             try await expectEqual(api.get(next, as: api.mia).json["offers"].int, 0)
         }
     }
@@ -82,7 +82,7 @@ extension DispatchAPI {
     /// Grant `dispatch-orders` ends with: hiding.
     /// Grant `engagement-invitations` ends with: block, hiding.
     @Test(arguments: ["owner", "organization", "service"]) func moderationStopsAService(target: String) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let bea = try await api.client.user("bea")
             let (matched, order) = try await api.order(service)
@@ -103,7 +103,7 @@ extension DispatchAPI {
             for path in [Self.nearby, api.organization + "/services"] {
                 try await expectEqual(api.list("id", path, as: api.rita), [])
             }
-            for seconds in [1, 46, 2] { try await api.pass(seconds: seconds) }
+            for seconds in [1, 46, 2] { try await api.runJobs(after: .seconds(seconds)) }
             try await expectEqual(api.status(of: order), "cancelled")
             for request in [matched, offered, waiting] {
                 try await expectEqual(api.status(of: request), "no-associate")
@@ -119,10 +119,10 @@ extension DispatchAPI {
     }
 
     @Test func nobodyIsSentToABlockedRequester() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let (request, order) = try await api.order(api.service())
             try await api.moderate("/v1/users/\(api.rita.id)/block")
-            try await api.pass()
+            try await api.runJobs()
             try await expectEqual(api.get(order, as: api.mia).json["status"].string, "cancelled")
             try await expectEqual(api.get(request, as: api.mia).json["status"].string, "no-associate")
         }
@@ -130,7 +130,7 @@ extension DispatchAPI {
 
     /// Grant `dispatch-alerts` ends with: block, removal.
     @Test func onlyPresentManagersAreAlerted() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             var users: [TestUser] = []
             for name in ["present", "invited", "removed", "blocked"] {
                 let user = try await api.client.user(name)
@@ -145,7 +145,7 @@ extension DispatchAPI {
             _ = try await api.order(api.service())
             _ = try await api.client.send(.delete, "\(api.organization)/members/\(users[2].id)", as: api.mia)
             try await api.moderate("/v1/users/\(users[3].id)/block")
-            try await api.pass(seconds: 1_801)
+            try await api.runJobs(after: .seconds(1_801))
             try await api.moderate("/v1/users/\(users[3].id)/unblock")
             users[3] = try await api.client.again("blocked", id: users[3].id)
             for (user, count) in zip([api.mia] + users, [1, 1, 0, 0, 0]) {

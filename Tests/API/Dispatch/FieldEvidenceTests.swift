@@ -7,7 +7,7 @@ import Testing
 @testable import APISiteServices
 @testable import APITestSupport
 
-extension DispatchAPI {
+extension DispatchScene {
     /// Signs a user in, and opens the page of an order.
     fileprivate func visit(_ order: String, as name: String) async throws -> (browser: Browser, page: Browser.Window) {
         let browser = try await self.browser(name)
@@ -22,16 +22,16 @@ extension DispatchAPI {
 
 @Suite struct FieldEvidenceTests {
     @Test func aTypedPositionProvesNoArrivalAndEarnsNoFee() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service()).order
             let (alan, page) = try await api.visit(order, as: "alan")
-            try await api.pass(seconds: 2)
+            try await api.runJobs(after: .seconds(2))
             let typed = try await alan.take("position", on: page.address, ["place": "47, 8"])
             expectContains(typed.text, "typed, not measured")
             expectNotContains(typed.text, "You are at the location")
             try await expectEqual(api.post(order + "/arrive", as: api.alan).json["code"].string, "too-far")
             try await api.post(order + "/arrive", as: api.alan, api.code(of: order))
-            try await api.pass(seconds: 301)
+            try await api.runJobs(after: .seconds(301))
             _ = try await alan.take("position", on: page.address, ["place": "47, 8"])
             for _ in 0..<2 {
                 let reported = try await api.post(order + "/no-show", as: api.alan).json
@@ -42,7 +42,7 @@ extension DispatchAPI {
     }
 
     @Test func anInaccuratePositionIsShownAsUncertain() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service()).order
             let positions = api.server.platform.positions
             let place = try require(GeoPoint(latitude: 47, longitude: 8))
@@ -58,12 +58,12 @@ extension DispatchAPI {
 
     @Test(arguments: ["no-show", "cancellation", "cancellation an hour later"])
     func aLateArrivalForfeitsTheFee(ending: String) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let (request, order) = try await api.order(api.service())
-            try await api.pass(seconds: 1_801)
+            try await api.runJobs(after: .seconds(1_801))
             try api.move(api.alan, to: 0)
             try await api.post(order + "/arrive", as: api.alan)
-            try await api.pass(seconds: ending == "cancellation" ? 400 : 3_890)
+            try await api.runJobs(after: .seconds(ending == "cancellation" ? 400 : 3_890))
             try api.move(api.alan, to: 0)
             switch ending {
             case "no-show":
@@ -80,10 +80,10 @@ extension DispatchAPI {
     }
 
     @Test func aDevicesTimeOnlyLowersAnUnpaidBill() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service()).order
             try await api.start(order)
-            try await api.pass(seconds: 3_570)
+            try await api.runJobs(after: .seconds(3_570))
             let first = try await api.post(order + "/stop", as: api.alan, api.stop(inSeconds: 600)).json
             expectEqual(first["minutes"].int, 60)
             for (user, seconds, minutes) in [(api.rita, -1_800, 60), (api.alan, -600, 50), (api.alan, -60, 50)] {
@@ -98,7 +98,7 @@ extension DispatchAPI {
 
     @Test(arguments: [true, false])
     func aLateStopChangesNothingAfterAnnouncedCashOrARemoval(isRemoved: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.finishedOrder(api.service())
             if isRemoved {
                 _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
@@ -113,7 +113,7 @@ extension DispatchAPI {
     }
 
     @Test func positionsAndStopsCountWhileClusterTimeLags() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.finishedOrder(api.service())
             let (alan, page) = try await api.visit(order, as: "alan")
             let ahead = api.server.platform.positions.now.advanced(by: .seconds(3_600))
@@ -125,11 +125,11 @@ extension DispatchAPI {
     }
 
     @Test func aStopThatWaitedIsBilledUntilTheTapAndKeepsItsKey() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service()).order
             try await api.start(order)
             let (alan, page) = try await api.visit(order, as: "alan")
-            try await api.pass(seconds: 3_570)
+            try await api.runJobs(after: .seconds(3_570))
             let form = try page.form(page.address + "?step")
             for waited in ["1800", "3000"] {
                 try await alan.send(form, ["step": "stop", "waitedSeconds": waited]).shows("30 min of help")
@@ -138,7 +138,7 @@ extension DispatchAPI {
     }
 
     @Test func aRequestersPositionIsSharedOnlyAtThePlace() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service()).order
             let (alan, page) = try await api.visit(order, as: "alan")
             let orders = api.server.platform.registry[Orders.self]
@@ -154,7 +154,7 @@ extension DispatchAPI {
     }
 
     @Test func theContactNumberIsVisibleOnlyWhileTheOrderRuns() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service(), #", "contactPhone": "+41791234567""#).order
             try await api.start(order)
             for isRunning in [true, false] {
@@ -168,7 +168,7 @@ extension DispatchAPI {
     }
 
     @Test func aManagerSeesTheCodeOfAndStartsOnlyACallersOrder() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let own = try await api.order(service)
             try await expectNil(api.get(own.order, as: api.mia).json["code"].string)

@@ -13,7 +13,7 @@ import Testing
 
 @Suite struct MatchingRouteTests {
     @Test func aServiceHasDefaultsAndARequestKeepsItsTerms() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let id = try await api.service(#", "baseFee": 1000, "minuteFee": 50, "taxBasisPoints": 810"#)
             let path = "\(api.organization)/services/\(id)"
             let read = try await api.client.send(.get, path, [.authorization: ""])
@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test func servicesAtALocationShowTheirZoneAndAvailability() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let inner = #"{"name": "Inner", "latitude": 47, "longitude": 8, "radiusMeters": 50, "surcharge": 200}"#
             let outer = #"{"name": "Outer", "latitude": 47.0, "longitude": 8.0, "radiusMeters": 5000}"#
             let body = #"{"name": "A", "currency": "USD", "minuteFee": 10, "zones": [\#(inner), \#(outer)]}"#
@@ -68,11 +68,11 @@ import Testing
     }
 
     @Test func aRequestIsOfferedDeclinedAcceptedAndSearchedAgain() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let berta = try await api.client.user("berta")
             try await api.engage(berta, at: 900)
-            let body = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place), "note": "Zebra"}"#
+            let body = #"{"serviceId": "\#(service)", "place": \#(DispatchScene.place), "note": "Zebra"}"#
             let made = try await api.post("/v1/dispatch/requests", as: api.rita, body, key: "once")
             expectEqual(made.status, 201)
             expectEqual(made.json["status"].string, "searching")
@@ -95,9 +95,9 @@ import Testing
             expectEqual(matched["orderId"], order["id"])
 
             try await api.post("/v1/orders/\(order["id"].string ?? "")/cancel", as: berta)
-            try await api.pass(seconds: 1)
+            try await api.runJobs(after: .seconds(1))
             try await api.shift(api.alan, online: false)
-            try await api.pass(seconds: 600)
+            try await api.runJobs(after: .seconds(600))
             try await expectEqual(api.get(request, as: api.rita).json["status"].string, "no-associate")
             try await expectEqual(
                 api.notices(of: api.alan),
@@ -112,7 +112,7 @@ import Testing
     }
 
     @Test func refusalsNameTheirReason() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let outside = #"{"serviceId": "\#(service)", "place": {"latitude": 48, "longitude": 8}}"#
             try await expectEqual(api.post("/v1/dispatch/requests", as: api.rita, outside).code, "outside-zones")
@@ -128,7 +128,7 @@ import Testing
 
             _ = try await api.finishedOrder(service)
             try await expectEqual(api.ask(service).status, 201)
-            try await api.pass(seconds: 301)
+            try await api.runJobs(after: .seconds(301))
             try await expectEqual(api.ask(service).code, "unpaid-order")
             api.server.backend.level = 2
             try await expectEqual(api.ask(service, by: api.mia).code, "upgrade-not-finished")
@@ -137,7 +137,7 @@ import Testing
     }
 
     @Test func managersListTheRequestsAndAssociatesOfTheirOrganization() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             for user in [api.rita, api.mia] { try await api.request(service, by: user) }
             let path = "/v1/dispatch/requests"
@@ -160,14 +160,14 @@ import Testing
             let refusal = api.organization.replacing("/organizations/", with: "/associates/me/refusals/")
             try await expectEqual(api.client.send(.delete, refusal, as: api.alan).status, 204)
             try await api.engage(api.alan)
-            try await api.pass()
+            try await api.runJobs()
             let kinds = try await api.list("kind", "/v1/notifications", as: api.alan)
             expectEqual(kinds.count { $0 == "associate-engaged" }, 2)
         }
     }
 
     @Test func moderationDecidesWhichServicesAreOffered() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             api.server.platform.registry[ClusterSettings.self].set(.eventsListing, to: "approved")
             let nearby = "/v1/services?latitude=47&longitude=8"
@@ -180,7 +180,7 @@ import Testing
     }
 
     @Test func erasureEndsRequestsAndOffersAndRemovesTheirDetails() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let berta = try await api.client.user("berta")
             try await api.engage(berta, at: 900)
@@ -194,14 +194,14 @@ import Testing
             expectEqual(own["dispatchOffers"].array?.count, 1)
 
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
-            try await api.pass()
-            try await api.pass(seconds: 2)
+            try await api.runJobs()
+            try await api.runJobs(after: .seconds(2))
             try await expectEqual(api.list("userId", api.organization + "/associates", as: api.mia), [berta.id])
             let offer = try await api.offer(to: berta)
 
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
             try await expectEqual(api.post(offer + "/accept", as: berta).status, 409)
-            try await api.pass()
+            try await api.runJobs()
             let erased = try await api.get(request, as: api.mia)
             expectEqual(erased.json["status"].string, "cancelled")
             expectEqual(erased.json["place"], .null)

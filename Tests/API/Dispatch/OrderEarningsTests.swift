@@ -21,7 +21,7 @@ import Testing
     // MARK: Refunds after a payout
 
     @Test func theSitesCharityRefundsAfterAPayoutAndLeavesADebt() async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
             try await api.giveSiteToSeller()
             let order = try await api.cardOrder()
             try await api.pay(payout: api.requestEarnings())
@@ -32,20 +32,20 @@ import Testing
 
             let writeOff = #"{"currency": "USD", "reason": "Our mistake"}"#
             _ = try await api.client.send(.post, "/v1/users/\(api.alan.id)/debt/write-off", body: writeOff)
-            try await api.pass()
+            try await api.runJobs()
             expect(try await api.list("kind", "/v1/notifications", as: api.alan).contains("earnings-debt-settled"))
         }
     }
 
     @Test func theSitesCharityRefundsAnOrderOfAnErasedAssociate() async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
             try await api.giveSiteToSeller()
             let order = try await api.cardOrder()
             try await api.pay(payout: api.requestEarnings())
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.alan.id)").status, <, 300)
-            try await api.pass()
+            try await api.runJobs()
             try await expectEqual(api.post(order + "/refunds", as: api.mia).status, 201)
-            try await api.pass()
+            try await api.runJobs()
             try await expectEqual(api.client.send(.get, "/v1/debts").json["items"].array?.first?["amount"].int, 8_500)
         }
     }
@@ -53,7 +53,7 @@ import Testing
     @Test(arguments: [false, true])
     func aRefundOfTheSitesCharityVoidsOnlyTheUncoveredPayout(inDashboard: Bool) async throws {
         let sandbox = SandboxWorld()
-        try await DispatchAPI.run(sandbox: sandbox) { api in
+        try await DispatchScene.run(sandbox: sandbox) { api in
             try await api.giveSiteToSeller()
             let order = try await api.cardOrder()
             for amount in [7_650, 850] { _ = try await api.requestEarnings(amount) }
@@ -75,7 +75,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func anyOtherSellerIsRefusedWithAdvice(siteHasCharity: Bool) async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
             let order = try await api.cardOrder()
             if siteHasCharity {
                 let other = try await api.post("/v1/organizations", as: api.rita, #"{"name": "River Homes"}"#)
@@ -95,7 +95,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func theAssociateOfTheSitesCharityOwesForDisputedCash(withdrawsDenial: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             try await api.giveSiteToSeller()
             let order = try await api.billedOrder()
             try await api.post(order + "/cash", as: api.alan, Self.denied)
@@ -111,7 +111,7 @@ import Testing
     }
 
     @Test func aGuarantorFindsTheDebtInTheMenu() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             try await api.post(api.billedOrder() + "/cash", as: api.mia, Self.received)
             try await api.pageText("/me", as: "mia").expect(has: "Earnings")
             try await api.pageText("/associate/money", as: "mia").expect(has: "You owe $35.00", "Tax collected in cash")
@@ -119,7 +119,7 @@ import Testing
     }
 
     @Test func aCallerIsTheBuyerAndCanBeRefunded() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             try await api.request(api.service(), by: api.mia, #", "callerName": "Edith Marsh""#)
             let accepted = try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
             let order = "/v1/orders/" + (try require(accepted.json["id"].string))
@@ -129,7 +129,7 @@ import Testing
             try await expectEqual(api.post(order + "/cash", as: api.alan, Self.received).status, 200)
             let refund = try await api.post(order + "/refunds", as: api.mia).json
             expectEqual(refund["creditNote"]["buyer"]["name"].string, "Edith Marsh")
-            try await api.pass()
+            try await api.runJobs()
             expect(try await !api.list("kind", "/v1/notifications", as: api.mia).contains("refund"))
         }
     }
@@ -138,7 +138,7 @@ import Testing
 
     @Test func theOrderAndTheEntriesAgreeAfterEachReversal() async throws {
         let sandbox = SandboxWorld()
-        try await DispatchAPI.run(sandbox: sandbox) { api in
+        try await DispatchScene.run(sandbox: sandbox) { api in
             let order = try await api.cardOrder()
             func check(_ settlement: String, earnings: Int) async throws {
                 let found = try await api.get(order, as: api.alan).json
@@ -176,14 +176,14 @@ import Testing
         let server = try await TestServer()
         server.backend.level = 6
         try await server.test { client async throws in
-            let api = try await DispatchAPI(server, client)
+            let api = try await DispatchScene(server, client)
             try await api.post(api.billedOrder() + "/cash", as: api.alan, Self.received)
             func request(_ source: String) async throws -> APIResponse {
                 let body = #"{"organizationId": "\#(api.sellerID)", "format": "pdf", \#(source)}"#
                 return try await api.post("/v1/reports", as: api.mia, body)
             }
             func text(of report: APIResponse) async throws -> String {
-                try await api.pass()
+                try await api.runJobs()
                 return try await api.get("/v1/reports/\(report.json["id"].string ?? "")/file", as: api.mia).pdfText
             }
             try await expectEqual(request(#""query": "select net from orders""#).code, "upgrade-not-finished")
@@ -195,7 +195,7 @@ import Testing
     }
 
     @Test func decisionsAboutMoneyAreInTheActivityLog() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let first = try await api.billedOrder()
             try await api.post(first + "/correct", as: api.mia, #"{"price": 9000, "reason": "Slow"}"#)
             for _ in 0..<2 { try await api.post(first + "/waive", as: api.mia, #"{"reason": "Gift"}"#) }
@@ -210,7 +210,7 @@ import Testing
     }
 }
 
-extension DispatchAPI {
+extension DispatchScene {
     fileprivate var sellerID: Substring { organization.dropFirst("/v1/organizations/".count) }
 
     fileprivate func giveSiteToSeller() async throws {

@@ -10,7 +10,7 @@ import Testing
 
 @Suite struct OrderFeedbackTests {
     @Test func eachPartyRatesAClosedOrderOnceWithinThirtyDays() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             func rate(_ order: String, _ rating: Int, as user: TestUser) async throws -> APIResponse {
                 try await api.post(order + "/feedback", as: user, #"{"rating": \#(rating)}"#)
             }
@@ -23,7 +23,7 @@ import Testing
             try await expectEqual(rate(first, 1, as: api.rita).code, "already-rated")
 
             let second = try await api.closedOrder(service)
-            try await api.pass(seconds: 30 * 86_400 - 10)
+            try await api.runJobs(after: .seconds(30 * 86_400 - 10))
             try await expectEqual(rate(second, 2, as: api.rita).status, 201)
             try await expectEqual(rate(second, 3, as: api.alan).status, 201)
             try await expectEqual(rate(first, 1, as: api.alan).code, "feedback-closed")
@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test func postsAreMatchedOrQuarantinedAndCountOnce() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let first = try await api.closedOrder(service)
             let second = try await api.closedOrder(service)

@@ -14,17 +14,17 @@ import Testing
 /// What managers can do to an order, and when they are alerted.
 @Suite struct OrderManagementTests {
     @Test func aManagerStopsTheWorkAndLowersItsBill() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let promo = #"{"code": "TEN", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 900}"#
             _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
-            let service = try await api.service(DispatchAPI.prices + #", "taxBasisPoints": 1000"#)
+            let service = try await api.service(DispatchScene.prices + #", "taxBasisPoints": 1000"#)
             let order = try await api.order(service, #", "promoCode": "TEN""#).order
             func correct(_ members: String, as user: TestUser? = nil) async throws -> APIResponse {
                 try await api.post(order + "/correct", as: user ?? api.mia, #"{\#(members)"reason": "Zebra"}"#)
             }
             try await api.start(order)
             try await expectEqual(correct(#""price": 1, "#).code, "invalid")
-            try await api.pass(seconds: 3_570)
+            try await api.runJobs(after: .seconds(3_570))
             try await expectEqual(api.post(order + "/stop", as: api.mia).json["minutes"].int, 60)
             try await expectEqual(correct(#""price": 1, "#, as: api.rita).status, 403)
             for (members, pointer) in [
@@ -44,13 +44,13 @@ import Testing
             expectEqual(closed["correctionReason"].string, "Zebra")
             try await expectEqual(correct(#""price": 1, "#).code, "illegal-transition")
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
-            try await api.pass(seconds: 700)
+            try await api.runJobs(after: .seconds(700))
             expect(try await !api.get(order, as: api.mia).text.contains("Zebra"))
         }
     }
 
     @Test func aCorrectionToNothingClosesTheOrder() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.finishedOrder(api.service())
             for _ in 0..<2 {
                 let closed = try await api.post(order + "/correct", as: api.mia, #"{"price": 0, "reason": "Sorry"}"#)
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func aManagerGivesAnOrderToAnotherAssociate(hasStarted: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let (request, order) = try await api.order(api.service())
             let near = try await api.client.user("near")
             let far = try await api.client.user("far")
@@ -82,7 +82,7 @@ import Testing
     }
 
     @Test func onlyAManagerCancelsStartedWorkAndItIsFree() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let (request, order) = try await api.order(api.service())
             try await api.start(order)
             try await expectEqual(api.post(request + "/cancel", as: api.rita).code, "illegal-transition")
@@ -92,7 +92,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func theRequesterIsToldOfAManagersCancellation(isUpgraded: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             if !isUpgraded { api.server.backend.level = .realMoney }
             try await api.post(api.order(api.service()).request + "/cancel", as: api.mia)
             try await expectEqual(api.notices(of: api.rita).contains("order-withdrawn"), isUpgraded)
@@ -100,34 +100,34 @@ import Testing
     }
 
     @Test func anUnfinishedUpgradeStoresNoNewEvent() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             api.server.backend.level = .realMoney
             let order = try await api.order(api.service()).order
             try await expectEqual(api.post(order + "/reassign", as: api.mia).code, "upgrade-not-finished")
             _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
             try await expectEqual(api.list("event", order + "/history", as: api.mia), ["accepted", "cancelled"])
-            try await api.pass(seconds: 601)
+            try await api.runJobs(after: .seconds(601))
             try await expectEqual(api.alerts(of: api.mia), [])
         }
     }
 
     @Test func managersAreAlertedWhenTheyMustDecide() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             _ = try await api.closedOrder(service)
-            try await api.pass(seconds: 86_400)
+            try await api.runJobs(after: .seconds(86_400))
             try await expectEqual(api.alerts(of: api.mia), [])
 
             let nextWeek = api.server.platform.services.now.advanced(by: .seconds(7 * 86_400))
             try await api.request(service, #", "startsAt": "\#(nextWeek)""#)
-            try await api.pass()
+            try await api.runJobs()
             try await api.request(service, #", "skills": ["juggling"]"#)
-            try await api.pass(seconds: 601)
+            try await api.runJobs(after: .seconds(601))
             let order = try await api.order(service, #", "minutes": 10"#).order
-            try await api.pass(seconds: 1_801)
+            try await api.runJobs(after: .seconds(1_801))
             try api.move(api.alan, to: 0)
             try await api.start(order)
-            try await api.pass(seconds: 2_401)
+            try await api.runJobs(after: .seconds(2_401))
             try await api.post(order + "/stop", as: api.mia)
             try await api.post(order + "/cash", as: api.alan, #"{"received": false}"#)
             let expected = ["booked", "unserved", "late", "overrun", "cash-disputed"].map { "dispatch-" + $0 }

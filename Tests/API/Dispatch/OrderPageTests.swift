@@ -33,12 +33,12 @@ extension Browser {
     }
 
     @Test func openPagesFollowALatePaymentAndRefundsWithNetFigures() async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
             let rita = try await api.browser("rita")
             let alan = try await api.browser("alan")
             let page = try await api.billPage()
             let all = [rita, alan, try await api.browser("mia")]
-            try await expectReload(of: page, in: [alan]) { try await api.pass(seconds: 301) }
+            try await expectReload(of: page, in: [alan]) { try await api.runJobs(after: .seconds(301)) }
             try await expectReload(of: page, in: all) {
                 _ = try await rita.send(rita.open(page + "/card?card=tok_ok").form())
             }
@@ -56,7 +56,7 @@ extension Browser {
     }
 
     @Test func aRefundThatWaitsForTheGatewayReadsAsOwed() async throws {
-        try await DispatchAPI.run(sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
             let page = try await api.billPage()
             let rita = try await api.browser("rita")
             let payment = #"{"source": {"type": "card", "token": "tok_refund_late"}}"#
@@ -68,7 +68,7 @@ extension Browser {
     }
 
     @Test func aCashRefundSaysWhoReturnsTheMoney() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let page = try await api.billPage()
             let alan = try await api.browser("alan")
             try await alan.take("cash-received", on: page).shows("A rating of 1 or 2 goes to the managers")
@@ -79,7 +79,7 @@ extension Browser {
     }
 
     @Test func theClientCanBeCalledOnlyWhileTheOrderRuns() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let rita = try await api.browser("rita")
             let alan = try await api.browser("alan")
             let mia = try await api.browser("mia")
@@ -96,12 +96,12 @@ extension Browser {
     }
 
     @Test func anUnservedRequestFollowsItsAssignment() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let rita = try await api.browser("rita")
             let request = try await api.request(api.service())
             let page = request.replacing("/v1/dispatch", with: "/helpers")
             try await api.post(api.offer(to: api.alan) + "/decline", as: api.alan)
-            try await api.pass(seconds: 601)
+            try await api.runJobs(after: .seconds(601))
             try await expectReload(of: page, in: [rita]) {
                 let body = #"{"associateId": "\#(api.alan.id)"}"#
                 _ = try await api.client.send(.put, request + "/assignment", as: api.mia, body: body)
@@ -111,7 +111,7 @@ extension Browser {
     }
 
     @Test func aFormThatWasOpenSaysThatTheServiceIsPaused() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let service = try await api.service()
             let rita = try await api.browser("rita")
             let form = try await rita.open("/helpers/services/\(service)?place=47,8").form()

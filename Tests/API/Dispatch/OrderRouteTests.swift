@@ -15,7 +15,7 @@ import Testing
 
 @Suite struct OrderRouteTests {
     @Test func eachRoleSeesAndDoesItsOwnPart() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service(), #", "note": "Ring twice", "minutes": 20"#).order
             let own = try await api.get(order, as: api.rita).json
             expectEqual(own["code"].string?.count, 4)
@@ -58,11 +58,11 @@ import Testing
     }
 
     @Test func anOrderIsInOneListAtATime() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             func id(_ path: String) -> String { String(path.dropFirst("/v1/orders/".count)) }
             let service = try await api.service()
             let archived = id(try await api.closedOrder(service))
-            try await api.pass(seconds: 90 * 86_400)
+            try await api.runJobs(after: .seconds(90 * 86_400))
             let completed = id(try await api.closedOrder(service))
             let cancelled = try await api.order(service)
             try await api.post(cancelled.request + "/cancel", as: api.rita)
@@ -100,14 +100,14 @@ import Testing
 
     private func withWebhook(
         _ members: String,
-        _ script: @Sendable (DispatchAPI, Receiver) async throws -> Void
+        _ script: @Sendable (DispatchScene, Receiver) async throws -> Void
     )
         async throws
     {
         let receiver = Receiver()
         let server = try await TestServer(outside: receiver)
         try await server.test { client async throws in
-            let api = try await DispatchAPI(server, client)
+            let api = try await DispatchScene(server, client)
             let body = #"{"url": "https://example.org/hook"\#(members)}"#
             try await requireComparison(api.post(api.organization + "/webhooks", as: api.mia, body).status, ==, 201)
             try await script(api, receiver)
@@ -142,13 +142,13 @@ import Testing
             expectEqual(listed?["events"], .array([.string("event.updated"), .string("order.cancelled")]))
             let database = api.server.platform.services.database
             let preferences = NotificationKeys.preferences(of: try require(UserID(api.rita.id)))
-            try await api.pass()
+            try await api.runJobs()
             _ = try await database.transact { $0.put([0xFF], at: preferences.bytes) }
             try await api.post(api.order(api.service()).request + "/cancel", as: api.rita)
-            try await api.pass()
+            try await api.runJobs()
             expectEqual(receiver.types, [])
 
-            for _ in 0..<12 { try await api.pass(seconds: 1_500) }
+            for _ in 0..<12 { try await api.runJobs(after: .seconds(1_500)) }
             expectEqual(receiver.types, ["order.cancelled"])
             try await expectEqual(api.notices(of: api.alan).last, "order-cancelled")
             let dead = try await api.client.send(.get, "/v1/jobs?status=dead&kind=order-fact").json["items"].array
@@ -161,7 +161,7 @@ import Testing
     }
 
     @Test func erasureWaitsForOpenOrdersAndLeavesIdsAndAmounts() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let members = #", "note": "Zebra", "address": "Zebra Street", "recipient": "Zebra""#
             let order = try await api.finishedOrder(api.service(), members)
             for user in [api.rita, api.alan] {
@@ -182,7 +182,7 @@ import Testing
 
             let before = try await api.get(order, as: api.mia).json
             try await expectComparison(api.client.send(.delete, "/v1/users/\(api.rita.id)").status, <, 300)
-            try await api.pass(seconds: 700)
+            try await api.runJobs(after: .seconds(700))
             let after = try await api.get(order, as: api.mia)
             expectNotContains(after.text, "Zebra")
             expectNotContains(after.text, "of rita")

@@ -11,7 +11,7 @@ import Testing
 
 /// A request that has succeeded under an idempotency key.
 private struct Sent {
-    let api: DispatchAPI
+    let api: DispatchScene
     let path: String
     let user: TestUser
     let body: String?
@@ -19,7 +19,7 @@ private struct Sent {
     let response: String
 
     /// Checks that an immediate replay is identical, and that only level 6 stores personal data.
-    init(_ api: DispatchAPI, _ path: String, as user: TestUser, _ body: String? = nil) async throws {
+    init(_ api: DispatchScene, _ path: String, as user: TestUser, _ body: String? = nil) async throws {
         let first = try await api.post(path, as: user, body, key: "once")
         try requireComparison(first.status, <, 300, "\(first.text)")
         self.api = api
@@ -52,7 +52,7 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
         #", "address": "Zebra Street", "recipient": "Mrs Zebra", "note": "Zebra", "contactPhone": "+41791234567""#
 
     @Test func aReplayShowsAnAssociateOnlyWhatTheyMayStillRead() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             try await api.request(api.service(), Self.details)
             var sent = [try await Sent(api, api.offer(to: api.alan) + "/accept", as: api.alan)]
             let order = "/v1/orders/" + (try require(try await api.me(api.alan)["order"]["id"].string))
@@ -71,7 +71,7 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
     }
 
     @Test func aResponseOfLevelSixIsStoredWholeAndFilteredInItsReplay() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             api.server.backend.level = 6
             let request = try await api.request(api.service(), #", "note": "Zebra""#)
             let sent = try await Sent(api, api.offer(to: api.alan) + "/accept", as: api.alan)
@@ -81,13 +81,13 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
     }
 
     @Test func aReplayShowsAFormerManagerNothingOfTheClient() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let max = try await api.client.user("max")
             let service = try await api.service()
             let member = "\(api.organization)/members/\(max.id)"
             _ = try await api.client.send(.put, member, as: api.mia, body: #"{"role": "manager"}"#)
             let (request, order) = try await api.order(service, Self.details)
-            let call = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place), "callerName": "Mr Zebra"}"#
+            let call = #"{"serviceId": "\#(service)", "place": \#(DispatchScene.place), "callerName": "Mr Zebra"}"#
             let sent = [
                 try await Sent(api, order + "/reassign", as: max), try await Sent(api, request + "/cancel", as: max),
                 try await Sent(api, "/v1/dispatch/requests", as: max, call),

@@ -11,7 +11,7 @@ import Testing
 @testable import APITestSupport
 @testable import DomainDispatch
 
-extension DispatchAPI {
+extension DispatchScene {
     /// Returns the path of an order that Mia has entered for a caller, and at which Alan has arrived.
     fileprivate func arrivalAtCaller(_ service: String) async throws -> String {
         try await request(service, by: mia, #", "callerName": "Edna", "contactPhone": "+4930901820""#)
@@ -24,9 +24,9 @@ extension DispatchAPI {
     fileprivate func visitWithoutSignal(_ service: String, _ members: String = "") async throws -> String {
         let path = try await order(service, members).order
         try await post(path + "/arrive", as: alan)
-        try await pass(seconds: 2_960)
+        try await runJobs(after: .seconds(2_960))
         try await post(path + "/start", as: alan, code(of: path))
-        try await pass(seconds: 10)
+        try await runJobs(after: .seconds(10))
         try await requireComparison(post(path + "/stop", as: alan).json["minutes"].int, ==, 1)
         return path
     }
@@ -40,7 +40,7 @@ extension DispatchAPI {
         let rita = try await browser("rita")
         let page = request.replacing("/v1/dispatch", with: "/helpers") + "/cancel"
         let earlier = try await rita.open(page).form(page + "?send")
-        try await pass(seconds: 2_970)
+        try await runJobs(after: .seconds(2_970))
         switch ending {
         case "cancel":
             let refused = try await rita.send(earlier, [:])
@@ -49,7 +49,7 @@ extension DispatchAPI {
         case "dismiss": _ = try await client.send(.delete, "\(organization)/associates/\(alan.id)", as: mia)
         default: try await moderate("/v1/services/\(service)/hide")
         }
-        try await pass(seconds: 1)
+        try await runJobs(after: .seconds(1))
         return path
     }
 
@@ -68,14 +68,14 @@ extension String {
     // MARK: Raising a bill
 
     @Test func aManagerRaisesABillAndNobodyPaysItUnseen() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.visitWithoutSignal(api.service())
             let rita = try await api.browser("rita")
             let alan = try await api.browser("alan")
             let payment = try await rita.open(order.asPage).form(order.asPage + "?pay-bill")
             let cash = try await alan.open(order.asPage).form(order.asPage + "?cash")
             try await api.post(order + "/payment", as: api.rita, #"{"source": {"type": "cash"}, "tip": 100}"#)
-            try await api.pass(seconds: 3_600)
+            try await api.runJobs(after: .seconds(3_600))
             try await expectEqual(api.bill(order, minutes: 51).code, "invalid")
             for _ in 0..<2 {
                 let raised = try await api.bill(order, minutes: 50).json
@@ -94,7 +94,7 @@ extension String {
     }
 
     @Test(arguments: [false, true]) func aRaisedBillGetsAsMuchDiscountAsTheBudgetHas(isTaken: Bool) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let promo = #"{"code": "TEN", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 700}"#
             _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
             let service = try await api.service()
@@ -107,7 +107,7 @@ extension String {
 
     /// An erasure can reach a request just after an associate has accepted it.
     @Test func anErasedRequestReturnsItsPromoCodeWhenItsHelperCancels() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let promo = #"{"code": "ONCE", "currency": "USD", "amountOff": 500, "budget": 500}"#
             _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
             let service = try await api.service()
@@ -127,13 +127,13 @@ extension String {
     }
 
     @Test func aSellerThatDoesNotOwnTheSiteBillsNoTimeBeforeTheArrival() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service(), #", "minutes": 120"#).order
-            try await api.pass(seconds: 120)
+            try await api.runJobs(after: .seconds(120))
             try await expectEqual(api.bill(order, minutes: 1).code, "invalid")
-            try await api.pass(seconds: 7_200)
+            try await api.runJobs(after: .seconds(7_200))
             try await api.post(order + "/arrive", as: api.alan, api.code(of: order))
-            try await api.pass(seconds: 590)
+            try await api.runJobs(after: .seconds(590))
             try await expectEqual(api.bill(order, minutes: 11).code, "invalid")
             try await expectEqual(api.bill(order, minutes: 10).status, 200)
         }
@@ -142,11 +142,11 @@ extension String {
     // MARK: Missing steps
 
     @Test(arguments: ["accepted", "arrived", "started"]) func anOrderWaitsForAManager(status: String) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.order(api.service(), #", "minutes": 120"#).order
             if status == "arrived" { try await api.post(order + "/arrive", as: api.alan) }
             if status == "started" { try await api.start(order) }
-            try await api.pass(seconds: 86_400)
+            try await api.runJobs(after: .seconds(86_400))
             try await expectEqual(api.status(of: order), status)
             try await expectEqual(api.alerts(of: api.mia), [status == "started" ? "dispatch-overrun" : "dispatch-late"])
             let mia = try await api.browser("mia")
@@ -162,12 +162,12 @@ extension String {
     /// A promo code covers the first 20 dollars of each bill.
     @Test(arguments: ["stop", "cancel", "dismiss", "hide"], ["bill", "billOneMinute", "waive"])
     func anOrderOfUnknownLengthStaysOpenUntilAManagerDecides(ending: String, decision: String) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let promo = #"{"code": "FREE", "currency": "USD", "amountOff": 2000, "budget": 2000}"#
             _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
             let service = try await api.service()
             let order = try await api.endWithUnknownLength(service, by: ending)
-            try await api.pass(seconds: 100 * 86_400)
+            try await api.runJobs(after: .seconds(100 * 86_400))
             try await expectEqual(api.status(of: order), "unpaid")
             // The first alert is about the missing start. Mia gets no second one for her own dismissal of the helper.
             let alerts = try await api.alerts(of: api.mia).count { $0 == "dispatch-late" }
@@ -200,10 +200,10 @@ extension String {
     }
 
     @Test func aManagerBillsTheCancellationFeeIfNoWorkWasDone() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let (request, order) = try await api.order(api.service(), #", "minutes": 60"#)
             try await api.post(order + "/arrive", as: api.alan)
-            try await api.pass(seconds: 2_970)
+            try await api.runJobs(after: .seconds(2_970))
             try await api.post(request + "/cancel", as: api.rita)
             let mia = try await api.browser("mia")
             let both = ["minutes": "50", "price": "1", "why": "No work"]
@@ -215,11 +215,11 @@ extension String {
     }
 
     @Test func aCharityCanBillAVisitThatWasCancelledWhileItsArrivalWasOverdue() async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let charity = api.organization.dropFirst("/v1/organizations/".count)
             try await api.client.configure("site.organization", "\"\(charity)\"")
             let (request, order) = try await api.order(api.service())
-            try await api.pass(seconds: 2_970)
+            try await api.runJobs(after: .seconds(2_970))
             try await api.post(request + "/cancel", as: api.rita)
             try await expectEqual(api.bill(order, minutes: 40).json["outcome"].string, "completed")
         }
@@ -227,13 +227,13 @@ extension String {
 
     @Test(arguments: [false, true]) func aTimerOfLevelSevenEndsAnOrderOnlyUntilTheUpgrade(isUpgraded: Bool) async throws
     {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             api.server.backend.level = 7
             let order = try await api.order(api.service()).order
             try await api.post(order + "/arrive", as: api.alan)
             try await expectEqual(api.bill(order, minutes: 1).code, "upgrade-not-finished")
             if isUpgraded { api.server.backend.level = .newest }
-            try await api.pass(seconds: 4_000)
+            try await api.runJobs(after: .seconds(4_000))
             try await expectEqual(api.status(of: order), isUpgraded ? "arrived" : "cancelled")
             try await expectEqual(api.alerts(of: api.mia), isUpgraded ? ["dispatch-late"] : [])
         }
@@ -244,16 +244,16 @@ extension String {
     @Test(arguments: ["free", "fee", "late"]) func anUnansweredDoorStaysOnTheBoardUntilItIsSeen(
         visit: String
     ) async throws {
-        try await DispatchAPI.run { api in
-            let service = try await api.service(visit == "free" ? "" : DispatchAPI.prices)
+        try await DispatchScene.run { api in
+            let service = try await api.service(visit == "free" ? "" : DispatchScene.prices)
             let order = try await api.order(service, #", "contactPhone": "+4930901820""#).order
-            if visit == "late" { try await api.pass(seconds: 1_801) }
+            if visit == "late" { try await api.runJobs(after: .seconds(1_801)) }
             try await api.post(order + "/arrive", as: api.alan, api.code(of: order))
-            try await api.pass(seconds: 301)
+            try await api.runJobs(after: .seconds(301))
             try api.move(api.alan, to: 0)
             try await expectEqual(api.post(order + "/no-show", as: api.alan).json["contactPhone"], .null)
             try await expectEqual(api.alerts(of: api.mia).last, "dispatch-no-show")
-            try await api.pass(seconds: 7 * 86_400)
+            try await api.runJobs(after: .seconds(7 * 86_400))
 
             let mia = try await api.browser("mia")
             let form = try await mia.open(order.asPage).form(order.asPage + "?door-seen")
@@ -272,7 +272,7 @@ extension String {
     }
 
     @Test(arguments: ["stop", "cancel"]) func managersLearnOfACallersEndingAndKeepTheNumber(step: String) async throws {
-        try await DispatchAPI.run { api in
+        try await DispatchScene.run { api in
             let order = try await api.arrivalAtCaller(api.service())
             let code = try await api.get(order, as: api.mia).json["code"].string ?? ""
             if step == "stop" { try await api.post(order + "/start", as: api.mia, #"{"code": "\#(code)"}"#) }

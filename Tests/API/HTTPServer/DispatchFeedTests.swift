@@ -23,7 +23,7 @@ extension RawConnection.Conversation {
 
 @Suite struct DispatchFeedTests {
     @Test func theFeedSendsTheStateAtOnceAndAfterEachChange() async throws {
-        try await DispatchAPI.run(.live) { api in
+        try await DispatchScene.run(.live) { api in
             let service = try await api.service()
             try await RawConnection.with(port: try require(api.client.port)) { connection in
                 let headers = "Host: a\r\nAuthorization: \(api.alan.authorization)"
@@ -33,14 +33,14 @@ extension RawConnection.Conversation {
                 try await connection.receive(containing: #""status":"open""#)
                 try await api.post(api.offer(to: api.alan) + "/accept", as: api.alan)
                 try await connection.receive(containing: #""status":"accepted""#)
-                try await api.pass(seconds: 121)
+                try await api.runJobs(after: .seconds(121))
                 try await connection.receive(containing: #""reachable":false"#)
             }
         }
     }
 
     @Test func aReleasedAssociatesPageFollowsOffersAndTheOrderInItsLanguage() async throws {
-        try await DispatchAPI.run(.live) { api in
+        try await DispatchScene.run(.live) { api in
             let service = try await api.service()
             let order = try await api.closedOrder(service)
             let alan = try await Browser(api.client.client, username: "alan", password: "password of alan")
@@ -61,7 +61,7 @@ extension RawConnection.Conversation {
     }
 
     @Test func aFeedResumesWithTheMissedStatusesAndEndsWithTheOrder() async throws {
-        try await DispatchAPI.run(.live) { api in
+        try await DispatchScene.run(.live) { api in
             let order = try await api.order(api.service()).order
             try await api.post(order + "/arrive", as: api.alan)
             try await api.post(order + "/start", as: api.alan, api.code(of: order))

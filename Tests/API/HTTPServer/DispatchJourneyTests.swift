@@ -14,7 +14,7 @@ import Testing
 /// The 19 steps from a user's position to their feedback, in order and over HTTP.
 @Suite struct DispatchJourneyTests {
     @Test func aRequestIsMatchedTrackedWorkedPaidAndRated() async throws {
-        try await DispatchAPI.run(.live, sandbox: SandboxWorld()) { api in
+        try await DispatchScene.run(.live, sandbox: SandboxWorld()) { api in
             let bea = try await api.client.user("bea")
             try await api.engage(bea, at: 5_000)
             let order = try await allot(api, to: bea)
@@ -24,8 +24,8 @@ import Testing
         }
     }
 
-    private func report(_ latitude: String, of user: TestUser, _ api: DispatchAPI) async throws {
-        try await api.pass(seconds: 2)
+    private func report(_ latitude: String, of user: TestUser, _ api: DispatchScene) async throws {
+        try await api.runJobs(after: .seconds(2))
         let now = api.server.platform.positions.now
         let body = #"{"latitude": \#(latitude), "longitude": 8, "accuracyMeters": 5, "at": "\#(now)"}"#
         try await requireComparison(
@@ -35,8 +35,8 @@ import Testing
         )
     }
 
-    private func allot(_ api: DispatchAPI, to bea: TestUser) async throws -> String {
-        let service = try await api.service(DispatchAPI.prices + #", "taxBasisPoints": 810"#)
+    private func allot(_ api: DispatchScene, to bea: TestUser) async throws -> String {
+        let service = try await api.service(DispatchScene.prices + #", "taxBasisPoints": 810"#)
 
         // Step 1: the user and the associates report their positions.
         try await report("47", of: api.rita, api)
@@ -49,7 +49,7 @@ import Testing
         let request = try await api.request(service)
         try await expectEqual(api.me(api.alan)["offer"]["status"].string, "open", "step 2")
         try await expectEqual(api.me(bea)["offer"], .null, "step 2")
-        try await api.pass(seconds: 46)
+        try await api.runJobs(after: .seconds(46))
         try await expectEqual(api.me(api.alan)["offer"], .null, "step 2")
 
         // Step 3: an acceptance completes the allotment.
@@ -68,7 +68,7 @@ import Testing
         return "/v1/orders/" + id
     }
 
-    private func work(on order: String, _ api: DispatchAPI, by bea: TestUser) async throws {
+    private func work(on order: String, _ api: DispatchScene, by bea: TestUser) async throws {
         // Step 6: the positions are available while the order is ongoing.
         try await OrderFeed.with(order, as: bea, api) { feed async throws in
             try await expectEqual(feed.next("order")["status"].string, "accepted", "step 6")
@@ -92,7 +92,7 @@ import Testing
             try await expectEqual(api.notices(of: api.rita).last, "order-started", "step 9")
 
             // Step 10: either party stops the work.
-            try await api.pass(seconds: 1_170)
+            try await api.runJobs(after: .seconds(1_170))
             try await expectEqual(api.post(order + "/stop", as: api.rita).status, 200, "step 10")
 
             // Step 11: the order has its end and duration, and tracking is over.
@@ -103,7 +103,7 @@ import Testing
         }
     }
 
-    private func pay(_ order: String, _ api: DispatchAPI, to bea: TestUser) async throws {
+    private func pay(_ order: String, _ api: DispatchScene, to bea: TestUser) async throws {
         // Step 12: the bill follows from the time and the service's prices.
         let bill = try await api.get(order, as: bea).json["bill"]
         expectEqual(["time", "tax", "total", "commission"].map { bill[$0].int }, [1_000, 162, 2_162, 300], "step 12")
@@ -122,7 +122,7 @@ import Testing
         expectEqual(invoice["bill"]["total"].int, 2_362, "step 15")
     }
 
-    private func close(_ order: String, _ api: DispatchAPI, of bea: TestUser) async throws {
+    private func close(_ order: String, _ api: DispatchScene, of bea: TestUser) async throws {
         // Step 16: the order is closed.
         let closed = try await api.get(order, as: api.rita).json
         expectEqual(closed["status"].string, "closed", "step 16")

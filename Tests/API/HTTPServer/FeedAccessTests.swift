@@ -49,7 +49,7 @@ import Testing
     func anEventsLiveDashboardEndsWithTheEffectiveRole(isRemoved: Bool) async throws {
         try await TestServer().test(.live) { client async throws in
             let max = try await client.user("max")
-            let browser = try await Browser(client.client, username: "max", password: max.password)
+            let browser = try await Browser(client.client, as: max)
             let made = try await client.send(.post, "/v1/organizations", body: #"{"name": "Water"}"#)
             let id = try require(made.json["id"].string)
             let member = "/v1/organizations/\(id)/members/\(max.id)"
@@ -97,7 +97,7 @@ import Testing
         let server = try await TestServer()
         try await server.test(.live) { client async throws in
             let olga = try await client.user("olga")
-            let browser = try await Browser(client.client, username: "olga", password: olga.password)
+            let browser = try await Browser(client.client, as: olga)
             let event = try await client.send(.post, "/v1/events", as: olga, body: #"{"name": "A", "currency": "USD"}"#)
             let path = pattern.replacing("%", with: event.json["id"].string ?? "")
             try await RawConnection.with(port: try require(client.port)) { connection in

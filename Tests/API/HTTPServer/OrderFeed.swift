@@ -18,7 +18,7 @@ struct OrderFeed {
         _ order: String,
         as user: TestUser,
         after id: String? = nil,
-        _ api: DispatchAPI,
+        _ api: DispatchScene,
         _ script: @Sendable (inout OrderFeed) async throws -> Void
     ) async throws {
         let resume = id.map { "Last-Event-ID: \($0)\r\n" } ?? ""

@@ -10,11 +10,11 @@ import Testing
     private static let profile = ##"{"color": "#ffff00", "timeZone": "Asia/Tokyo", "privacyNotice": "Ours"}"##
 
     @Test func aCharitysSiteHasItsBrandOnEveryPage() async throws {
-        try await CharityWorld.run { world in
-            try await world.put("/profile", Self.profile)
-            try await world.ownSite()
-            let browser = Browser(world.client.client)
-            for address in ["/", "/sign-in", "/nowhere", "/causes/\(world.event)", "/causes/\(world.event)/screen"] {
+        try await CharityScene.run { scene in
+            try await scene.put("/profile", Self.profile)
+            try await scene.ownSite()
+            let browser = Browser(scene.client.client)
+            for address in ["/", "/sign-in", "/nowhere", "/causes/\(scene.event)", "/causes/\(scene.event)/screen"] {
                 let page = try await browser.open(address)
                 expectContains(page.html, "– River Homes</title>", "\(address)")
                 expectContains(page.html, "brand-ffff00.css", "\(address)")
@@ -26,12 +26,12 @@ import Testing
     }
 
     @Test func aPlatformShowsACharitysBrandOnlyOnItsPages() async throws {
-        try await CharityWorld.run { world in
-            try await world.put("/profile", Self.profile)
-            let berta = try await world.client.user("berta")
-            let gift = try await world.give(500, as: berta)
-            let browser = try await world.browser(berta)
-            for address in ["/causes/\(world.event)", "/causes/\(world.event)/screen", "/me/gifts/\(gift)"] {
+        try await CharityScene.run { scene in
+            try await scene.put("/profile", Self.profile)
+            let berta = try await scene.client.user("berta")
+            let gift = try await scene.give(500, as: berta)
+            let browser = try await scene.browser(berta)
+            for address in ["/causes/\(scene.event)", "/causes/\(scene.event)/screen", "/me/gifts/\(gift)"] {
                 let page = try await browser.open(address)
                 expectContains(page.html, "brand-ffff00.css", "\(address)")
                 expectEqual(page.entries(of: "About the charity"), ["River Homes", "Privacy notice"], "\(address)")
@@ -43,27 +43,27 @@ import Testing
     }
 
     @Test func aCauseShowsItsLatestGiftsToVisitorsInTheCharitysZone() async throws {
-        try await CharityWorld.run { world in
-            try await world.put("/profile", Self.profile)
-            try await world.give(512, as: world.client.user("berta"))
-            let page = try await Browser(world.client.client).open("/causes/\(world.event)")
+        try await CharityScene.run { scene in
+            try await scene.put("/profile", Self.profile)
+            try await scene.give(512, as: scene.client.user("berta"))
+            let page = try await Browser(scene.client.client).open("/causes/\(scene.event)")
             let gifts = try require(page.text.split(separator: "Latest gifts").last)
             expectContains(gifts, "$5.12")
             expectContains(gifts, "Tokyo time")
             expectNotContains(gifts, "berta")
             expectContains(page.text, "River Homes may write to me")
-            let analytics = try await world.browser(world.owner).open("/organize/\(world.event)/analytics")
+            let analytics = try await scene.browser(scene.owner).open("/organize/\(scene.event)/analytics")
             expectContains(analytics.text, "Tokyo")
             expectNotContains(analytics.text, "UTC")
         }
     }
 
     @Test func theStoryPrecedesTheFormAndTheFirstGiftLightsALamp() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { scene in
             let body = #"{"name": "A", "currency": "USD", "goal": 5000000, "description": "Lead\n\nOur story"}"#
-            let cause = try await world.create("/v1/events", body)
-            try await world.fund(cause: cause)
-            let page = try await Browser(world.client.client).open("/causes/\(cause)")
+            let cause = try await scene.create("/v1/events", body)
+            try await scene.fund(cause: cause)
+            let page = try await Browser(scene.client.client).open("/causes/\(cause)")
             expectContains(page.text, "Our story Give to this cause")
             expectContains(page.html, #"width="5%""#)
         }

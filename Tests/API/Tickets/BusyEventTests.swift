@@ -14,14 +14,14 @@ import Testing
 @Suite(.timeLimit(.minutes(5))) struct BusyEventTests {
     /// A charity's concert with ten seats, on a node where its page is busy.
     private struct Crowd: Sendable {
-        let world: CharityWorld
+        let world: CharityScene
         let pages: BusyPages<EventState>
         let id: EventID
 
         var path: String { "/events/\(id)" }
 
         static func run(_ script: @Sendable (Crowd) async throws -> Void) async throws {
-            try await CharityWorld.run(sandbox: SandboxWorld()) { world in
+            try await CharityScene.run(sandbox: SandboxWorld()) { world in
                 let concert = """
                     {"name": "Concert", "currency": "USD", "organizationId": "\(world.organization)", \
                     "startsAt": "2031-09-20T16:00:00Z"}

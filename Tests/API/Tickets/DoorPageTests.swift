@@ -13,7 +13,7 @@ import Testing
     private static func open(
         _ script: @Sendable (TicketScene, _ staff: Browser, _ code: String) async throws -> Void
     ) async throws {
-        try await TicketScene.browse(price: 0) { scene, browser in
+        try await TicketScene.run(price: 0) { scene, browser in
             try await browser.signUp("ada")
             _ = try await browser.send(browser.open("/events/\(scene.event)").form())
             let page = try await browser.open("/me/tickets")

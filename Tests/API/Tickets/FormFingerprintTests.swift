@@ -16,21 +16,21 @@ import Testing
         on page: String,
         stores fingerprint: String,
         for route: String,
-        _ world: CharityWorld
+        _ scene: CharityScene
     ) async throws -> Bool {
-        let browser = try await world.browser(world.owner)
-        let form = try await browser.open("/organize/\(world.event)/\(page)").form()
+        let browser = try await scene.browser(scene.owner)
+        let form = try await browser.open("/organize/\(scene.event)/\(page)").form()
         let attempt = try require(form.fields["attempt"])
         let sent = try await browser.send(form, typed)
         try requireComparison(sent.status, ==, 200, "\(sent.text)")
         let digest = BodyDigest.of(try JSONParser.parse(ByteBuffer(string: fingerprint)))
         let key = RequestKey(
             caller: UserID(1),
-            route: "POST /v1/events/\(world.event)/\(route)",
+            route: "POST /v1/events/\(scene.event)/\(route)",
             key: attempt + "." + Base64.encodeForAddresses(Array(digest.prefix(9))),
             fingerprint: digest
         )
-        return try await world.get(OutcomeURL.path(key)).json["status"].string == "completed"
+        return try await scene.get(OutcomeURL.path(key)).json["status"].string == "completed"
     }
 
     @Test func promoCodesKeepTheirFingerprints() async throws {
@@ -43,12 +43,12 @@ import Testing
             (changes, "codes/edit?code=B", #"["B","20","","","7.50","2031-09-20T18:00"]"#, "promo-codes/replace"),
             (["limit": "4"], "codes/edit?code=C", #"["C","","2","4","",""]"#, "promo-codes/replace"),
         ]
-        try await CharityWorld.run { world in
-            _ = try await world.post("/v1/events/\(world.event)/promo-codes", #"{"code": "C", "amountOff": 200}"#)
+        try await CharityScene.run { scene in
+            _ = try await scene.post("/v1/events/\(scene.event)/promo-codes", #"{"code": "C", "amountOff": 200}"#)
             for (typed, page, fingerprint, route) in cases {
-                expect(try await sending(typed, on: page, stores: fingerprint, for: route, world))
+                expect(try await sending(typed, on: page, stores: fingerprint, for: route, scene))
             }
-            expect(try await !sending(changes, on: "codes/edit?code=A", stores: "[]", for: cases[2].3, world))
+            expect(try await !sending(changes, on: "codes/edit?code=A", stores: "[]", for: cases[2].3, scene))
         }
     }
 
@@ -63,9 +63,9 @@ import Testing
             (["name": "Seat", "perUser": ""], #"["Seat",true,0,-1,0,10,null,null,null]"#),
             (all, #"["Table",true,1250,40,2,3,0,-8,\#(times)]"#),
         ]
-        try await CharityWorld.run { world in
+        try await CharityScene.run { scene in
             for (typed, fingerprint) in cases {
-                expect(try await sending(typed, on: "tickets/new", stores: fingerprint, for: "ticket-types", world))
+                expect(try await sending(typed, on: "tickets/new", stores: fingerprint, for: "ticket-types", scene))
             }
         }
     }

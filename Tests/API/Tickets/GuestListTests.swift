@@ -13,7 +13,7 @@ import Testing
 /// Names, questions, the guest list, the door and the mails that carry tickets.
 @Suite struct GuestListTests {
     private struct Evening {
-        let world: CharityWorld
+        let world: CharityScene
         let event: String
         let type: String
         let ada: TestUser
@@ -81,7 +81,7 @@ import Testing
     }
 
     private static func run(_ script: @Sendable (Evening) async throws -> Void) async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             let details = """
                 {"name": "Soup, bread", "currency": "USD", "organizationId": "\(world.organization)", \
                 "startsAt": "2031-09-20T16:00:00Z", "timeZone": "Europe/Berlin", "location": "Old Mill"}

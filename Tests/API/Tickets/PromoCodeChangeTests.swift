@@ -8,11 +8,11 @@ import Testing
 @Suite struct PromoCodeChangeTests {
     /// An event with tickets at 1,000 and one code.
     private struct Sale {
-        let world: CharityWorld
+        let world: CharityScene
         let type: String
         let uri: String
 
-        init(_ world: CharityWorld, code: String) async throws {
+        init(_ world: CharityScene, code: String) async throws {
             self.world = world
             uri = "/v1/events/\(world.event)/promo-codes"
             type = try await world.create("/v1/events/\(world.event)/ticket-types", #"{"name": "A", "price": 1000}"#)
@@ -36,7 +36,7 @@ import Testing
 
     @Test(arguments: [("İZMİR", "izmir"), ("ΦΙΛΟΣ", "φιλος"), ("straße", "STRASSE"), ("STRASSE", "straße")])
     func aCodeMatchesHoweverItIsTyped(stored: String, typed: String) async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             let sale = try await Sale(world, code: #"{"code": "\#(stored)", "percentOff": 10, "maxTickets": 2}"#)
             try await expectEqual(sale.price(typed), "900")
             try await expectEqual(sale.price(stored), "900")
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func changesApplyToLaterReservationsAndKeepTheUsage() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             let sale = try await Sale(world, code: #"{"code": "VIP", "percentOff": 50}"#)
             let held = try require(try await sale.reserve("VIP").json["id"].string)
             let changed = try await world.post(
@@ -76,7 +76,7 @@ import Testing
     }
 
     @Test func thePageCapsACodesTotalDiscount() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             let sale = try await Sale(world, code: #"{"code": "OTHER", "percentOff": 5}"#)
             let browser = try await world.browser(world.owner)
             let path = "/organize/\(world.event)/codes"
@@ -93,7 +93,7 @@ import Testing
 
     @Test(arguments: [("percent", "20"), ("amount", "2.00")])
     func thePageChangesEndsAndRevivesACode(field: String, value: String) async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             let sale = try await Sale(world, code: #"{"code": "A/B&C", "\#(field)Off": 50, "budget": 9000}"#)
             let browser = try await world.browser(world.owner)
             let path = "/organize/\(world.event)/codes"

@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test func wrongCodesAreLimitedOnlyForTheUserWhoTriedThem() async throws {
-        try await TicketScene.browse { scene, _ in
+        try await TicketScene.run { scene, _ in
             let sale = try await Sale(scene)
             let eva = try await scene.client.user("eva")
             let ada = try await scene.client.user("ada")
@@ -69,7 +69,7 @@ import Testing
     }
 
     @Test func correctCodesNeitherUseNorRestoreTheQuota() async throws {
-        try await TicketScene.browse { scene, _ in
+        try await TicketScene.run { scene, _ in
             let sale = try await Sale(scene)
             let ada = try await scene.client.user("ada")
             try await expectEqual(sale.statuses(of: (0..<9).map { "WRONG\($0)" }, as: ada), [422: 9])
@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test func theEventPageSharesTheLimitWithTheAPI() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             let sale = try await Sale(scene)
             let eva = try await scene.client.user("eva")
             let signIn = try await browser.open("/sign-in").form()

@@ -343,9 +343,3 @@ private struct CardSale {
         try await scene.runJobs()
     }
 }
-
-extension GuestScene {
-    fileprivate func browser(_ user: TestUser) async throws -> Browser {
-        try await Browser(client.client, as: user)
-    }
-}

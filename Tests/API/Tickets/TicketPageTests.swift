@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct TicketPageTests {
     @Test func placesAreHeldPaidAndShownOnce() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             // The selection survives signing in.
             let gate = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "2"])
             expectPrefix(gate.address, "/sign-in")
@@ -34,7 +34,7 @@ import Testing
     }
 
     @Test func freePlacesNeedNoPayment() async throws {
-        try await TicketScene.browse(price: 0) { scene, browser in
+        try await TicketScene.run(price: 0) { scene, browser in
             try await browser.signUp("ada")
             let page = try await browser.open("/events/\(scene.event)")
             expectContains(page.text, "Runner , free")
@@ -44,7 +44,7 @@ import Testing
     }
 
     @Test func anEventWithTicketsShowsItsTotalFromTheFirstGiftOn() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             try await scene.guest(browser)
             let address = "/events/\(scene.event)"
             let page = try await browser.open(address)
@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test func errorsAreShownAndTheSelectionIsKept() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             try await scene.guest(browser, cents: 100)
             let address = "/events/\(scene.event)"
             let none = try await browser.send(browser.open(address).form(), ["places1": "0"])
@@ -83,7 +83,7 @@ import Testing
     }
 
     @Test func soldOutPlacesOfferAWaitlist() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             try await scene.guest(browser, cents: 50_000)
             let held = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "10"])
             let eve = Browser(scene.client.client)
@@ -103,7 +103,7 @@ import Testing
     }
 
     @Test func ticketsAreTransferredAndReturned() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             try await Browser(scene.client.client).signUp("friend")
             try await scene.guest(browser)
             let held = try await browser.send(browser.open("/events/\(scene.event)").form(), ["places1": "2"])
@@ -130,7 +130,7 @@ import Testing
     }
 
     @Test func reservationsAreHiddenFromOtherUsers() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             try await scene.guest(browser)
             let held = try await browser.send(browser.open("/events/\(scene.event)").form())
             let eve = Browser(scene.client.client)
@@ -146,7 +146,7 @@ import Testing
         let event =
             #"{"name": "Soup, bread; and \\ more", "currency": "USD", "startsAt": "2031-09-20T16:00:00Z", "#
             + #""description": "\#(String(repeating: "Grüße ", count: 30))!"}"#
-        try await TicketScene.browse(event) { scene, browser in
+        try await TicketScene.run(event) { scene, browser in
             let file = try await browser.open("/events/\(scene.event)/calendar.ics")
             expectEqual(file.headers[.contentType], "text/calendar; charset=utf-8")
             expectContains(file.html, "DTSTART:20310920T160000Z\r\n")

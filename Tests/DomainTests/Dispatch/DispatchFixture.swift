@@ -9,6 +9,7 @@ import Testing
 @testable import DomainDispatch
 
 /// All domain services on a model store. Mia manages the organization, which is her personal one, and Rita requests.
+/// Positions expire after 120 seconds.
 struct DispatchFixture: DomainFixture {
     let model: ModelBackend
     let registry: ServiceRegistry

@@ -71,6 +71,7 @@ extension ServiceRegistry {
         )
     }
 
+    /// Signs up a donor whose display name is `Name of NAME`.
     func signUp(_ name: String) async throws -> UserID {
         let profile = Profile(name: "Name of \(name)", email: "\(name)@example.org")
         let username = try require(Username(name))

@@ -13,7 +13,7 @@ import Testing
 struct SupportFixture: DomainFixture {
     let model: ModelBackend
     let registry: ServiceRegistry
-    /// Run the jobs that index, and drop notifications.
+    /// These workers run only the jobs that index, and drop notifications.
     let workers: JobWorkers
     let jo: Actor
     let gil: Actor

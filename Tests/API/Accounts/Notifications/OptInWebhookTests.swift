@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func refundsAndDisputesCarryTheGiftsSums(isWon: Bool) async throws {
-        try await Site.runWithWebhooks { site in
+        try await SiteScene.runWithWebhooks { site in
             let disputes = site.server.platform.disputes
             func sums() async throws -> [GiftSums] {
                 try await site.bodies().map {
@@ -62,7 +62,7 @@ import Testing
     }
 
     @Test func aPayoutsStatusesArriveInOrder() async throws {
-        try await Site.runWithWebhooks { site in
+        try await SiteScene.runWithWebhooks { site in
             _ = try await site.give()
             let path = "/v1/events/\(site.event)/payouts"
             let order = #"{"from": "gifts", "amount": 200, "bankAccount": "A"}"#
@@ -91,7 +91,7 @@ import Testing
     @Test(arguments: [card, wallet]) func eachOrganizationHearsOfItsOwnShareOfARecurringGift(
         source: String
     ) async throws {
-        try await Site.runWithWebhooks { site in
+        try await SiteScene.runWithWebhooks { site in
             let otto = try await site.client.user("otto")
             try await site.subscribe(otto, at: "otto")
             let other = try await site.make("/v1/events", #"{"name": "Roofs", "currency": "USD"}"#, as: otto)
@@ -120,7 +120,7 @@ import Testing
     }
 
     @Test func anAnonymousRecurringGiftIsNeverSent() async throws {
-        try await Site.runWithWebhooks { site in
+        try await SiteScene.runWithWebhooks { site in
             let made = try await site.give(
                 to: "/v1/recurring-gifts",
                 more: #", "interval": "monthly", "anonymous": true"#
@@ -132,7 +132,7 @@ import Testing
     }
 
     @Test func nobodySubscribesUntilTheUpgradeIsFinished() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             site.server.backend.level = 4
             let body = #"{"url": "https://example.org/a", "events": ["payout.paid"]}"#
             let refused = try await site.post("/v1/organizations/\(site.olga.id)/webhooks", body, as: site.olga)
@@ -147,10 +147,10 @@ private struct StatusChange: Equatable {
     let amount: Int?
 }
 
-extension Site {
+extension SiteScene {
     /// Runs a test on a site whose organizer has one webhook for the opt-in types, and one for the defaults.
-    fileprivate static func runWithWebhooks(_ script: @Sendable (Site) async throws -> Void) async throws {
-        try await test { site async throws in
+    fileprivate static func runWithWebhooks(_ script: @Sendable (SiteScene) async throws -> Void) async throws {
+        try await run { site async throws in
             try await site.subscribe(site.olga, at: "named")
             let path = "/v1/organizations/\(site.olga.id)/webhooks"
             _ = try await site.make(path, #"{"url": "https://example.org/defaults"}"#, as: site.olga)

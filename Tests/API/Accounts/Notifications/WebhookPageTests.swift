@@ -8,9 +8,9 @@ import Testing
     private static let url = "https://example.org/hook"
 
     @Test func aNewWebhookShowsItsSecretOnce() async throws {
-        try await CharityWorld.run { world in
-            let browser = try await world.browser(world.owner)
-            let home = "/organizations/\(world.organization)"
+        try await CharityScene.run { scene in
+            let browser = try await scene.browser(scene.owner)
+            let home = "/organizations/\(scene.organization)"
             expect(try await browser.open(home + "/notifications").html.contains(home + "/webhooks"))
             var form = try await browser.open(home + "/webhooks").form()
             expectEqual(form.fields["event.updated"], "on")
@@ -25,27 +25,27 @@ import Testing
             let reloaded = try await browser.send(wrong.form(), ["url": Self.url])
             expectEqual(reloaded.status, 409)
             expectNotContains(reloaded.html, "whsec_")
-            let stored = try await world.get(world.uri + "/webhooks").json["items"].array ?? []
+            let stored = try await scene.get(scene.uri + "/webhooks").json["items"].array ?? []
             expectEqual(stored.map { $0["events"].array?.compactMap(\.string) }, [["payout.paid"]])
         }
     }
 
     @Test func aManagerTestsChangesAndDeletesAWebhook() async throws {
-        try await CharityWorld.run { world in
-            let id = try await world.create(
-                world.uri + "/webhooks",
+        try await CharityScene.run { scene in
+            let id = try await scene.create(
+                scene.uri + "/webhooks",
                 #"{"url": "\#(Self.url)", "events": ["event.updated"]}"#
             )
-            let browser = try await world.browser(world.owner)
-            let path = "/organizations/\(world.organization)/webhooks/\(id)"
+            let browser = try await scene.browser(scene.owner)
+            let path = "/organizations/\(scene.organization)/webhooks/\(id)"
             let uri = "/v1/webhooks/\(id)"
             func press(_ step: String, delivery: String = "") async throws -> String {
                 try await browser.send(browser.open(path).form(), ["step": step, "delivery": delivery]).text
             }
-            try await expectEqual(browser.open("/organizations/\(world.owner.id)/webhooks/\(id)").status, 404)
+            try await expectEqual(browser.open("/organizations/\(scene.owner.id)/webhooks/\(id)").status, 404)
             expect(try await press("test").contains("webhook.test"))
-            try await world.runJobs()
-            let delivery = try require(try await world.get(uri + "/deliveries").json["items"][0]["id"].string)
+            try await scene.runJobs()
+            let delivery = try require(try await scene.get(uri + "/deliveries").json["items"][0]["id"].string)
             expect(try await browser.open(path).text.contains("Send again"))
             expect(try await press("resend", delivery: delivery).contains("Next attempt"))
 
@@ -53,7 +53,7 @@ import Testing
             let ticked = form.fields.removeValue(forKey: "event.updated")
             expectEqual(ticked, "on")
             form = try await browser.send(form, ["url": Self.url + "2"]).form()
-            let changed = try await world.get(uri).json
+            let changed = try await scene.get(uri).json
             expectEqual(changed["url"].string, Self.url + "2")
             expectNil(changed["events"].array)
             expect(try await browser.send(form, ["step": "secret"]).text.contains("whsec_"))

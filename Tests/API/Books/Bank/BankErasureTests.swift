@@ -15,7 +15,7 @@ import Testing
                 let name = #"{"name": "Dora Müller"}"#
                 _ = try await scene.client.send(.patch, "/v1/users/me", as: scene.dora, ifMatch: version, body: name)
                 try await scene.give(1_000)
-                try await scene.runJobs()
+                try await scene.runDelayedJobs()
             } else {
                 donor = try await scene.uri + "/contacts/" + scene.recordTransfer(1_000, from: "Dora Müller").donor
             }
@@ -29,7 +29,7 @@ import Testing
             let deletion =
                 try await hasAccount ? client.send(.delete, donor) : client.send(.delete, donor, as: scene.tess)
             expectEqual(deletion.status, 204)
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             try await table.reload()
             expectEqual(table.rows.map(\.text), [Self.erased, Self.erased, "Ben Müller"])
 
@@ -57,11 +57,11 @@ import Testing
     @Test func undoingARefundDoesNotReviveADeletedContactsReceipt() async throws {
         try await TreasurerScene.run { scene in
             let donor = try await scene.recordTransfer(5_000, from: "Ada Alder").donor
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             var table = try await scene.bankTable(with: ["2031-03-08,Ada Alder,,,50.00,0.00"])
             try await table.decideFirst(as: "Refund of")
             try require(table.rows.isEmpty)
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             try await expectEqual(
                 scene.client.send(.delete, scene.uri + "/contacts/\(donor)", as: scene.tess).status,
                 204

@@ -15,7 +15,7 @@ import Testing
             scene.event = try await scene.cause("Hospice", currency: sample.currency)
             try await scene.recordTransfer(sample.recorded.amount, from: sample.recorded.donor, on: sample.recorded.day)
             try await scene.recordTransfer(500, from: "Ben Birch", on: "2025-01-05")
-            let file = try DonorWorld.sampleExport(sample.name + ".csv")
+            let file = try DonorScene.sampleExport(sample.name + ".csv")
             var table = try await scene.bankTable()
             // Each upload rewrites the text of the open lines, and must add none.
             for spelling in try [file] + BankSample.respellings(of: file) {
@@ -122,7 +122,7 @@ import Testing
 
     @Test func theAPIReadsTheCooperativeBanksColumnOfNames() async throws {
         try await TreasurerScene.run { scene in
-            let file = String(decoding: try DonorWorld.sampleExport("bank-volksbank.csv"), as: UTF8.self)
+            let file = String(decoding: try DonorScene.sampleExport("bank-volksbank.csv"), as: UTF8.self)
             let cause = try await scene.cause("Hospiz", currency: "EUR")
             let upload = try await scene.previewStatement([], header: file, to: cause)
             let rows = try await scene.client.send(.get, upload + "/rows", as: scene.tess).text

@@ -131,7 +131,7 @@ import Testing
             try expectEqual(page.form().fields["certifiedElsewhere"], "yes")
             try await expectNil(browser.send(stale, ["update": "on"]).form().fields["line-3"])
             _ = try await browser.send(page.form())
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             try await expectEqual(scene.validGifts(), [NetGift(donor: "Ada Alder", amount: 5_000)])
         }
     }

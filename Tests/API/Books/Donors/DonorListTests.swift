@@ -8,23 +8,23 @@ import Testing
 
 @Suite struct DonorListTests {
     @Test func anonymousGiftsAreInNoRowSumOrSearchHit() async throws {
-        try await DonorWorld.run { world in
-            let ada = try await world.client.user("amelie")
-            let bo = try await world.client.user("berta")
-            let named = try await world.give(1_000, by: ada)
-            try await world.give(300, by: ada, to: world.cause())
-            try await world.give(7_000, by: ada, #", "anonymous": true, "message": "from amelie""#)
-            try await world.give(9_000, by: bo, #", "anonymous": true"#)
-            try await world.post("/v1/transactions/\(named)/refunds", #"{"amount": 400}"#, key: "r")
-            try await world.runJobs()
+        try await DonorScene.run { scene in
+            let ada = try await scene.client.user("amelie")
+            let bo = try await scene.client.user("berta")
+            let named = try await scene.give(1_000, by: ada)
+            try await scene.give(300, by: ada, to: scene.cause())
+            try await scene.give(7_000, by: ada, #", "anonymous": true, "message": "from amelie""#)
+            try await scene.give(9_000, by: bo, #", "anonymous": true"#)
+            try await scene.post("/v1/transactions/\(named)/refunds", #"{"amount": 400}"#, key: "r")
+            try await scene.runJobs()
 
-            let gifts = try await world.items("/gifts")
+            let gifts = try await scene.items("/gifts")
             expectEqual(gifts.map { $0["net"].int }, [9_000, 7_000, 300, 600])
             expectEqual(gifts.map { $0["donor"]["id"].string }, [nil, nil, ada.id, ada.id])
             for query in ["q=AMELIE", "prefix=true&q=AMELIE", "donorId=\(ada.id)"] {
-                try await expectEqual(world.items("/gifts?\(query)").map { $0["amount"].int }, [300, 1_000])
+                try await expectEqual(scene.items("/gifts?\(query)").map { $0["amount"].int }, [300, 1_000])
             }
-            let donors = try await world.items("/donors")
+            let donors = try await scene.items("/donors")
             expectEqual(donors.count, 1)
             expectEqual(donors.first?["gifts"].int, 2)
             expectEqual(donors.first?["given"].array?.first?["amount"].int, 900)
@@ -32,11 +32,11 @@ import Testing
                 "/gifts?q=berta", "/donors?q=berta", "/gifts?prefix=true&q=berta", "/donors?prefix=true&q=berta",
                 "/gifts?donorId=\(bo.id)",
             ] {
-                try await expectEqual(world.items(path), [], "\(path)")
+                try await expectEqual(scene.items(path), [], "\(path)")
             }
-            try await expectEqual(world.get(world.root + "/donors/\(bo.id)").status, 404)
+            try await expectEqual(scene.get(scene.root + "/donors/\(bo.id)").status, 404)
             for file in ["/gifts.csv", "/donors.csv"] {
-                let text = try await world.get(world.root + file).text
+                let text = try await scene.get(scene.root + file).text
                 expectContains(text, "amelie")
                 expectNotContains(text, "berta")
                 expectNotContains(text, "#\(bo.id),")
@@ -45,84 +45,84 @@ import Testing
     }
 
     @Test func anOperatorsGiftIsNotShownAsThatOfADeletedAccount() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let admin = TestUser(
                 id: "1",
                 username: "admin",
                 password: "",
-                accessToken: world.client.token,
+                accessToken: scene.client.token,
                 refreshToken: ""
             )
-            let berta = try await world.client.user("berta")
-            for donor in [admin, berta] { try await world.give(500, by: donor) }
-            try await expectEqual(world.client.send(.delete, "/v1/users/\(berta.id)").status, 204)
-            let browser = try await Browser(world.client.client, username: "tess", password: world.tess.password)
-            try await world.runJobs()
-            let text = try await browser.open("/organize/\(world.event)/gifts").text
+            let berta = try await scene.client.user("berta")
+            for donor in [admin, berta] { try await scene.give(500, by: donor) }
+            try await expectEqual(scene.client.send(.delete, "/v1/users/\(berta.id)").status, 204)
+            let browser = try await Browser(scene.client.client, as: scene.tess)
+            try await scene.runJobs()
+            let text = try await browser.open("/organize/\(scene.event)/gifts").text
             expectContains(text, "Operator")
             expectContains(text, "Deleted account")
         }
     }
 
     @Test func pagesOfAnySizeListEachRowOnce() async throws {
-        try await DonorWorld.run { world in
-            let donors = [try await world.client.user("amelie"), try await world.client.user("berta")]
-            let causes = [world.event, try await world.cause()]
+        try await DonorScene.run { scene in
+            let donors = [try await scene.client.user("amelie"), try await scene.client.user("berta")]
+            let causes = [scene.event, try await scene.cause()]
             for index in 0..<5 {
-                let id = try await world.give(101 + index, by: donors[index % 2], to: causes[index / 3])
-                try await world.post("/v1/transactions/\(id)/refunds", #"{"amount": 1}"#, key: "r")
-                try await world.record(
+                let id = try await scene.give(101 + index, by: donors[index % 2], to: causes[index / 3])
+                try await scene.post("/v1/transactions/\(id)/refunds", #"{"amount": 1}"#, key: "r")
+                try await scene.record(
                     1 + index,
                     on: "2024-05-0\(5 - index)",
                     #", "donor": {"name": "N\#(index % 3)"}"#
                 )
             }
             try await expectEqual(
-                world.items("/gifts").map { $0["amount"].int },
+                scene.items("/gifts").map { $0["amount"].int },
                 [105, 104, 103, 102, 101, 1, 2, 3, 4, 5]
             )
-            try await expectEqual(world.items("/donors").count, 5)
-            try await expectEqual(world.items("/gifts?from=2024-05-02&to=2024-05-03").map { $0["amount"].int }, [3, 4])
+            try await expectEqual(scene.items("/donors").count, 5)
+            try await expectEqual(scene.items("/gifts?from=2024-05-02&to=2024-05-03").map { $0["amount"].int }, [3, 4])
             for (path, limit) in [
                 ("/gifts?", 1), ("/gifts?", 3), ("/donors?", 1), ("/gifts?donorId=\(donors[0].id)&", 2),
             ] {
                 var found: [ReadJSON] = []
                 var cursor: String? = ""
                 while let after = cursor {
-                    let page = try await world.get(world.root + path + "limit=\(limit)" + after).json
+                    let page = try await scene.get(scene.root + path + "limit=\(limit)" + after).json
                     found += try require(page["items"].array)
                     cursor = page["nextCursor"].string.map { "&cursor=\($0)" }
                 }
-                try await expectEqual(world.items(path + "limit=100"), found, "\(path) by \(limit)")
+                try await expectEqual(scene.items(path + "limit=100"), found, "\(path) by \(limit)")
             }
         }
     }
 
     @Test func anExportHoldsNoFormulaAndCanBeImported() async throws {
-        try await DonorWorld.run { world in
-            try await world.record(125_050, #", "donor": {"name": "=1+1, \"Zoë\"", "email": "z@example.org"}"#)
-            let export = try await world.get(world.root + "/gifts.csv")
+        try await DonorScene.run { scene in
+            try await scene.record(125_050, #", "donor": {"name": "=1+1, \"Zoë\"", "email": "z@example.org"}"#)
+            let export = try await scene.get(scene.root + "/gifts.csv")
             expectContains(
                 export.text,
                 #"2024-05-01,A well,"'=1+1, ""Zoë""",z@example.org,,1250.50,0.00,0.00,1250.50,EUR"#
             )
-            let sample = try await world.upload(export.bytes, to: world.cause()).json["samples"].array?.first
+            let sample = try await scene.upload(export.bytes, to: scene.cause()).json["samples"].array?.first
             expectEqual(sample?["name"].string, #"=1+1, "Zoë""#)
             expectEqual(sample?["amount"].int, 125_050)
         }
     }
 
     @Test func doorStaffSeeNoDonors() async throws {
-        try await DonorWorld.run { world in
-            let staff = try await world.client.user("amelie")
-            _ = try await world.client.send(
+        try await DonorScene.run { scene in
+            let staff = try await scene.client.user("amelie")
+            _ = try await scene.client.send(
                 .put,
-                world.root + "/members/\(staff.id)",
-                as: world.tess,
+                scene.root + "/members/\(staff.id)",
+                as: scene.tess,
                 body: #"{"role": "member"}"#
             )
             for path in ["/gifts", "/gifts.csv", "/donors", "/donors.csv", "/imports", "/messages"] {
-                try await expectEqual(world.client.send(.get, world.root + path, as: staff).status, 403, "\(path)")
+                try await expectEqual(scene.client.send(.get, scene.root + path, as: staff).status, 403, "\(path)")
             }
         }
     }

@@ -11,248 +11,248 @@ import Testing
 
 @Suite struct DonorRecordTests {
     @Test func namesakesInDifferentTownsAreTwoDonorsAndASuggestion() async throws {
-        try await DonorWorld.run { world in
-            let leeds = try await world.cheque(500, "John Smith", address: "1 High St, Leeds")
-            try await expectEqual(world.cheque(1, "john smith"), leeds)
-            let york = try await world.cheque(20, "John Smith", address: "9 Low Rd, York")
-            try await expectEqual(world.cheque(2, "John Smith", address: "1 high st Leeds"), leeds)
+        try await DonorScene.run { scene in
+            let leeds = try await scene.cheque(500, "John Smith", address: "1 High St, Leeds")
+            try await expectEqual(scene.cheque(1, "john smith"), leeds)
+            let york = try await scene.cheque(20, "John Smith", address: "9 Low Rd, York")
+            try await expectEqual(scene.cheque(2, "John Smith", address: "1 high st Leeds"), leeds)
             try await expectEqual(
-                world.sums(),
+                scene.sums(),
                 [DonorSum(name: "John Smith", given: 20), DonorSum(name: "John Smith", given: 503)]
             )
-            try await expectEqual(world.items("/duplicate-donors").map { $0["other"]["id"].string }, [york])
-            try await world.regroup("separate", leeds, york)
-            try await expectEqual(world.items("/duplicate-donors"), [])
+            try await expectEqual(scene.items("/duplicate-donors").map { $0["other"]["id"].string }, [york])
+            try await scene.regroup("separate", leeds, york)
+            try await expectEqual(scene.items("/duplicate-donors"), [])
 
             // Either of them could have given this one.
-            expect(try await ![leeds, york].contains(world.cheque(4, "John Smith")))
+            expect(try await ![leeds, york].contains(scene.cheque(4, "John Smith")))
             let hull = #"{"name": "John Smith", "address": "Hull"}"#
-            try await expectEqual(world.post(world.root + "/contacts", hull).status, 201)
-            try await expectEqual(world.post(world.root + "/contacts", hull).code, "contact-exists")
-            let pairs = try await world.items("/duplicate-donors")
+            try await expectEqual(scene.post(scene.root + "/contacts", hull).status, 201)
+            try await expectEqual(scene.post(scene.root + "/contacts", hull).code, "contact-exists")
+            let pairs = try await scene.items("/duplicate-donors")
             expectEqual(pairs.count, 5)
-            try await expectEqual(world.oneByOne("/duplicate-donors?"), pairs)
+            try await expectEqual(scene.oneByOne("/duplicate-donors?"), pairs)
         }
     }
 
     @Test func otherSpellingsOfANameAreSuggested() async throws {
-        try await DonorWorld.run { world in
-            let user = try await world.named("amelie", "Ben Birch")
-            try await world.give(1_000, by: user)
-            try await world.runJobs()
-            try await world.cheque(1, "Cy Birch")
-            var pairs = [[user.id, try await world.cheque(1, "B. Birch")]]
+        try await DonorScene.run { scene in
+            let user = try await scene.named("amelie", "Ben Birch")
+            try await scene.give(1_000, by: user)
+            try await scene.runJobs()
+            try await scene.cheque(1, "Cy Birch")
+            var pairs = [[user.id, try await scene.cheque(1, "B. Birch")]]
             for (one, other) in [("Ada Alder", "Mrs Ada Alder"), ("Jörg Müller", "JOERG MUELLER")] {
-                pairs.append([try await world.cheque(1, one), try await world.cheque(1, other)])
+                pairs.append([try await scene.cheque(1, one), try await scene.cheque(1, other)])
             }
-            let found = try await world.items("/duplicate-donors")
+            let found = try await scene.items("/duplicate-donors")
             expectEqual(
                 Set(found.map { Set([$0["donor"]["id"].string, $0["other"]["id"].string]) }),
                 Set(pairs.map { Set($0) })
             )
-            try await expectEqual(world.oneByOne("/duplicate-donors?"), found)
+            try await expectEqual(scene.oneByOne("/duplicate-donors?"), found)
             for pair in pairs + pairs.map({ $0.reversed() }) {
-                let own = try await world.get(world.root + "/donors/\(pair[0])/profile").json["duplicates"].array
+                let own = try await scene.get(scene.root + "/donors/\(pair[0])/profile").json["duplicates"].array
                 expectEqual(own?.map { $0["other"]["id"].string }, [pair[1]])
             }
-            try await world.regroup("separate", pairs[0][0], pairs[0][1])
-            try await world.regroup("merge", pairs[1][0], pairs[1][1])
-            try await expectEqual(world.items("/duplicate-donors").count, 1)
+            try await scene.regroup("separate", pairs[0][0], pairs[0][1])
+            try await scene.regroup("merge", pairs[1][0], pairs[1][1])
+            try await expectEqual(scene.items("/duplicate-donors").count, 1)
         }
     }
 
     @Test func aMergeKeepsEveryIdAndCanBeUndone() async throws {
-        try await DonorWorld.run { world in
-            let user = try await world.named("amelie", "Amy Roth")
-            try await world.give(1_000, by: user)
-            let first = try await world.cheque(200, "A. Roth")
-            let second = try await world.cheque(30, "Mrs Rot")
-            try await world.regroup("merge", first, second)
-            for _ in 0..<2 { try await world.regroup("merge", user.id, first) }
-            try await expectEqual(world.cheque(4, "Mrs Rot"), second)
-            try await world.runJobs()
+        try await DonorScene.run { scene in
+            let user = try await scene.named("amelie", "Amy Roth")
+            try await scene.give(1_000, by: user)
+            let first = try await scene.cheque(200, "A. Roth")
+            let second = try await scene.cheque(30, "Mrs Rot")
+            try await scene.regroup("merge", first, second)
+            for _ in 0..<2 { try await scene.regroup("merge", user.id, first) }
+            try await expectEqual(scene.cheque(4, "Mrs Rot"), second)
+            try await scene.runJobs()
             for query in ["", "?prefix=true&q=rot", "?prefix=true&q=mrs"] {
-                try await expectEqual(world.sums(query), [DonorSum(name: "Amy Roth", given: 1_234)])
+                try await expectEqual(scene.sums(query), [DonorSum(name: "Amy Roth", given: 1_234)])
             }
-            try await expectEqual(world.get(world.root + "/donors/\(second)").json["donor"]["id"].string, user.id)
-            try await expectEqual(world.get(world.root + "/contacts/\(second)").json["name"].string, "Mrs Rot")
+            try await expectEqual(scene.get(scene.root + "/donors/\(second)").json["donor"]["id"].string, user.id)
+            try await expectEqual(scene.get(scene.root + "/contacts/\(second)").json["name"].string, "Mrs Rot")
             try await expectEqual(
-                world.oneByOne("/gifts?donorId=\(first)&").map { $0["amount"].int },
+                scene.oneByOne("/gifts?donorId=\(first)&").map { $0["amount"].int },
                 [1_000, 4, 30, 200]
             )
-            let own = try await world.client.send(.get, "/v1/users/me/export", as: user).text
+            let own = try await scene.client.send(.get, "/v1/users/me/export", as: user).text
             expectContains(own, "donorRecords")
             expectNotContains(own, "Mrs Rot")
 
-            for _ in 0..<2 { try await world.regroup("separate", user.id, first) }
+            for _ in 0..<2 { try await scene.regroup("separate", user.id, first) }
             try await expectEqual(
-                world.sums(),
+                scene.sums(),
                 [DonorSum(name: "Amy Roth", given: 1_000), DonorSum(name: "A. Roth", given: 234)]
             )
-            try await expectEqual(world.oneByOne("/donors?prefix=true&q=roth&"), world.items("/donors"))
-            _ = try await world.client.send(.delete, world.root + "/contacts/\(first)", as: world.tess)
+            try await expectEqual(scene.oneByOne("/donors?prefix=true&q=roth&"), scene.items("/donors"))
+            _ = try await scene.client.send(.delete, scene.root + "/contacts/\(first)", as: scene.tess)
             try await expectEqual(
-                world.sums(),
+                scene.sums(),
                 [DonorSum(name: "Amy Roth", given: 1_000), DonorSum(name: "Mrs Rot", given: 34)]
             )
         }
     }
 
     @Test func correctingATypoJoinsTheDonorWithThatNameAndAddress() async throws {
-        try await DonorWorld.run { world in
-            try await world.cheque(100, "Margaret", email: "m@example.org")
-            let typo = try await world.cheque(20, "Margret", email: "m@example.org")
-            try await expectEqual(world.items("/duplicate-donors").map { $0["same"].array?.map(\.string) }, [["email"]])
+        try await DonorScene.run { scene in
+            try await scene.cheque(100, "Margaret", email: "m@example.org")
+            let typo = try await scene.cheque(20, "Margret", email: "m@example.org")
+            try await expectEqual(scene.items("/duplicate-donors").map { $0["same"].array?.map(\.string) }, [["email"]])
             let body = #"{"name": "Margaret", "allowContact": true}"#
-            let profile = try await world.client.send(
+            let profile = try await scene.client.send(
                 .patch,
-                world.root + "/donors/\(typo)",
-                as: world.tess,
+                scene.root + "/donors/\(typo)",
+                as: scene.tess,
                 body: body
             ).json
             expectEqual(profile["records"].array?.count, 2)
             expect(profile["consentAt"].string != nil)
-            try await expectEqual(world.sums(), [DonorSum(name: "Margaret", given: 120)])
+            try await expectEqual(scene.sums(), [DonorSum(name: "Margaret", given: 120)])
         }
     }
 
     @Test func giftsMoveBetweenDonorsUnlessTheyAreAnonymous() async throws {
-        try await DonorWorld.run { world in
-            let user = try await world.named("amelie", "Amy")
-            let hidden = try await world.client.user("berta")
-            let online = try await world.give(1_000, by: user)
-            let anonymous = try await world.give(9, by: hidden, #", "anonymous": true"#)
-            let firm = try await world.cheque(200, "Acme")
-            let cash = try require(try await world.record(30, #", "showName": true"#).json["id"].string)
+        try await DonorScene.run { scene in
+            let user = try await scene.named("amelie", "Amy")
+            let hidden = try await scene.client.user("berta")
+            let online = try await scene.give(1_000, by: user)
+            let anonymous = try await scene.give(9, by: hidden, #", "anonymous": true"#)
+            let firm = try await scene.cheque(200, "Acme")
+            let cash = try require(try await scene.record(30, #", "showName": true"#).json["id"].string)
             func move(_ gift: String, to donor: String) async throws -> Int {
-                try await world.post(world.root + "/gifts/\(gift)/move", #"{"donorId": "\#(donor)"}"#).status
+                try await scene.post(scene.root + "/gifts/\(gift)/move", #"{"donorId": "\#(donor)"}"#).status
             }
             try await expectEqual(move(online, to: firm), 204)
-            try await expectEqual(world.sums(), [DonorSum(name: "Acme", given: 1_200)])
+            try await expectEqual(scene.sums(), [DonorSum(name: "Acme", given: 1_200)])
             try await expectEqual(move(cash, to: user.id), 204)
-            try await expectEqual(world.get(world.root + "/offline-gifts/\(cash)").json["showName"], .bool(false))
-            try await world.post("/v1/transactions/\(online)/refunds", #"{"amount": 400}"#, key: "r")
-            try await expectEqual(world.sums(), [DonorSum(name: "Acme", given: 800), DonorSum(name: "Amy", given: 30)])
+            try await expectEqual(scene.get(scene.root + "/offline-gifts/\(cash)").json["showName"], .bool(false))
+            try await scene.post("/v1/transactions/\(online)/refunds", #"{"amount": 400}"#, key: "r")
+            try await expectEqual(scene.sums(), [DonorSum(name: "Acme", given: 800), DonorSum(name: "Amy", given: 30)])
             try await expectEqual(move(online, to: user.id), 204)
             try await expectEqual(
-                world.sums(),
+                scene.sums(),
                 [DonorSum(name: "Amy", given: 630), DonorSum(name: "Acme", given: 200)]
             )
 
-            try await world.runJobs()
+            try await scene.runJobs()
             try await expectEqual(move(anonymous, to: firm), 404)
             for unknown in [hidden.id, "99999"] { try await expectEqual(move(cash, to: unknown), 422) }
-            try await expectEqual(world.recordCount(), 2)
+            try await expectEqual(scene.recordCount(), 2)
         }
     }
 
     @Test func anUnconfirmedAccountCannotRedirectAContactsMail() async throws {
-        try await DonorWorld.run { world in
-            let user = try await world.named("amelie", "Amy Roth")
-            try await world.give(1, by: user)
-            try await world.runJobs()
-            try await world.cheque(500, "Amy Roth", email: "amelie@example.org")
-            try await world.edit(user, #"{"name": "Eve", "email": "eve@example.org"}"#)
-            try await world.runJobs()
-            try await expectEqual(world.items("/donors").map { $0["donor"]["email"].string }, ["amelie@example.org"])
-            try await world.cheque(70, "Eve", email: "eve@example.org")
+        try await DonorScene.run { scene in
+            let user = try await scene.named("amelie", "Amy Roth")
+            try await scene.give(1, by: user)
+            try await scene.runJobs()
+            try await scene.cheque(500, "Amy Roth", email: "amelie@example.org")
+            try await scene.edit(user, #"{"name": "Eve", "email": "eve@example.org"}"#)
+            try await scene.runJobs()
+            try await expectEqual(scene.items("/donors").map { $0["donor"]["email"].string }, ["amelie@example.org"])
+            try await scene.cheque(70, "Eve", email: "eve@example.org")
             try await expectEqual(
-                world.sums(),
+                scene.sums(),
                 [DonorSum(name: "Amy Roth", given: 501), DonorSum(name: "Eve", given: 70)]
             )
         }
     }
 
     @Test func aRecordFollowsItsAccountUntilItIsErased() async throws {
-        try await DonorWorld.run { world in
-            let user = try await world.named("amelie", "Amy Roth")
-            try await world.give(1_000, by: user)
-            try await world.runJobs()
-            try await world.edit(user, #"{"name": "Amy Goldberg"}"#)
-            try await world.runJobs()
-            try await expectEqual(world.sums("?prefix=true&q=berg"), [DonorSum(name: "Amy Goldberg", given: 1_000)])
-            try await expectEqual(world.sums("?prefix=true&q=roth"), [])
+        try await DonorScene.run { scene in
+            let user = try await scene.named("amelie", "Amy Roth")
+            try await scene.give(1_000, by: user)
+            try await scene.runJobs()
+            try await scene.edit(user, #"{"name": "Amy Goldberg"}"#)
+            try await scene.runJobs()
+            try await expectEqual(scene.sums("?prefix=true&q=berg"), [DonorSum(name: "Amy Goldberg", given: 1_000)])
+            try await expectEqual(scene.sums("?prefix=true&q=roth"), [])
 
-            try await world.regroup("merge", user.id, world.cheque(20, "Acme"))
-            try await expectEqual(world.client.send(.delete, "/v1/users/\(user.id)").status, 204)
-            try await world.runJobs()
-            try await expectEqual(world.sums(), [DonorSum(name: "", given: 1_000), DonorSum(name: "Acme", given: 20)])
-            try await expectEqual(world.sums("?prefix=true&q=goldberg"), [])
-            try await expectEqual(world.recordCount(), 1)
+            try await scene.regroup("merge", user.id, scene.cheque(20, "Acme"))
+            try await expectEqual(scene.client.send(.delete, "/v1/users/\(user.id)").status, 204)
+            try await scene.runJobs()
+            try await expectEqual(scene.sums(), [DonorSum(name: "", given: 1_000), DonorSum(name: "Acme", given: 20)])
+            try await expectEqual(scene.sums("?prefix=true&q=goldberg"), [])
+            try await expectEqual(scene.recordCount(), 1)
         }
     }
 
     @Test func theBackfillJoinsTheContactsAndUsersOfLevelThree() async throws {
-        try await DonorWorld.run(level: 3) { world in
-            let user = try await world.named("amelie", "Amy Roth")
-            try await world.give(90, by: user)
-            let contact = try await world.cheque(500, "Amy Roth", email: "amelie@example.org")
-            let other = try await world.cheque(7, "Bo")
-            try await world.runJobs()
-            let merge = try await world.post(world.root + "/donors/\(contact)/merge", #"{"donorId": "\#(other)"}"#)
+        try await DonorScene.run(level: 3) { scene in
+            let user = try await scene.named("amelie", "Amy Roth")
+            try await scene.give(90, by: user)
+            let contact = try await scene.cheque(500, "Amy Roth", email: "amelie@example.org")
+            let other = try await scene.cheque(7, "Bo")
+            try await scene.runJobs()
+            let merge = try await scene.post(scene.root + "/donors/\(contact)/merge", #"{"donorId": "\#(other)"}"#)
             expectEqual(merge.code, "upgrade-not-finished")
             try await expectEqual(
-                world.sums("?prefix=true&q=roth"),
+                scene.sums("?prefix=true&q=roth"),
                 [DonorSum(name: "Amy Roth", given: 90), DonorSum(name: "Amy Roth", given: 500)]
             )
-            expect(!world.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
-            let before = try await world.get(world.root + "/contacts/\(contact)")
+            expect(!scene.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
+            let before = try await scene.get(scene.root + "/contacts/\(contact)")
 
-            world.server.backend.level = 4
-            var backfills = Backfills(Database(world.server.backend), capabilities: [DonorsCapability.self])
+            scene.server.backend.level = 4
+            var backfills = Backfills(Database(scene.server.backend), capabilities: [DonorsCapability.self])
             _ = try await backfills.step()
-            try await expectEqual(world.cheque(1, "Bo"), other)
+            try await expectEqual(scene.cheque(1, "Bo"), other)
             while try await !backfills.step() {
-                try await expectEqual(world.items("/donors").compactMap { $0["gifts"].int }.reduce(0, +), 4)
+                try await expectEqual(scene.items("/donors").compactMap { $0["gifts"].int }.reduce(0, +), 4)
             }
             try await expectEqual(
-                world.sums(),
+                scene.sums(),
                 [DonorSum(name: "Amy Roth", given: 590), DonorSum(name: "Bo", given: 8)]
             )
-            let after = try await world.get(world.root + "/contacts/\(contact)")
+            let after = try await scene.get(scene.root + "/contacts/\(contact)")
             expectEqual(after.json, before.json)
             expectEqual(after.headers[.eTag], before.headers[.eTag])
-            _ = try await world.client.send(.delete, world.root + "/contacts/\(contact)", as: world.tess)
-            try await expectEqual(world.get(world.root + "/contacts/\(contact)").status, 404)
-            try await expectEqual(world.sums("?prefix=true&q=roth"), [DonorSum(name: "Amy Roth", given: 90)])
+            _ = try await scene.client.send(.delete, scene.root + "/contacts/\(contact)", as: scene.tess)
+            try await expectEqual(scene.get(scene.root + "/contacts/\(contact)").status, 404)
+            try await expectEqual(scene.sums("?prefix=true&q=roth"), [DonorSum(name: "Amy Roth", given: 90)])
         }
     }
 
     @Test func concurrentGiftsCreateOneDonor() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             try await withThrowingDiscardingTaskGroup { group in
-                for _ in 0..<6 { group.addTask { try await world.cheque(10, "Bo") } }
+                for _ in 0..<6 { group.addTask { try await scene.cheque(10, "Bo") } }
             }
-            try await expectEqual(world.sums(), [DonorSum(name: "Bo", given: 60)])
+            try await expectEqual(scene.sums(), [DonorSum(name: "Bo", given: 60)])
         }
     }
 
     @Test func verificationFindsAWrongSumAndABrokenMerge() async throws {
-        try await DonorWorld.run { world in
-            let first = try await world.cheque(100, "Al")
-            let second = try await world.cheque(20, "Bo")
-            try await world.regroup("merge", first, second)
-            let database = Database(world.server.backend)
+        try await DonorScene.run { scene in
+            let first = try await scene.cheque(100, "Al")
+            let second = try await scene.cheque(20, "Bo")
+            try await scene.regroup("merge", first, second)
+            let database = Database(scene.server.backend)
             let id = try require(DonorID(first))
-            let organization = try require(OrganizationID(world.organization))
+            let organization = try require(OrganizationID(scene.organization))
             let record = try await database.snapshot().contact(id, of: organization).record
             var miscounted = record
             var alone = record
             miscounted.giftCount = 2
             alone.members = []
             for (stored, rules) in [(miscounted, ["donor-record"]), (alone, ["donor-record"]), (record, [])] {
-                world.server.backend.damage(DonorRecord.table.key(record).bytes, .bytes(stored.encoded))
+                scene.server.backend.damage(DonorRecord.table.key(record).bytes, .bytes(stored.encoded))
                 try await expectEqual(Verification(database).run().breaches.map(\.rule), rules)
             }
         }
     }
 
     @Test func staffMergeUndoCorrectAndMoveOnThePages() async throws {
-        try await DonorWorld.run { world in
-            let leeds = try await world.cheque(500, "John Smith", address: "Leeds")
-            let york = try await world.cheque(20, "John Smith", address: "York")
-            let root = "/organizations/\(world.organization)"
-            let browser = try await Browser(world.client.client, username: "tess", password: world.tess.password)
+        try await DonorScene.run { scene in
+            let leeds = try await scene.cheque(500, "John Smith", address: "Leeds")
+            let york = try await scene.cheque(20, "John Smith", address: "York")
+            let root = "/organizations/\(scene.organization)"
+            let browser = try await Browser(scene.client.client, as: scene.tess)
             func send(_ path: String, showing text: String, _ fields: [String: String]) async throws -> String {
                 let page = try await browser.open(root + path)
                 expectContains(page.html, text, "\(page.text)")
@@ -262,16 +262,16 @@ import Testing
             expect(try await browser.open(root + "/duplicate-donors").html.contains(merge))
             expect(try await browser.open(root + "/donors/\(leeds)").text.contains("may be listed twice"))
             expect(try await send(merge, showing: "Same name", ["donorId": york]).contains("are merged"))
-            try await expectEqual(world.sums(), [DonorSum(name: "John Smith", given: 520)])
+            try await expectEqual(scene.sums(), [DonorSum(name: "John Smith", given: 520)])
             expect(try await send(merge, showing: "Undo", ["separate": york]).contains("separate donors"))
             _ = try await send("/contacts/\(york)", showing: "York", ["name": "Jon Smith", "address": "York"])
-            let gift = try require(try await world.items("/gifts").last?["id"].string)
+            let gift = try require(try await scene.items("/gifts").last?["id"].string)
             let moved = try await send("/gifts/\(gift)/move?q=york", showing: "Move it here", ["donorId": york])
             expectContains(moved, "is moved")
-            let fields = ["event": world.event, "amount": "0.03", "method": "cash"]
+            let fields = ["event": scene.event, "amount": "0.03", "method": "cash"]
             _ = try await send("/offline-gifts/new?contact=\(leeds)", showing: "Leeds", fields)
             try await expectEqual(
-                world.sums(),
+                scene.sums(),
                 [DonorSum(name: "Jon Smith", given: 520), DonorSum(name: "John Smith", given: 3)]
             )
         }
@@ -290,7 +290,7 @@ extension ReadJSON {
     }
 }
 
-extension DonorWorld {
+extension DonorScene {
     /// Returns the id of the contact.
     @discardableResult
     fileprivate func cheque(

@@ -129,7 +129,7 @@ import Testing
     }
 
     @Test func theChartOfALargeEventReadsNoGiftAfterAChange() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let rows = (1...150).map { "Ada Byron,2024-05-01,\($0)\n" }.joined()
             try await world.finish(world.upload(("Name,Date,Amount\n" + rows).utf8))
             var reads: [Int] = []

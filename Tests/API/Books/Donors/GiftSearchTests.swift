@@ -88,7 +88,7 @@ import Testing
     }
 
     @Test func withoutPrefixASearchFindsAnyPartOfAWordInTheOrderOfTheList() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let id = try await world.give(77, by: world.client.user("amelie"))
             let rows = (1...55).map { "Donor \($0),d\($0)@example.org,\($0),2024-01-02,Xylophone" }
             try await world.importLines("Name,Email,Amount,Date,Note", rows.joined(separator: "\n"))
@@ -118,7 +118,7 @@ import Testing
     }
 
     @Test func aSearchAndAPeriodDoNotReadTheOtherGifts() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let ada = try await world.client.user("amelie")
             let bo = try await world.client.user("berta")
             let backend = world.server.backend

@@ -11,7 +11,7 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct GuestDonorTests {
-    private static let agrees = #", "allowContact": true"# + CharityWorld.taxDetails
+    private static let agrees = #", "allowContact": true"# + CharityScene.taxDetails
     private static let monthly = #", "interval": "monthly""#
 
     @Test func eachNameWithOneMailboxIsADonorWithItsOwnStatement() async throws {

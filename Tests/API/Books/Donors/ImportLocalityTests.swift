@@ -12,13 +12,13 @@ import Testing
 @Suite struct ImportLocalityTests {
     @Test(arguments: [1, 8])
     func aBatchIsOneEntry(parts: Int) async throws {
-        try await DonorWorld.run { world in
-            world.server.backend.splitHomes(into: parts)
+        try await DonorScene.run { scene in
+            scene.server.backend.splitHomes(into: parts)
             func spans(rows: Int, on day: String) async throws -> [Int] {
                 let lines = ["Name,Email,Amount,Date"] + (1...rows).map { "Ada Lovelace,ada@example.org,\($0),\(day)" }
-                let preview = try await world.upload(lines.joined(separator: "\n").utf8)
-                try await world.runJobs()
-                return try await world.server.backend.commitSpans { _ = try await world.finish(preview) }
+                let preview = try await scene.upload(lines.joined(separator: "\n").utf8)
+                try await scene.runJobs()
+                return try await scene.server.backend.commitSpans { _ = try await scene.finish(preview) }
             }
             _ = try await spans(rows: 1, on: "2024-01-13")
             let small = try await spans(rows: 1, on: "2024-01-14")
@@ -26,16 +26,16 @@ import Testing
             expectEqual(large.filter { $0 > 1 }, small.filter { $0 > 1 })
             // The rows need more commits, which therefore have one partition each, and hold many rows each.
             expect((1...600 / 30).contains(large.count - small.count), "\(large.count - small.count)")
-            try await expectEqual(world.offline(), 100 * (2 + 600 * 601 / 2))
+            try await expectEqual(scene.offline(), 100 * (2 + 600 * 601 / 2))
         }
     }
 
     @Test func anOfflineTotalIncludesThePartFromBeforeTheUpgrade() async throws {
-        try await DonorWorld.run(level: .realMoney) { world in
-            try await world.record(100)
-            world.server.backend.level = .newest
-            try await world.record(30)
-            try await expectEqual(world.offline(), 130)
+        try await DonorScene.run(level: .realMoney) { scene in
+            try await scene.record(100)
+            scene.server.backend.level = .newest
+            try await scene.record(30)
+            try await expectEqual(scene.offline(), 130)
         }
     }
 }

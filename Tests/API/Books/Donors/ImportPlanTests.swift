@@ -11,11 +11,11 @@ import Testing
 @Suite struct ImportPlanTests {
     private static let header = "Transaction ID,Name,Amount,Date,Status,Refund Amount"
 
-    private func upload(_ world: DonorWorld, _ lines: String...) async throws -> APIResponse {
+    private func upload(_ world: DonorScene, _ lines: String...) async throws -> APIResponse {
         try await world.upload(lines.joined(separator: "\n").utf8)
     }
 
-    private func standings(_ world: DonorWorld, _ preview: APIResponse) async throws -> [String?] {
+    private func standings(_ world: DonorScene, _ preview: APIResponse) async throws -> [String?] {
         try await world.importRows(preview).map { $0["standing"].string }
     }
 
@@ -23,7 +23,7 @@ import Testing
         (preview.json["plan"]["warnings"].array ?? []).map { $0["topic"].string }
     }
 
-    private func open(_ preview: APIResponse, _ world: DonorWorld) async throws -> (Browser, Browser.Window) {
+    private func open(_ preview: APIResponse, _ world: DonorScene) async throws -> (Browser, Browser.Window) {
         let browser = Browser(world.client.client)
         let login = ["username": world.tess.username, "password": world.tess.password]
         _ = try await browser.send(browser.open("/sign-in").form(), login)
@@ -38,7 +38,7 @@ import Testing
     }
 
     @Test func thePageAsksAboutProbablyKnownAndReplacingRows() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.record(3_000, on: "2024-03-01", #", "donor": {"name": "Cora Cedar"}"#)
             try await world.importLines(Self.header, "T1,Ada,10,2024-03-01,Paid,\nT2,Bo,20,2024-03-01,Paid,")
             let rows = """
@@ -70,7 +70,7 @@ import Testing
     }
 
     @Test func thePageNoticesThatTheBooksHaveChanged() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let (browser, page) = try await open(upload(world, "Name,Amount,Date", "Ada Alder,10,2024-05-02"), world)
             try await world.record(1_000, #", "donor": {"name": "Ada Alder"}"#)
             try await browser.send(require(form("confirm", in: page))).text.expect(has: "Probably known")
@@ -79,7 +79,7 @@ import Testing
     }
 
     @Test func theAPIBooksProbablyKnownRowsWithAWarning() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.record(1_000, #", "donor": {"name": "Ada Alder"}"#)
             try await world.record(1_000)
             let preview = try await upload(
@@ -98,7 +98,7 @@ import Testing
     }
 
     @Test func aGatewaysIdIsKnownInEveryCauseUnlessItIsAShare() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.importLines(Self.header, "ch_1,,10,2024-03-01,Paid,\nch_2,Bo,20,2024-03-01,Paid,")
             let other = try await world.cause()
             let file =
@@ -161,7 +161,7 @@ import Testing
             page.text.expect(has: "Probably known as a deposit")
             page = try await browser.send(require(form("answer", in: page)), ["answer-2": "skip"])
             _ = try await browser.send(require(form("confirm", in: page)))
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             try await expectEqual(
                 scene.items("/gifts").map { $0["date"].string },
                 ["2031-03-05", "2031-03-05", "2031-02-10"]
@@ -170,11 +170,11 @@ import Testing
     }
 
     @Test func fundsGoToTheirCausesOnce() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.runJobs(after: .seconds(2 * 365 * 86_400))
             let body = #"{"name": "Roof Fund", "currency": "EUR", "organizationId": "\#(world.organization)"}"#
             let roof = try require(try await world.post("/v1/events", body).json["id"].string)
-            let file = try DonorWorld.sampleExport("two-funds.csv")
+            let file = try DonorScene.sampleExport("two-funds.csv")
             let first = try await world.upload(file)
             expectEqual(warnings(first), ["funds"])
             var (browser, page) = try await open(first, world)
@@ -195,9 +195,9 @@ import Testing
     }
 
     @Test func aGuessedColumnIsCheckedAgainstItsValues() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.runJobs(after: .seconds(2 * 365 * 86_400))
-            let bank = try await world.upload(DonorWorld.sampleExport("bank-own-name.csv"))
+            let bank = try await world.upload(DonorScene.sampleExport("bank-own-name.csv"))
             expectEqual(warnings(bank), ["columns", "bank"])
             try await open(bank, world).1.text.expect(has: "Does “Empfänger/Zahlungspflichtiger” hold the donors?")
             try await expectEqual(
@@ -212,7 +212,7 @@ import Testing
     }
 
     @Test func moneyThatWentToADonorNeedNotBeARefund() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let preview = try await upload(
                 world,
                 "Name,Amount,Date,Note",
@@ -227,7 +227,7 @@ import Testing
     }
 
     @Test func undoingReversesChangesOrNamesTheLaterOne() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let rows = (1...4).map { "T\($0),Donor \($0),100,2024-03-0\($0),Paid," }.joined(separator: "\n")
             try await world.importLines(Self.header, rows)
             let before = try await world.books()
@@ -256,7 +256,7 @@ import Testing
     }
 
     @Test func changesByStaffOutlastACorrectionAndAnUndo() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let first = try await upload(world, Self.header, "ch_1,Ada,100,2024-03-01,Paid,")
             try await world.finish(first)
             let gift = world.root + "/offline-gifts/" + (try await world.items("/gifts").first?["id"].string ?? "")
@@ -271,7 +271,7 @@ import Testing
     }
 
     @Test func moneyFromHMRCNeedNotBeAGift() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let preview = try await upload(
                 world,
                 "Name,Amount,Date",
@@ -285,7 +285,7 @@ import Testing
     }
 
     @Test func rowsCarryTheirTaxFacts() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let header = "Name,Company Name,Amount,Date,Fair Market Value,Benefit,Language"
             let preview = try await upload(world, header, "Ann Lee,Sample Tools Ltd,400,2024-01-01,150,A table,Deutsch")
             try await world.finish(world.answerImport(preview, ticking: [""]))

@@ -13,7 +13,7 @@ import Testing
 
     /// Ticks the repeated id if the file has one. `blankLines` makes the same rows another file.
     @discardableResult
-    private static func load(_ rows: [String], blankLines: Int = 0, in world: DonorWorld) async throws -> APIResponse {
+    private static func load(_ rows: [String], blankLines: Int = 0, in world: DonorScene) async throws -> APIResponse {
         let text = ([header] + rows).joined(separator: "\n") + String(repeating: "\n", count: blankLines)
         let preview = try await world.upload(text.utf8)
         if rows.count > 1 { _ = try await world.answerImport(preview, ticking: [""]) }
@@ -22,7 +22,7 @@ import Testing
     }
 
     /// The numbers of booked, updated, skipped and repeated rows.
-    private static func counts(_ rows: String..., blankLines: Int = 0, in world: DonorWorld) async throws -> [Int?] {
+    private static func counts(_ rows: String..., blankLines: Int = 0, in world: DonorScene) async throws -> [Int?] {
         let preview = try await load(rows, blankLines: blankLines, in: world)
         let progress = try await world.get("/v1/imports/\(preview.json["id"].string ?? "")").json["progress"]
         return ["booked", "updated", "skipped", "repeated"].map { progress[$0].int }
@@ -30,7 +30,7 @@ import Testing
 
     @Test(arguments: ["SO-ALDER-01", "1"])
     func anotherDayIsAnotherGiftWithAWarning(id: String) async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let rows = (1...9).map { Self.row($0).replacing("SO-ALDER-01", with: id) }
             try await expectEqual(Self.counts(rows[0], in: world), [1, 0, 0, 0])
             let second = try await Self.load([rows[1]], in: world)
@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test func aChangeAppliesToTheGiftOfItsDay() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             for month in 1...3 { try await Self.load([Self.row(month)], in: world) }
             try await expectEqual(Self.counts(Self.row(4, 50, "Failed"), in: world), [0, 0, 0, 0])
             try await expectEqual(Self.counts(Self.row(2, 50, "Failed"), in: world), [0, 1, 0, 0])
@@ -60,7 +60,7 @@ import Testing
 
     @Test(arguments: ["pi_3Nx1", "8MC585209K746392H"])
     func aGatewaysIdCorrectsTheDay(id: String) async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let rows = (1...2).map { Self.row($0).replacing("SO-ALDER-01", with: id) }
             try await Self.load([rows[0]], in: world)
             try await expectEqual(Self.counts(rows[1], in: world), [0, 1, 0, 0])
@@ -70,7 +70,7 @@ import Testing
 
     @Test(arguments: [0, 1, 2])
     func undoingOneMonthLeavesTheOthersKnown(undone: Int) async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             var imports: [APIResponse] = []
             for month in 1...3 { imports.append(try await Self.load([Self.row(month)], in: world)) }
             _ = try await world.finish(imports[undone], "undo")
@@ -84,7 +84,7 @@ import Testing
     }
 
     @Test func monthlyAndCumulativeFilesAgree() async throws {
-        try await DonorWorld.run { world async throws in
+        try await DonorScene.run { world async throws in
             let january = Self.row(1)
             let february = Self.row(2)
             let march = Self.row(3)
@@ -101,7 +101,7 @@ import Testing
     /// Alone with March, the refund can only be linked to that gift. In the whole year it is January's.
     @Test(arguments: [1, 3])
     func aCumulativeFileDeductsARefundOnce(firstMonth: Int) async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let header = "Transaction ID,Reference Txn ID,Type,Name,Amount,Date"
             let gifts = (1...3).map { "SO-ALDER-01,,Payment,Ada Alder,50,2024-0\($0)-15" }
             let refund = "R1,SO-ALDER-01,Refund,Ada Alder,-30,2024-01-20"
@@ -115,7 +115,7 @@ import Testing
     }
 
     @Test func undoneGiftsCauseNoWarning() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let imports = [
                 try await Self.load([Self.row(1)], in: world), try await Self.load([Self.row(2)], in: world),
             ]
@@ -125,7 +125,7 @@ import Testing
     }
 
     @Test func aLaterRefundIsDeductedOnceFromTheLatestGiftBeforeIt() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await Self.load([Self.row(1, 10)], in: world)
             try await Self.load([Self.row(2)], in: world)
             let header = "Transaction ID,Reference Txn ID,Type,Name,Amount,Date"

@@ -40,24 +40,24 @@ import Testing
 
     @Test(arguments: ["bank-own-name", "standing-orders-january", "standing-orders-february", "two-funds"])
     func otherSeparatorsEncodingsAndDatesGiveTheSameGifts(sample: String) async throws {
-        try await DonorWorld.run { world in
-            try await world.runJobs(after: .seconds(2 * 365 * 86_400))
+        try await DonorScene.run { scene in
+            try await scene.runJobs(after: .seconds(2 * 365 * 86_400))
             func gifts(_ file: [UInt8]) async throws -> [String] {
-                var preview = try await world.upload(file)
+                var preview = try await scene.upload(file)
                 if sample == "bank-own-name" {
-                    preview = try await world.correctImport(
+                    preview = try await scene.correctImport(
                         preview,
                         #"{"columns": {"date": 0, "name": 2, "amount": 3}}"#
                     )
                 }
-                try await world.finish(preview)
-                let found = try await world.items("/gifts").map {
+                try await scene.finish(preview)
+                let found = try await scene.items("/gifts").map {
                     "\($0["donor"]["name"]) \($0["amount"]) \($0["date"]) \($0["reference"])"
                 }
-                try await world.finish(preview, "undo")
+                try await scene.finish(preview, "undo")
                 return found
             }
-            let file = try DonorWorld.sampleExport(sample + ".csv")
+            let file = try DonorScene.sampleExport(sample + ".csv")
             let expected = try await gifts(file)
             expect(!expected.isEmpty)
             for variant in Self.variants(String(decoding: file, as: UTF8.self)) {
@@ -67,20 +67,20 @@ import Testing
     }
 
     @Test func moneyInAColumnForDebitsIsNoError() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             for columns in ["Paid in,Paid out", "Haben,Soll", "Deposits,Withdrawals"] {
                 let rows = "2024-01-15,Ada,5.00,\n2024-01-16,Gas Ltd,,7.00\n2024-01-17,Rent Ltd,0.00,-9.00"
-                let preview = try await world.upload("Date,Name,\(columns)\n\(rows)".utf8).json
+                let preview = try await scene.upload("Date,Name,\(columns)\n\(rows)".utf8).json
                 expectEqual(["rows", "errorCount", "leftOut"].map { preview[$0].int }, [1, 0, 2], "\(columns)")
             }
         }
     }
 
     @Test func rowsThatWereReadInTheWrongEncodingAreRecognized() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let file = Array("Name;Amount;Date\nMicha".utf8) + [0xB3] + Array(" Nowak;5;2024-01-15\n".utf8)
-            try await world.finish(world.correctImport(world.upload(file), #"{"encoding": "windows-1252"}"#))
-            let again = try await world.upload(file + [10])
+            try await scene.finish(scene.correctImport(scene.upload(file), #"{"encoding": "windows-1252"}"#))
+            let again = try await scene.upload(file + [10])
             expectEqual(again.json["samples"].array?.first?["name"].string, "Michał Nowak")
             expectEqual(again.json["plan"]["known"].int, 1)
         }

@@ -10,10 +10,10 @@ import Testing
     private static let header = "Transaction ID,Name,Amount,Date,Status,Refund Amount"
 
     @Test func aTransactionIdMakesASecondImportAnUpdate() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let rows = (1...5).map { "T\($0),Donor \($0),100,2024-03-0\($0),Paid," }
-            let first = try await world.upload(([Self.header] + rows).joined(separator: "\n").utf8)
-            try await world.finish(first)
+            let first = try await scene.upload(([Self.header] + rows).joined(separator: "\n").utf8)
+            try await scene.finish(first)
             let later = """
                 T1,Donor 1,100,2024-03-01,Paid,
                 T2,Donor 2,100,2024-03-02,Paid,60
@@ -22,24 +22,24 @@ import Testing
                 T5,Donor 5,100,2024-03-05,Failed,
                 T6,Donor 6,7,2024-03-06,Paid,
                 """
-            try await expectEqual(world.importLines(Self.header, later), [1, 4, 1])
-            try await expectEqual(world.importLines(Self.header, later), [0, 0, 4])
-            try await expectEqual(world.importLines(Self.header, rows[1], rows[3]), [0, 0, 2])
-            try await expectEqual(world.offline(), 23_700)
-            try await expectEqual(world.items("/gifts?prefix=true&q=cedar").map { $0["amount"].int }, [9_000])
+            try await expectEqual(scene.importLines(Self.header, later), [1, 4, 1])
+            try await expectEqual(scene.importLines(Self.header, later), [0, 0, 4])
+            try await expectEqual(scene.importLines(Self.header, rows[1], rows[3]), [0, 0, 2])
+            try await expectEqual(scene.offline(), 23_700)
+            try await expectEqual(scene.items("/gifts?prefix=true&q=cedar").map { $0["amount"].int }, [9_000])
 
-            try await world.finish(first, "undo")
-            try await expectEqual(world.offline(), 23_700)
-            try await expectEqual(world.importLines(Self.header, later), [0, 0, 4])
+            try await scene.finish(first, "undo")
+            try await expectEqual(scene.offline(), 23_700)
+            try await expectEqual(scene.importLines(Self.header, later), [0, 0, 4])
         }
     }
 
     @Test(arguments: ["Reference", "Cheque Number", "ID"])
     func aReferenceDoesNot(header: String) async throws {
-        try await DonorWorld.run { world async throws in
+        try await DonorScene.run { scene async throws in
             for name in ["Ada", "Bo"] {
                 try await expectEqual(
-                    world.importLines("\(header),Name,Amount,Date", "101,\(name),5,2024-03-01"),
+                    scene.importLines("\(header),Name,Amount,Date", "101,\(name),5,2024-03-01"),
                     [1, 0, 0]
                 )
             }
@@ -47,76 +47,76 @@ import Testing
     }
 
     @Test func otherRowsWithTheSameIdLeaveAGiftAlone() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let paid = "1,Ada,5,2024-03-01,Paid,"
-            try await world.importLines(Self.header, paid)
-            try await expectEqual(world.importLines(Self.header, paid, "1,Ada,5,2024-03-01,Pending,"), [0, 0, 1])
-            try await expectEqual(world.importLines(Self.header, "1,Bo,7,2023-01-01,Paid,"), [1, 0, 0])
-            try await expectEqual(world.offline(), 1_200)
+            try await scene.importLines(Self.header, paid)
+            try await expectEqual(scene.importLines(Self.header, paid, "1,Ada,5,2024-03-01,Pending,"), [0, 0, 1])
+            try await expectEqual(scene.importLines(Self.header, "1,Bo,7,2023-01-01,Paid,"), [1, 0, 0])
+            try await expectEqual(scene.offline(), 1_200)
         }
     }
 
     @Test func aGiftThatStaffVoidedStaysVoid() async throws {
-        try await DonorWorld.run { world in
-            try await world.importLines(Self.header, "T1,Ada,5,2024-03-01,Paid,")
-            let id = try require(try await world.items("/gifts").first?["id"].string)
-            try await world.post(world.root + "/offline-gifts/\(id)/void")
-            try await expectEqual(world.importLines(Self.header, "T1,Ada,6,2024-03-01,Paid,"), [0, 0, 1])
-            try await expectEqual(world.offline(), 0)
+        try await DonorScene.run { scene in
+            try await scene.importLines(Self.header, "T1,Ada,5,2024-03-01,Paid,")
+            let id = try require(try await scene.items("/gifts").first?["id"].string)
+            try await scene.post(scene.root + "/offline-gifts/\(id)/void")
+            try await expectEqual(scene.importLines(Self.header, "T1,Ada,6,2024-03-01,Paid,"), [0, 0, 1])
+            try await expectEqual(scene.offline(), 0)
         }
     }
 
     @Test func aRefundInALaterFileIsDeductedOnce() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let header = "Transaction ID,Reference Txn ID,Type,Name,Amount,Date"
             let gift = "T1,,Donation,Ada,100,2024-11-30"
             let refund = "T2,T1,Refund,Ada,-30,2024-12-02"
-            try await world.importLines(header, gift)
-            try await expectEqual(world.importLines(header, refund), [0, 1, 0])
-            try await expectEqual(world.importLines(header, refund), [0, 0, 0])
-            try await expectEqual(world.importLines(header, refund, gift), [0, 0, 1])
-            try await expectEqual(world.importLines(header, "T3,T1,Refund,Ada,-30,2024-12-02"), [0, 1, 0])
-            try await expectEqual(world.offline(), 4_000)
-            expect(try await world.get(world.root + "/gifts").text.contains("2024-12-02"))
+            try await scene.importLines(header, gift)
+            try await expectEqual(scene.importLines(header, refund), [0, 1, 0])
+            try await expectEqual(scene.importLines(header, refund), [0, 0, 0])
+            try await expectEqual(scene.importLines(header, refund, gift), [0, 0, 1])
+            try await expectEqual(scene.importLines(header, "T3,T1,Refund,Ada,-30,2024-12-02"), [0, 1, 0])
+            try await expectEqual(scene.offline(), 4_000)
+            expect(try await scene.get(scene.root + "/gifts").text.contains("2024-12-02"))
         }
     }
 
     @Test(arguments: [false, true])
     func theLatestDetailsAndConsentWin(isReversed: Bool) async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let rows = ["2023-01-01,Old Road,Bath,yes", "2024-01-01,New Road,York,no", "2024-06-01,,,"].map {
                 "Ada,ada@example.org,5," + $0
             }
             let header = "Name,Email,Amount,Date,Street,Town,May contact"
-            try await world.importLines(header, (isReversed ? rows.reversed() : rows).joined(separator: "\n"))
-            let donors = try await world.items("/donors").map { $0["donor"] }
+            try await scene.importLines(header, (isReversed ? rows.reversed() : rows).joined(separator: "\n"))
+            let donors = try await scene.items("/donors").map { $0["donor"] }
             expectEqual(donors.map { $0["address"].string }, ["New Road\nYork"])
             expectEqual(donors.first?["allowContact"], .bool(false))
         }
     }
 
     @Test func aLaterExportWithdrawsConsent() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             for consent in [true, false] {
-                try await world.importLines(
+                try await scene.importLines(
                     "Payment ID,Name,Email,Amount,Date,Consent",
                     "T1,Ada,ada@example.org,5,2024-01-01,\(consent)"
                 )
-                try await expectEqual(world.items("/donors").map { $0["donor"]["allowContact"] }, [.bool(consent)])
+                try await expectEqual(scene.items("/donors").map { $0["donor"]["allowContact"] }, [.bool(consent)])
             }
         }
     }
 
     @Test func thePlatformsOwnExportIsSkipped() async throws {
-        try await DonorWorld.run { world in
-            let donor = try await world.client.user("ada")
-            try await world.give(500, by: donor)
-            try await world.give(600, by: donor, #", "anonymous": true"#)
-            try await world.record(700, #", "donor": {"name": "Cy"}"#)
-            try await world.importLines(Self.header, "T1,Bo,100,2024-03-02,Paid,60")
-            let export = try await world.get(world.root + "/gifts.csv").text
-            try await expectEqual(world.importLines(export), [0, 0, 4])
-            try await expectEqual(world.offline(), 4_700)
+        try await DonorScene.run { scene in
+            let donor = try await scene.client.user("ada")
+            try await scene.give(500, by: donor)
+            try await scene.give(600, by: donor, #", "anonymous": true"#)
+            try await scene.record(700, #", "donor": {"name": "Cy"}"#)
+            try await scene.importLines(Self.header, "T1,Bo,100,2024-03-02,Paid,60")
+            let export = try await scene.get(scene.root + "/gifts.csv").text
+            try await expectEqual(scene.importLines(export), [0, 0, 4])
+            try await expectEqual(scene.offline(), 4_700)
         }
     }
 
@@ -126,35 +126,35 @@ import Testing
         ("donorbox.csv", 135_000, 135_000), ("civicrm.csv", 199_500, 113_000), ("zeffy.csv", 32_000, 26_000),
     ])
     func rowsBookedWithoutRulesAreRecognized(file: String, before: Int64, after: Int64) async throws {
-        try await DonorWorld.run(level: .realMoney) { world in
-            let cause = try await world.causeInNewYork(currency: "USD")
-            let bytes = try DonorWorld.sampleExport(file)
-            let old = try await world.upload(bytes, to: cause)
-            try await expectEqual(world.correctImport(old, #"{"lines": [{"line": 2, "include": false}]}"#).status, 422)
+        try await DonorScene.run(level: .realMoney) { scene in
+            let cause = try await scene.causeInNewYork(currency: "USD")
+            let bytes = try DonorScene.sampleExport(file)
+            let old = try await scene.upload(bytes, to: cause)
+            try await expectEqual(scene.correctImport(old, #"{"lines": [{"line": 2, "include": false}]}"#).status, 422)
             if file.hasPrefix("stripe") {
                 let columns = #"{"date": 1, "amount": 2, "currency": 4, "status": 9, "email": 10, "name": 11}"#
-                _ = try await world.correctImport(old, #"{"columns": \#(columns)}"#)
+                _ = try await scene.correctImport(old, #"{"columns": \#(columns)}"#)
             }
-            try await world.finish(old)
-            try await expectEqual(world.offline(of: cause), before)
+            try await scene.finish(old)
+            try await expectEqual(scene.offline(of: cause), before)
 
-            world.server.backend.level = .newest
-            try await world.server.backfill([DonorsCapability.self])
+            scene.server.backend.level = .newest
+            try await scene.server.backfill([DonorsCapability.self])
             var imports = [old]
             for _ in 0..<2 {
-                let again = try await world.upload(bytes, to: cause)
+                let again = try await scene.upload(bytes, to: cause)
                 imports.append(again)
-                try await expectEqual(world.finish(again)["progress"]["booked"].int, 0)
+                try await expectEqual(scene.finish(again)["progress"]["booked"].int, 0)
                 // Refunds and failed payments are corrected. Rows of other types stay until the import is undone.
-                try await expectEqual(world.offline(of: cause), after)
+                try await expectEqual(scene.offline(of: cause), after)
             }
-            for upload in imports.reversed() { try await world.finish(upload, "undo") }
-            try await expectEqual(world.items("/gifts"), [])
+            for upload in imports.reversed() { try await scene.finish(upload, "undo") }
+            try await expectEqual(scene.items("/gifts"), [])
         }
     }
 
     @Test func rowsWithManyWordsFitIntoTheirCommits() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let header = "Payment ID,Name,Email,Address,Note,Amount,Date"
             func rows(_ mark: String) -> String {
                 (1...60).map { row in
@@ -162,14 +162,14 @@ import Testing
                     return "T\(row),\(words),d\(row)@example.org,\(words),\(words),1,2024-01-01"
                 }.joined(separator: "\n")
             }
-            let first = try await world.upload("\(header)\n\(rows("a"))".utf8)
-            try await expectEqual(world.finish(first)["progress"]["booked"].int, 60)
-            let second = try await world.upload("\(header)\n\(rows("b"))".utf8)
-            try await expectEqual(world.finish(second)["progress"]["updated"].int, 60)
+            let first = try await scene.upload("\(header)\n\(rows("a"))".utf8)
+            try await expectEqual(scene.finish(first)["progress"]["booked"].int, 60)
+            let second = try await scene.upload("\(header)\n\(rows("b"))".utf8)
+            try await expectEqual(scene.finish(second)["progress"]["updated"].int, 60)
             for upload in [first, second] {
-                try await expectEqual(world.finish(upload, "undo")["status"].string, "undone")
+                try await expectEqual(scene.finish(upload, "undo")["status"].string, "undone")
             }
-            try await expectEqual(world.offline(), 0)
+            try await expectEqual(scene.offline(), 0)
         }
     }
 }

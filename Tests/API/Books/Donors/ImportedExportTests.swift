@@ -105,23 +105,23 @@ import Testing
 
     @Test(arguments: samples)
     func anExportGivesItsGiftsOrAQuestion(sample: Sample) async throws {
-        try await DonorWorld.run { world in
-            let cause = try await world.causeInNewYork(currency: sample.currency)
+        try await DonorScene.run { scene in
+            let cause = try await scene.causeInNewYork(currency: sample.currency)
             // The second file has another digest, and must change nothing.
             for end: [UInt8] in [[], [10]] {
-                var preview = try await world.upload(DonorWorld.sampleExport(sample.file) + end, to: cause)
+                var preview = try await scene.upload(DonorScene.sampleExport(sample.file) + end, to: cause)
                 if let answer = sample.answer {
                     expectEqual(preview.json["questions"].array?.isEmpty, false)
-                    preview = try await world.correctImport(preview, answer)
+                    preview = try await scene.correctImport(preview, answer)
                 }
                 if let ticks = sample.ticks {
                     expectEqual(preview.json["questions"].array?.map { $0["member"].string }, ["values"])
-                    preview = try await world.answerImport(preview, ticking: ticks)
+                    preview = try await scene.answerImport(preview, ticking: ticks)
                 }
-                try await expectEqual(world.finish(preview)["progress"]["updated"].int, 0)
-                let gifts = try await world.items("/gifts").reversed().map(\.netGift)
+                try await expectEqual(scene.finish(preview)["progress"]["updated"].int, 0)
+                let gifts = try await scene.items("/gifts").reversed().map(\.netGift)
                 expectEqual(gifts, sample.gifts)
-                try await expectEqual(world.offline(of: cause), preview.json["sum"]["amount"].int.map { Int64($0) })
+                try await expectEqual(scene.offline(of: cause), preview.json["sum"]["amount"].int.map { Int64($0) })
             }
         }
     }
@@ -134,13 +134,13 @@ import Testing
         ("justgiving.csv", "GBP", [#""reference":"88001""#, #""allowContact":true"#]),
     ])
     func detailsAreKept(file: String, currency: String, details: [String]) async throws {
-        try await DonorWorld.run { world in
-            let cause = try await world.causeInNewYork(currency: currency)
-            try await world.finish(world.upload(DonorWorld.sampleExport(file), to: cause))
-            let gifts = try await world.get(world.root + "/gifts").text
+        try await DonorScene.run { scene in
+            let cause = try await scene.causeInNewYork(currency: currency)
+            try await scene.finish(scene.upload(DonorScene.sampleExport(file), to: cause))
+            let gifts = try await scene.get(scene.root + "/gifts").text
             for detail in details { expectContains(gifts, detail) }
             for path in ["", "/donations"] {
-                expect(try await !world.get("/v1/events/\(cause)\(path)").text.contains("Birch"))
+                expect(try await !scene.get("/v1/events/\(cause)\(path)").text.contains("Birch"))
             }
         }
     }

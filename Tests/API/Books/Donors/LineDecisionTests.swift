@@ -26,7 +26,7 @@ import Testing
             case "rename": try await scene.json(.patch, scene.uri + "/donors/\(donor)", #"{"name": "Thomas Reed"}"#)
             default: try await scene.json(.delete, scene.uri + "/contacts/\(donor)")
             }
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             try await scene.expectNoEffect(of: scene.previewStatement([row], header: header))
         }
     }
@@ -83,7 +83,7 @@ import Testing
     @Test func aDescriptionIsAssignedToItsDonorOnce() async throws {
         try await TreasurerScene.run { scene in
             let ada = try await scene.recordTransfer(5_000, from: "Ada Alder", on: "2026-10-14").donor
-            let file = String(decoding: try DonorWorld.sampleExport("standing-order-in-description.csv"), as: UTF8.self)
+            let file = String(decoding: try DonorScene.sampleExport("standing-order-in-description.csv"), as: UTF8.self)
             let rows = file.split(whereSeparator: \.isNewline).map { String($0) }
             let first = try await scene.previewStatement(Array(rows[1...]), header: rows[0])
             let type = try require(try await scene.json(.get, first)["values"].array?.first?["id"].string)

@@ -9,11 +9,11 @@ import Testing
 
 @Suite struct LongGiftHistoryTests {
     @Test func theListOfStatementsCoversMoreThanTenThousandGifts() async throws {
-        try await CharityWorld.run { world in
-            let donor = try await world.client.user("berta")
-            try await world.give(100, as: donor)
+        try await CharityScene.run { scene in
+            let donor = try await scene.client.user("berta")
+            try await scene.give(100, as: donor)
             let id = try require(UserID(donor.id))
-            let database = world.server.platform.services.database
+            let database = scene.server.platform.services.database
             let gift = try require(try await database.snapshot().donations(of: id, PageRequest()).items.first).record
                 .encoded
             // Copies stand in for real gifts, and are removed before the store is verified.

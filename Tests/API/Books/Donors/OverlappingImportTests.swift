@@ -79,51 +79,51 @@ import Testing
 
     @Test(arguments: 0..<8 as Range<UInt64>)
     func eachGiftIsBookedOnceInAnyOrderAndUndoingRestoresTheBooks(seed: UInt64) async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             var random = SeededGenerator(seed: seed)
             let gifts = try Self.gifts(&random)
             var booked: Set<Int> = []
             for gift in gifts where Int.random(in: 0..<8, using: &random) == 0 {
-                try await world.record(
+                try await scene.record(
                     100 * gift.amount,
                     on: "\(gift.day)",
                     #", "donor": {"name": "\#(gift.donor.name)"}"#
                 )
                 booked.insert(gift.number)
             }
-            try await world.runJobs()
+            try await scene.runJobs()
 
             var history: [(upload: APIResponse, booksBefore: [String])] = []
             for file in Self.files(gifts, idPrefix: seed.isMultiple(of: 2) ? "ch_" : "T").shuffled(using: &random) {
-                let before = try await world.books()
-                var preview = try await world.upload(
+                let before = try await scene.books()
+                var preview = try await scene.upload(
                     ([file.header] + file.rows.map(\.text)).joined(separator: "\n").utf8
                 )
-                while case let open = try await world.importRows(preview, "open"), !open.isEmpty {
+                while case let open = try await scene.importRows(preview, "open"), !open.isEmpty {
                     let similar = open.filter { $0["question"].string == "probablyKnown" }
                     if similar.isEmpty {
                         let donors = #"{"acceptProposals": true, "otherAnswers": {"donor": "book"}}"#
-                        preview = try await world.correctImport(preview, donors)
-                        try await expectEqual(world.importRows(preview, "open"), [])
+                        preview = try await scene.correctImport(preview, donors)
+                        try await expectEqual(scene.importRows(preview, "open"), [])
                         break
                     }
                     let answers = similar.compactMap(\.["line"].int).map {
                         ($0, booked.contains(file.rows[$0 - 2].gift.number) ? "skip" : "book")
                     }
-                    preview = try await world.answerRows(preview, Dictionary(uniqueKeysWithValues: answers))
+                    preview = try await scene.answerRows(preview, Dictionary(uniqueKeysWithValues: answers))
                 }
                 let new = file.rows.count { booked.insert($0.gift.number).inserted }
                 expectEqual(preview.json["plan"]["bookable"].int, new)
-                try await expectEqual(world.finish(preview)["progress"]["booked"].int, new)
+                try await expectEqual(scene.finish(preview)["progress"]["booked"].int, new)
                 history.append((preview, before))
             }
             expectEqual(booked.count, gifts.count)
-            try await expectEqual(world.items("/gifts?limit=100").count, gifts.count)
-            try await expectEqual(world.offline(), Int64(gifts.reduce(0) { $0 + 100 * ($1.amount - $1.refund) }))
+            try await expectEqual(scene.items("/gifts?limit=100").count, gifts.count)
+            try await expectEqual(scene.offline(), Int64(gifts.reduce(0) { $0 + 100 * ($1.amount - $1.refund) }))
 
             for (upload, before) in history.reversed() {
-                try await expectEqual(world.finish(upload, "undo")["status"].string, "undone")
-                try await expectEqual(world.books(), before)
+                try await expectEqual(scene.finish(upload, "undo")["status"].string, "undone")
+                try await expectEqual(scene.books(), before)
             }
         }
     }

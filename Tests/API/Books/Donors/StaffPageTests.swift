@@ -12,7 +12,7 @@ import Testing
 @Suite struct StaffPageTests {
     @Test func aTypedNameCreatesNoSecondDonorUnasked() async throws {
         try await TreasurerScene.run { scene in
-            let grace = try await scene.create(scene.uri + "/contacts", CharityWorld.grace)
+            let grace = try await scene.create(scene.uri + "/contacts", CharityScene.grace)
             let browser = try await scene.browser()
             let home = "/organizations/\(scene.organization)"
             func record(_ fields: [String: String]) async throws -> Browser.Window {
@@ -46,7 +46,7 @@ import Testing
 
     @Test func aKnownDonorPaysAPromise() async throws {
         try await TreasurerScene.run { scene in
-            let grace = try await scene.create(scene.uri + "/contacts", CharityWorld.grace)
+            let grace = try await scene.create(scene.uri + "/contacts", CharityScene.grace)
             let order = try await order(scene)
             let event = "/v1/events/\(scene.event)"
             _ = try await scene.client.send(

@@ -58,7 +58,7 @@ import Testing
             var table = try await scene.bankTable()
             table.page.text.expect(has: "Pays an invoice · Acme Ltd · INV-000001 · $1,500 due")
             try await table.confirm()
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             try await expectEqual(Self.due(order, scene), [0, 0])
             try await expectEqual(scene.validGifts(), [NetGift(donor: "Zoë Nair", amount: 400_000)])
             try await browser.open(scene.importPage(upload)).text.expect(has: "For invoices and promises: 2 payments")

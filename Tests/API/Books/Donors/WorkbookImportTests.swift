@@ -26,8 +26,8 @@ import Testing
         let amount: Int
     }
 
-    private func rows(_ preview: APIResponse, _ world: DonorWorld) async throws -> [PreviewRow]? {
-        try await world.get("/v1/imports/\(preview.json["id"].string ?? "")/rows").json["items"].array?.map {
+    private func rows(_ preview: APIResponse, _ scene: DonorScene) async throws -> [PreviewRow]? {
+        try await scene.get("/v1/imports/\(preview.json["id"].string ?? "")/rows").json["items"].array?.map {
             PreviewRow(
                 name: $0["name"].string,
                 date: $0["date"].string,
@@ -58,12 +58,12 @@ import Testing
             plain.with { $0.sheets.insert(Self.notes, at: 0) },
             plain.with { $0.sheets += [Self.notes, (#"name="Old" state="hidden""#, header + Self.gift(name: "Bo"))] },
         ]
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             for (index, variant) in variants.enumerated() {
-                let preview = try await world.upload(variant.bytes)
+                let preview = try await scene.upload(variant.bytes)
                 expectEqual(preview.json["rows"].int, 1, "\(index): \(preview.text)")
                 try await expectEqual(
-                    rows(preview, world),
+                    rows(preview, scene),
                     [PreviewRow(name: "Zoë & Al", date: "2024-12-31", address: "01234", amount: 125_010)],
                     "\(index)"
                 )
@@ -83,37 +83,37 @@ import Testing
             Book.row("", "40", "2024-12-29"),
             "<mergeCells>\(ranges.joined())</mergeCells>"
         )
-        try await DonorWorld.run { world in
-            let preview = try await world.upload(book.bytes)
+        try await DonorScene.run { scene in
+            let preview = try await scene.upload(book.bytes)
             let expected = [
                 PreviewRow(name: "Roth, Zoë", date: "2024-12-31", address: "01234", amount: 125_010),
                 PreviewRow(name: "Roth, Zoë", date: "2024-12-31", address: "01234", amount: 2_000),
                 PreviewRow(name: "Bo", date: "2024-12-31", amount: 3_000), PreviewRow(amount: 0),
                 PreviewRow(date: "2024-12-29", amount: 4_000),
             ]
-            try await expectEqual(rows(preview, world), expected)
+            try await expectEqual(rows(preview, scene), expected)
             expectEqual(preview.json["errors"].array?.map { $0["line"].int }, [5])
         }
     }
 
     @Test func aWorkbookThatLibreOfficeSavedGivesTheGiftsOfItsCSVFile() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let path = "../../../../EndToEnd/Imports/gifts"
-            let expected = try await rows(world.upload(DonorWorld.sampleExport(path + ".csv")), world)
+            let expected = try await rows(scene.upload(DonorScene.sampleExport(path + ".csv")), scene)
             expectEqual(expected?.count, 5)
-            try await expectEqual(rows(world.upload(DonorWorld.sampleExport(path + ".xlsx")), world), expected)
+            try await expectEqual(rows(scene.upload(DonorScene.sampleExport(path + ".xlsx")), scene), expected)
         }
     }
 
     @Test func severalSheetsWithGiftsNeedAChoice() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { scene in
             let book = Self.plain.with { $0.sheets.append((#"name="More""#, Self.header + Self.gift(name: "Bo"))) }
-            let refused = try await world.upload(book.bytes)
+            let refused = try await scene.upload(book.bytes)
             expectEqual(refused.status, 422)
             expectContains(refused.text, "“Gifts”, “More”")
-            let chosen = try await world.upload(book.bytes, to: world.event + "&sheet=more")
+            let chosen = try await scene.upload(book.bytes, to: scene.event + "&sheet=more")
             try await expectEqual(
-                rows(chosen, world),
+                rows(chosen, scene),
                 [PreviewRow(name: "Bo", date: "2024-12-31", address: "01234", amount: 125_010)]
             )
         }
@@ -128,11 +128,11 @@ import Testing
         expectThrows(DomainError.self) { try understated.parse("xl/sheet0.xml") { _ in } }
         expectComparison(understated.unpackedBytes, <=, (1 << 20) + (16 << 10))
 
-        try await DonorWorld.run { world in
-            let refused = try await world.upload(Self.plain.with { $0.declaredSize = 201 << 20 }.bytes)
+        try await DonorScene.run { scene in
+            let refused = try await scene.upload(Self.plain.with { $0.declaredSize = 201 << 20 }.bytes)
             expectEqual(refused.status, 422)
             expectContains(refused.text, "must unpack to at most 200 MiB")
-            expectEqual(world.storedParts, 0)
+            expectEqual(scene.storedParts, 0)
         }
     }
 
@@ -155,9 +155,9 @@ import Testing
             Book(Self.header, #"<row r="9999999999"/>"#),
             Book(Self.header, "<row \((0..<9_000).map { "a\($0)='' " }.joined())/>"),
         ]
-        try await DonorWorld.run { world async throws in
+        try await DonorScene.run { scene async throws in
             for bytes in broken.map(\.bytes) + [Array(Self.plain.bytes.dropLast(30))] {
-                expect(try await world.upload(bytes).text.contains("an intact .xlsx workbook"))
+                expect(try await scene.upload(bytes).text.contains("an intact .xlsx workbook"))
             }
         }
     }

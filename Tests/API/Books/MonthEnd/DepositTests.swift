@@ -105,7 +105,7 @@ import Testing
             try await scene.create("/v1/events/\(scene.event)/close")
             let response = try await scene.client.send(.delete, "/v1/users/\(scene.tess.id)")
             try requireComparison(response.status, <, 300, "\(response.text)")
-            for _ in 0..<3 { try await scene.runJobs() }
+            for _ in 0..<3 { try await scene.runDelayedJobs() }
 
             let snapshot = try await scene.services.database.snapshot()
             let id = try scene.books.organization

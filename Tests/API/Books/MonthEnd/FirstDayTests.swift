@@ -62,7 +62,7 @@ import Testing
             let form = try await tess.open("/organizations/\(scene.organization)/books/first-day").form()
             try await expectEqual(tess.send(form, ["firstDay": "2040-01-01"]).status, 422)
             expect(try await tess.send(form, ["firstDay": "2031-01-01"]).text.contains("The first day is saved"))
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             let expected = [
                 AccountSums(name: "undeposited", opening: 1_200, debits: 0, credits: 1_200),
                 AccountSums(name: "bank", opening: 0, debits: 700, credits: 0),

@@ -24,14 +24,14 @@ import Testing
             let page = "/organizations/\(scene.organization)/offline-gifts/\(gift)"
             let move = try await tess.send(tess.open(page + "/cause").form(), ["purpose": "gift-" + wells])
             expect(try await tess.send(move.form(), ["step": "confirm"]).text.contains("for Wells"))
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             let form = try await tess.open(page + "/refund").form()
             expect(try await tess.send(form, ["amount": "100.01"]).text.contains("at most the remaining"))
             let second = try await tess.send(form, ["amount": "25"]).form()
             for _ in 0..<2 {
                 expect(try await tess.send(second, ["step": "confirm"]).text.contains("Refunded 10 March"))
             }
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
 
             try await expectEqual(scene.everything("from=2031-02-01"), closed)
             let rows = try await scene.rows(march, "Debit", "Amount", "Cause", "Refund of").dropFirst().dropLast()

@@ -163,7 +163,7 @@ import Testing
     @Test func aPlatformShowsEachSellersTaxAndBooksOrdersOnceItIsACharitys() async throws {
         try await SellerScene.run { scene in
             let treasurer = scene.treasurer
-            try await treasurer.put("/profile", CharityWorld.profile)
+            try await treasurer.put("/profile", CharityScene.profile)
             // It is still March in New York.
             try await treasurer.advance(to: "2031-04-01T02:00:00Z")
             let order = try await scene.sell()

@@ -24,7 +24,7 @@ import Testing
             try await scene.create("/v1/organizations/\(scene.dora.id)/offline-gifts", gift, as: scene.dora)
             expect(isStored())
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.dora.id)").status, <, 300)
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             expect(!isStored())
         }
     }

@@ -15,14 +15,14 @@ import Testing
 struct SellerScene {
     static let card = #"{"source": {"type": "card", "token": "tok_ok"}}"#
 
-    let api: DispatchAPI
+    let api: DispatchScene
     let treasurer: TreasurerScene
     private let service: String
 
     static func run(level: FeatureLevel = .newest, _ script: @Sendable (SellerScene) async throws -> Void) async throws
     {
         let sandbox = SandboxWorld()
-        try await DispatchAPI.run(sandbox: sandbox) { api in
+        try await DispatchScene.run(sandbox: sandbox) { api in
             api.server.backend.level = level
             let treasurer = TreasurerScene(
                 server: api.server,
@@ -97,7 +97,7 @@ struct SellerScene {
     }
 
     func browser() async throws -> Browser {
-        try await Browser(api.client.client, username: "mia", password: api.mia.password)
+        try await Browser(api.client.client, as: api.mia)
     }
 }
 

@@ -50,7 +50,7 @@ import Testing
             try await scene.ownSite()
             scene.sandbox.perform(.set(.delays(.init(pending: 2 * day, arrival: 3 * day))))
             scene.sandbox.perform(.receiveOtherIncome(currency: "USD", amount: 50_000), at: scene.now)
-            try await scene.runJobs()
+            try await scene.runDelayedJobs()
             try await scene.give(10_000)
             scene.sandbox.perform(.receiveOtherIncome(currency: "USD", amount: 20_000), at: scene.now)
             scene.sandbox.refundInDashboard(scene.lastIntent, amount: 3_000, at: scene.now)

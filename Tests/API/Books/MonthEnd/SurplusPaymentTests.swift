@@ -35,7 +35,7 @@ import Testing
             let path = "/v1/reservations/\(id)"
             let browser = try await scene.browser()
             func documents() async throws -> [[UInt8]] {
-                try await scene.runJobs()
+                try await scene.runDelayedJobs()
                 var found: [[UInt8]] = []
                 for part in ["/sale", "/receipt", "/invoice"] {
                     found.append(try await scene.client.send(.get, path + part, as: scene.dora).bytes)

@@ -15,7 +15,7 @@ import Testing
 
 /// River Homes in New York on 10 March 2031, with its cause Roofs, its manager Tess and the donor Dora. Recipients bear
 /// the sandbox's fee of 1 %.
-struct TreasurerScene {
+struct TreasurerScene: ServerScene {
     static let march = "from=2031-03-01"
     static let april = "from=2031-04-01"
 
@@ -49,11 +49,11 @@ struct TreasurerScene {
                 #"{"name": "River Homes"}"#,
                 as: scene.owner
             )
-            try await scene.put("/profile", CharityWorld.profile)
+            try await scene.put("/profile", CharityScene.profile)
             try await scene.put("/members/\(scene.tess.id)", #"{"role": "manager"}"#)
             scene.event = try await scene.cause("Roofs")
             try await script(scene)
-            try await expectEqual(scene.breaches(), [])
+            try await server.verify()
         }
     }
 
@@ -68,15 +68,16 @@ struct TreasurerScene {
 
     func breaches() async throws -> [String] { try await Verification(services.database).run().breaches.map(\.detail) }
 
-    func backfill() async throws { try await Backfills(services.database, capabilities: Capabilities.all).complete() }
+    func backfill() async throws { try await server.backfill() }
 
-    func runJobs() async throws { try await server.runJobs(after: .seconds(10)) }
+    /// Lets ten seconds pass, so that the jobs that start after a delay run too.
+    func runDelayedJobs() async throws { try await runJobs(after: .seconds(10)) }
 
     func advance(to time: String) async throws {
         server.backend.advance(
             by: try require(Instant(rfc3339: time)).duration(since: server.backend.estimatedNow.instant)
         )
-        try await runJobs()
+        try await runDelayedJobs()
     }
 
     // MARK: Requests
@@ -106,13 +107,11 @@ struct TreasurerScene {
     ) async throws -> String {
         let response = try await post(path, body, as: user)
         try requireComparison(response.status, <, 300, "\(path): \(response.text)")
-        try await runJobs()
+        try await runDelayedJobs()
         return response.json["id"].string ?? ""
     }
 
-    func browser() async throws -> Browser {
-        try await Browser(client.client, username: "tess", password: tess.password)
-    }
+    func browser() async throws -> Browser { try await browser(tess) }
 
     // MARK: Money
 
@@ -195,7 +194,7 @@ struct TreasurerScene {
 
     func reconcile() async throws {
         expect(try await server.platform.reconciliation.run().differences.isEmpty)
-        try await runJobs()
+        try await runDelayedJobs()
     }
 
     // MARK: Reading

@@ -51,7 +51,7 @@ final class Clerk {
         init(_ description: String) { self.description = description }
     }
 
-    let world: CharityWorld
+    let world: CharityScene
     let dice: Dice
     /// A British charity claims Gift Aid, and an American one issues tax receipts.
     let isBritish: Bool
@@ -80,7 +80,7 @@ final class Clerk {
 
     var today: CalendarDate { charity.today }
 
-    init(_ world: CharityWorld, seed: UInt64) throws {
+    init(_ world: CharityScene, seed: UInt64) throws {
         self.world = world
         dice = Dice(seed: seed)
         isBritish = seed.isMultiple(of: 2)

@@ -29,8 +29,8 @@ import Testing
     }
 
     private func check(_ seed: UInt64, _ work: @Sendable (Clerk) async throws -> Void) async throws {
-        try await CharityWorld.runWithRegister { world in
-            let clerk = try Clerk(world, seed: seed)
+        try await CharityScene.runWithRegister { scene in
+            let clerk = try Clerk(scene, seed: seed)
             do { try await work(clerk) } catch { clerk.differences.append("\(error)") }
             if clerk.differences.isEmpty { return }
             let report = clerk.differences.map { "MONEY_SEEDS=\(seed): \($0)" } + clerk.log

@@ -12,12 +12,12 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct CorrectionMailTests {
-    private func subjects(to name: String, _ world: CharityWorld) async throws -> [String] {
+    private func subjects(to name: String, _ world: CharityScene) async throws -> [String] {
         try await world.mails("receipt-cancelled", to: name).map(\.decodedSubject)
     }
 
     @Test func oneCorrectionSendsOneMailForTheReceiptAndTheStatement() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             let gift = try await world.recordCheque(700, mailed: true).gift
             try await world.mailStatements()
             for amount in [800, 900] {

@@ -17,15 +17,15 @@ import Testing
         ("GB", ["not a tax receipt"]), ("DE", ["not a tax receipt"]),
     ])
     func aReceiptHasWhatItsCountryRequires(country: String, texts: [String]) async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.choose(country: country)
-            let berta = try await world.client.user("berta")
-            let gift = try await world.create(
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: country)
+            let berta = try await scene.client.user("berta")
+            let gift = try await scene.create(
                 "/v1/donations",
-                world.cardGift(25_000, CharityWorld.taxDetails),
+                scene.cardGift(25_000, CharityScene.taxDetails),
                 as: berta
             )
-            let text = try await world.get("/v1/donations/\(gift)/receipt", as: berta).pdfText
+            let text = try await scene.get("/v1/donations/\(gift)/receipt", as: berta).pdfText
             text.expect(
                 has: "Berta M Benz, 3 Ring, 89073 Ulm",
                 "R-000001",
@@ -38,13 +38,13 @@ import Testing
     }
 
     @Test func underAProfileTheReceiptPageOffersOnlyThePDF() async throws {
-        try await CharityWorld.runWithRegister { world in
-            let berta = try await world.client.user("berta")
-            let browser = try await world.browser(berta)
-            let plain = try await world.give(500, as: berta)
+        try await CharityScene.runWithRegister { scene in
+            let berta = try await scene.client.user("berta")
+            let browser = try await scene.browser(berta)
+            let plain = try await scene.give(500, as: berta)
             try await browser.open("/me/gifts/\(plain)/receipt").html.expect(has: "receipt.pdf", "data-print")
-            try await world.choose(country: "US")
-            let certified = try await world.give(600, as: berta)
+            try await scene.choose(country: "US")
+            let certified = try await scene.give(600, as: berta)
             try await browser.open("/me/gifts/\(certified)/receipt").html.expect(
                 has: "receipt.pdf",
                 lacks: "data-print"
@@ -53,48 +53,48 @@ import Testing
     }
 
     @Test func withoutAnAddressAGiftIsCertifiedOnlyByAReplacement() async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.choose(country: "FR")
-            try await world.give(500, as: world.client.user("berta"))
-            try await world.attachedTexts("donation-receipt", to: "berta").joined()
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: "FR")
+            try await scene.give(500, as: scene.client.user("berta"))
+            try await scene.attachedTexts("donation-receipt", to: "berta").joined()
                 .expect(has: "not a tax receipt", lacks: "article 200", "Amelie Roy")
             for (number, isCompany) in [(1, true), (2, false)] {
                 let donor = #"{"name": "Benz", "address": "3 Ring", "company": \#(isCompany)}"#
-                try await expectEqual(world.post(world.uri + "/receipts/R-\(number)/replace", donor).status, 200)
+                try await expectEqual(scene.post(scene.uri + "/receipts/R-\(number)/replace", donor).status, 200)
                 try await expectEqual(
-                    world.get(world.uri + "/receipts/R-\(number + 1)").json["taxReceipt"],
+                    scene.get(scene.uri + "/receipts/R-\(number + 1)").json["taxReceipt"],
                     .bool(!isCompany)
                 )
             }
-            try await world.attachedTexts("receipt-cancelled", to: "berta").joined().expect(has: "article 200")
+            try await scene.attachedTexts("receipt-cancelled", to: "berta").joined().expect(has: "article 200")
         }
     }
 
     @Test func anImportedGiftIsCertifiedOnlyOnRequestAndUndoingCancelsItsDocuments() async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.choose(country: "US")
-            let id = try await world.create(
-                world.uri + "/imports?eventId=\(world.event)",
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: "US")
+            let id = try await scene.create(
+                scene.uri + "/imports?eventId=\(scene.event)",
                 "name,amount,date\nA,1,2020-01-01\n"
             )
-            try await world.runJobs()
-            try await world.create("/v1/imports/\(id)/confirm", "")
-            try await expectEqual(world.register(), [])
-            let gift = try require(try await world.get(world.uri + "/gifts").json["items"].array?.first?["id"].string)
-            try await expectEqual(world.get(world.uri + "/gifts/\(gift)/receipt").json["taxReceipt"], .bool(false))
+            try await scene.runJobs()
+            try await scene.create("/v1/imports/\(id)/confirm", "")
+            try await expectEqual(scene.register(), [])
+            let gift = try require(try await scene.get(scene.uri + "/gifts").json["items"].array?.first?["id"].string)
+            try await expectEqual(scene.get(scene.uri + "/gifts/\(gift)/receipt").json["taxReceipt"], .bool(false))
             for (number, isStated) in [(1, false), (2, true)] {
                 let body = #"{"name": "B", "certifyImported": \#(isStated)}"#
-                try await expectEqual(world.post(world.uri + "/receipts/R-\(number)/replace", body).status, 200)
+                try await expectEqual(scene.post(scene.uri + "/receipts/R-\(number)/replace", body).status, 200)
                 try await expectEqual(
-                    world.get(world.uri + "/receipts/R-\(number + 1)").json["taxReceipt"],
+                    scene.get(scene.uri + "/receipts/R-\(number + 1)").json["taxReceipt"],
                     .bool(isStated)
                 )
             }
-            let donor = try await world.get(world.uri + "/offline-gifts/\(gift)").json["contactId"].string ?? ""
-            _ = try await world.get(world.uri + "/contacts/\(donor)/statement?year=2020").pdfText
-            try await world.create("/v1/imports/\(id)/undo", "")
+            let donor = try await scene.get(scene.uri + "/offline-gifts/\(gift)").json["contactId"].string ?? ""
+            _ = try await scene.get(scene.uri + "/contacts/\(donor)/statement?year=2020").pdfText
+            try await scene.create("/v1/imports/\(id)/undo", "")
             try await expectEqual(
-                world.register().suffix(2),
+                scene.register().suffix(2),
                 [
                     RegisterRow(number: "R-000003", status: "cancelled", total: 100),
                     RegisterRow(number: "R-000004", status: "cancelled", total: 100),
@@ -104,53 +104,53 @@ import Testing
     }
 
     @Test func giftsThatWereNotCertifiedElsewhereGetTheirReceiptsWithTheImport() async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.choose(country: "US")
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: "US")
             let file = "name,amount,date,value received,no tax receipt\nA,9,2020-01-01,0,\nB,7,2020-01-01,0,yes\n"
-            let path = "/v1/imports/" + (try await world.create(world.uri + "/imports?eventId=\(world.event)", file))
-            let answer = try await world.client.send(
+            let path = "/v1/imports/" + (try await scene.create(scene.uri + "/imports?eventId=\(scene.event)", file))
+            let answer = try await scene.client.send(
                 .patch,
                 path,
-                as: world.owner,
+                as: scene.owner,
                 body: #"{"certifiedElsewhere": false}"#
             )
             expectEqual(answer.json["certifiedElsewhere"], .bool(false))
-            try await world.create(path + "/confirm", "")
-            try await expectEqual(world.register().count, 2)
-            for gift in try await world.get(world.uri + "/gifts").json["items"].array ?? [] {
-                let receipt = try await world.get(world.uri + "/gifts/\(gift["id"].string ?? "")/receipt").json
+            try await scene.create(path + "/confirm", "")
+            try await expectEqual(scene.register().count, 2)
+            for gift in try await scene.get(scene.uri + "/gifts").json["items"].array ?? [] {
+                let receipt = try await scene.get(scene.uri + "/gifts/\(gift["id"].string ?? "")/receipt").json
                 expectEqual(receipt["taxReceipt"], .bool(gift["amount"].int == 900))
             }
         }
     }
 
     @Test func aProfileNamesTheFieldsThatAreMissing() async throws {
-        try await CharityWorld.run { world in
-            let errors = try await world.put("/receipt-settings", #"{"country": "CA"}"#).json["errors"].array
+        try await CharityScene.run { scene in
+            let errors = try await scene.put("/receipt-settings", #"{"country": "CA"}"#).json["errors"].array
             expectEqual(errors?.map { $0["pointer"].string }, ["/country", "/signatory", "/placeOfIssue"])
-            try await world.put("/profile", CharityWorld.profile)
-            let browser = try await world.browser(world.owner)
-            let form = try await browser.open("/organizations/\(world.organization)/receipt-settings").form()
+            try await scene.put("/profile", CharityScene.profile)
+            let browser = try await scene.browser(scene.owner)
+            let form = try await browser.open("/organizations/\(scene.organization)/receipt-settings").form()
             let refused = try await browser.send(form, ["country": "CA", "signatory": "A"])
             refused.text.expect(has: "It is required in this country")
             try await browser.send(refused.form(), ["placeOfIssue": "Halifax"]).text.expect(has: "Saved")
-            try await expectEqual(world.get(world.uri + "/receipt-settings").json["country"].string, "CA")
+            try await expectEqual(scene.get(scene.uri + "/receipt-settings").json["country"].string, "CA")
         }
     }
 
     @Test(arguments: ["US", "CA"]) func theGiftFormAsksForAnAddressOnlyIfTheProfileNeedsOne(
         country: String
     ) async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.choose(country: country)
-            let berta = try await world.client.user("berta")
-            try await world.create(
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: country)
+            let berta = try await scene.client.user("berta")
+            try await scene.create(
                 "/v1/wallet/top-ups",
                 #"{"amount": 900, "currency": "USD", "source": "tok_ok"}"#,
                 as: berta
             )
-            let browser = try await world.browser(berta)
-            let page = try await browser.open("/causes/\(world.event)")
+            let browser = try await scene.browser(berta)
+            let page = try await browser.open("/causes/\(scene.event)")
             expectEqual(page.html.contains("postalCode"), country == "CA")
             guard country == "CA" else { return }
 
@@ -160,69 +160,69 @@ import Testing
             try await browser.send(page.form(), fields.merging(["anonymous": "on"]) { $1 }).text
                 .expect(has: "A tax receipt shows your name")
             _ = try await browser.send(page.form(), fields)
-            try await expectEqual(world.register(), [RegisterRow(number: "R-000001", status: "valid", total: 900)])
-            try await expectEqual(world.get(world.uri + "/receipts/R-1").json["taxReceipt"], .bool(true))
-            let hidden = world.cardGift(500, CharityWorld.taxDetails + #", "anonymous": true"#)
-            let refused = try await world.post("/v1/donations", hidden, as: berta)
+            try await expectEqual(scene.register(), [RegisterRow(number: "R-000001", status: "valid", total: 900)])
+            try await expectEqual(scene.get(scene.uri + "/receipts/R-1").json["taxReceipt"], .bool(true))
+            let hidden = scene.cardGift(500, CharityScene.taxDetails + #", "anonymous": true"#)
+            let refused = try await scene.post("/v1/donations", hidden, as: berta)
             expectEqual(refused.json["errors"].array?.first?["pointer"].string, "/taxReceipt")
         }
     }
 
     @Test func aTicketsReceiptStatesTheDeductiblePartAsSold() async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.choose(country: "US")
-            let berta = try await world.client.user("berta")
-            let types = "/v1/events/\(world.event)/ticket-types"
-            let type = try await world.create(types, #"{"name": "Dinner", "price": 15000, "valueReceived": 6000}"#)
-            let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 2}]}"#
-            let uri = "/v1/reservations/" + (try await world.create("/v1/reservations", places, as: berta))
-            try await expectEqual(world.get(uri + "/receipt", as: berta).code, "not-paid")
-            try await world.edit("\(types)/\(type)", #"{"valueReceived": 1}"#)
-            let paid = try await world.post(
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: "US")
+            let berta = try await scene.client.user("berta")
+            let types = "/v1/events/\(scene.event)/ticket-types"
+            let type = try await scene.create(types, #"{"name": "Dinner", "price": 15000, "valueReceived": 6000}"#)
+            let places = #"{"eventId": "\#(scene.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 2}]}"#
+            let uri = "/v1/reservations/" + (try await scene.create("/v1/reservations", places, as: berta))
+            try await expectEqual(scene.get(uri + "/receipt", as: berta).code, "not-paid")
+            try await scene.edit("\(types)/\(type)", #"{"valueReceived": 1}"#)
+            let paid = try await scene.post(
                 uri + "/payment",
                 #"{"source": {"type": "card", "token": "tok_ok"}}"#,
                 as: berta
             )
-            let text = try await world.get(uri + "/receipt", as: berta).pdfText
+            let text = try await scene.get(uri + "/receipt", as: berta).pdfText
             text.expect(has: "2 × Dinner", "300.00", "120.00", "180.00", "you may deduct only", lacks: "no goods")
-            expect(try await world.attachedTexts("tickets", to: "berta").contains(text))
+            expect(try await scene.attachedTexts("tickets", to: "berta").contains(text))
 
             let ticket = try require(paid.json["tickets"].array?.first?["id"].string)
-            try await world.create(uri + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
+            try await scene.create(uri + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
             try await expectEqual(
-                world.register(),
+                scene.register(),
                 [
                     RegisterRow(number: "R-000001", status: "replaced", total: 30_000),
                     RegisterRow(number: "R-000002", status: "valid", total: 15_000),
                 ]
             )
             try await expectEqual(
-                world.get(world.uri + "/receipts/R-2").json["gifts"].array?.first?["eligible"].int,
+                scene.get(scene.uri + "/receipts/R-2").json["gifts"].array?.first?["eligible"].int,
                 9_000
             )
         }
     }
 
     @Test func aSmallGiftInGermanyNeedsNoFormWhileTheNoticeIsInDate() async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.advance(to: "2026-06-10T12:00:00Z")
-            let cause = #"{"name": "Boote", "currency": "EUR", "organizationId": "\#(world.organization)"}"#
-            let event = try await world.create("/v1/events", cause)
+        try await CharityScene.runWithRegister { scene in
+            try await scene.advance(to: "2026-06-10T12:00:00Z")
+            let cause = #"{"name": "Boote", "currency": "EUR", "organizationId": "\#(scene.organization)"}"#
+            let event = try await scene.create("/v1/events", cause)
             func save(notice day: String) async throws -> Int {
                 let settings = """
                     {"country": "DE", "signatory": "A", "placeOfIssue": "Ulm", "purpose": "Sport", \
                     "taxOffice": "Ulm-Mitte", "exemptionNotice": "Freistellungsbescheid", "exemptionDate": "\(day)"}
                     """
-                return try await world.put("/receipt-settings", settings).status
+                return try await scene.put("/receipt-settings", settings).status
             }
             func receipt(_ amount: Int, _ method: String = "transfer") async throws -> String {
                 let body = """
                     {"eventId": "\(event)", "amount": \(amount), "date": "2026-03-01", "method": "\(method)", \
-                    "donor": \(CharityWorld.grace)}
+                    "donor": \(CharityScene.grace)}
                     """
-                let gift = try await world.create(world.uri + "/offline-gifts", body)
-                let number = try await world.get(world.uri + "/gifts/\(gift)/receipt").json["number"].string ?? ""
-                return try await world.get(world.uri + "/receipts/\(number)/paper").pdfText
+                let gift = try await scene.create(scene.uri + "/offline-gifts", body)
+                let number = try await scene.get(scene.uri + "/gifts/\(gift)/receipt").json["number"].string ?? ""
+                return try await scene.get(scene.uri + "/receipts/\(number)/paper").pdfText
             }
             try await expectEqual([save(notice: "2026-06-12"), save(notice: "2021-06-10")], [422, 200])
             try await receipt(30_000).expect(has: "§ 50 Abs. 4", "Sport", "Ulm-Mitte", "2021", "kein Mitgliedsbeitrag")
@@ -230,19 +230,19 @@ import Testing
             try await receipt(2_000, "cash").expect(lacks: "§ 50")
             try await expectEqual(save(notice: "2021-06-09"), 200)
             try await receipt(2_000).expect(lacks: "§ 50")
-            try await world.get(world.uri + "/receipts.csv").text
+            try await scene.get(scene.uri + "/receipts.csv").text
                 .expect(has: "R-000001,valid,no", "R-000002,valid,yes", "R-000003,valid,yes", "R-000004,valid,no")
-            try await world.browser(world.owner).open("/organizations/\(world.organization)/receipts").text
+            try await scene.browser(scene.owner).open("/organizations/\(scene.organization)/receipts").text
                 .expect(has: "more than five years old")
         }
     }
 
     @Test func theExportOffersEachGiftOnceForAPrescribedForm() async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.choose(country: "DE")
-            let donor = try await world.recordCheque(12_345).donor
-            try await world.runJobs()
-            try await world.get(world.uri + "/receipts.csv").text
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: "DE")
+            let donor = try await scene.recordCheque(12_345).donor
+            try await scene.runJobs()
+            try await scene.get(scene.uri + "/receipts.csv").text
                 .expect(
                     has: "R-000001,valid,yes",
                     "123.45",
@@ -252,10 +252,10 @@ import Testing
                     "3 May 2024",
                     "Housing"
                 )
-            _ = try await world.get(world.uri + "/contacts/\(donor)/statement").pdfText
-            try await world.recordCheque(100, from: #"{"name": "No Address"}"#)
-            try await world.runJobs()
-            try await world.get(world.uri + "/receipts.csv?after=1").text
+            _ = try await scene.get(scene.uri + "/contacts/\(donor)/statement").pdfText
+            try await scene.recordCheque(100, from: #"{"name": "No Address"}"#)
+            try await scene.runJobs()
+            try await scene.get(scene.uri + "/receipts.csv?after=1").text
                 .expect(has: "R-000003,valid,no", lacks: "R-000001", "R-000002")
         }
     }

@@ -96,7 +96,7 @@ extension DocumentCorrectionTests {
     }
 
     @Test func aReceiptInASeparatedDonorsNameAndASilentCancellationAreListed() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             world.server.backend.level = 5
             let separate = try await Self.recordWhileMerged(world)
             try await world.rewriteRegister { $0.addressee = nil }

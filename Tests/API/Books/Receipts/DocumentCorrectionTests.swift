@@ -19,7 +19,7 @@ import Testing
     static let byInvoice = #""payment": "invoice", "email": "vera@example.org""#
 
     @Test func aDonorsOnlyChequeBouncesAfterTheYearEnd() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             try await world.choose(country: "US")
             let gifts = [
                 try await world.recordCheque(200).gift, try await world.recordCheque(300, from: Self.otto).gift,
@@ -51,7 +51,7 @@ import Testing
     }
 
     @Test func aLetterHasTheLatestReplacementWhichThenCountsAsDelivered() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             let gift = try await world.recordCheque(300, from: Self.otto).gift
             try await world.deliverYear()
             let uri = world.uri + "/document-corrections"
@@ -73,7 +73,7 @@ import Testing
     }
 
     @Test func aStatementThatWasOnlyExtendedIsRecalledWhenItBecomesWrong() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             let (gift, grace) = try await world.recordCheque(200)
             try await world.deliverYear()
             try await world.recordCheque(1_000)
@@ -88,7 +88,7 @@ import Testing
     }
 
     @Test func aLetterThatIsCancelledBetweenPrintingAndPostingIsListed() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             let gift = try await world.recordCheque(300, from: Self.otto).gift
             _ = try await world.yearEnd("issue")
             try await world.refundCheque(gift)
@@ -98,7 +98,7 @@ import Testing
     }
 
     @Test func aReceiptFollowsACorrectedDayAndABounceThatIsTakenBack() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             let uri = world.uri + "/offline-payments/" + (try await world.recordCheque(200, mailed: true).gift)
             try await world.runJobs()
             for (step, body, text) in [
@@ -113,7 +113,7 @@ import Testing
     }
 
     @Test func aDeletedDonorIsListedAndNotMailed() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             let (gift, grace) = try await world.recordCheque(200, mailed: true)
             try await world.runJobs()
             try await expectEqual(
@@ -127,7 +127,7 @@ import Testing
     }
 
     @Test func undoingAMergeReplacesAReceiptInTheOtherName() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             let separate = try await Self.recordWhileMerged(world)
             try await separate()
             try await expectEqual(
@@ -147,9 +147,9 @@ import Testing
     }
 
     /// Mails a receipt for Ben's cheque while he is merged into Grace, and returns the step that separates them.
-    static func recordWhileMerged(_ world: CharityWorld) async throws -> () async throws -> Void {
+    static func recordWhileMerged(_ world: CharityScene) async throws -> () async throws -> Void {
         try await world.choose(country: "US")
-        let grace = try await world.create(world.uri + "/contacts", CharityWorld.grace)
+        let grace = try await world.create(world.uri + "/contacts", CharityScene.grace)
         let other = #"{"donorId": "\#(try await world.create(world.uri + "/contacts", ben))"}"#
         try await requireComparison(world.post(world.uri + "/donors/\(grace)/merge", other).status, <, 300)
         try await world.recordCheque(700, from: ben, mailed: true)
@@ -158,7 +158,7 @@ import Testing
     }
 
     @Test func everyNoticeThatBouncesIsListedUntilItReachesANewAddress() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             try await world.choose(country: "US")
             let (gift, grace) = try await world.recordCheque(200)
             try await world.deliverYear()
@@ -205,7 +205,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func anImportThatIsUndoneAndRepeatedAfterTheYearEndCertifiesItsGiftOnce(isFromLevel5: Bool) async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { world in
             if isFromLevel5 { world.server.backend.level = 5 }
             try await world.choose(country: "US")
             let first = try await world.importAndDeliver()

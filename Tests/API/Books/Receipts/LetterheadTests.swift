@@ -17,25 +17,25 @@ import Testing
         "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGNgYPgPAAEDAQAIicLsAAAAAElFTkSuQmCC"
 
     @Test func noMailOrDocumentShowsAnIDOrUTC() async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.setLogo(Self.red)
-            let berta = try await world.client.user("berta")
-            let carl = try await world.client.user("carl")
-            let documents = try await world.useCapabilities(berta, carl)
+        try await CharityScene.runWithRegister { scene in
+            try await scene.setLogo(Self.red)
+            let berta = try await scene.client.user("berta")
+            let carl = try await scene.client.user("carl")
+            let documents = try await scene.useCapabilities(berta, carl)
             func check(_ text: String) {
                 text.replacing(#/http://\S+/#, with: "")
-                    .expect(lacks: berta.id, carl.id, world.owner.id, world.event, world.organization, "UTC", "eventId")
+                    .expect(lacks: berta.id, carl.id, scene.owner.id, scene.event, scene.organization, "UTC", "eventId")
             }
             for (uri, user) in documents {
-                let file = try await world.get(uri, as: user)
+                let file = try await scene.get(uri, as: user)
                 let text = try file.pdfText
                 check(text)
                 text.expect(has: "River Homes Trust", "Charity 112233", lacks: "Gala", "(at ")
                 expectContains(String(decoding: file.bytes, as: UTF8.self), "/Subtype /Image", "\(uri)")
             }
-            for mail in world.sentMails { check(mail.firstText) }
-            for user in [berta, carl, world.owner] {
-                for item in try require(try await world.get("/v1/notifications", as: user).json["items"].array) {
+            for mail in scene.sentMails { check(mail.firstText) }
+            for user in [berta, carl, scene.owner] {
+                for item in try require(try await scene.get("/v1/notifications", as: user).json["items"].array) {
                     check("\(item["title"].string ?? "") \(item["text"].string ?? "")")
                 }
             }
@@ -43,92 +43,92 @@ import Testing
                 "donation-receipt", "refund", "offline-gift-receipt", "yearly-statement", "tickets",
                 "ticket-transferred", "meeting-invited", "report-ready",
             ] {
-                let mail = try require(world.sentMails.first { $0.value("Gala-Notice") == kind }, "\(kind)")
+                let mail = try require(scene.sentMails.first { $0.value("Gala-Notice") == kind }, "\(kind)")
                 expectEqual(mail.value("From"), "River Homes via Gala <gala@localhost>", "\(kind)")
                 // A reply to an invitation is a message for the meeting's organizers.
                 let replyTo = kind == "meeting-invited" ? "<gala+" : "<help@river.example>"
                 expectEqual(mail.value("Reply-To")?.hasPrefix(replyTo), true, "\(kind)")
                 String(decoding: mail.body, as: UTF8.self).replacing("=\r\n", with: "")
-                    .expect(has: "Hello", "Charity 112233", "/o/\(world.organization)/logo")
+                    .expect(has: "Hello", "Charity 112233", "/o/\(scene.organization)/logo")
             }
         }
     }
 
     @Test func aGiftsMailIsAThankYouLetterAndItsRefundNamesTheCause() async throws {
-        try await CharityWorld.runWithRegister { world in
-            try await world.edit("/v1/events/\(world.event)", #"{"thankYou": "You keep a family dry."}"#)
-            let berta = try await world.client.user("berta")
-            try await world.refund(200, ofDonation: world.give(500, as: berta))
-            let once = try require(try await world.mails("donation-receipt", to: "berta").first).firstText
+        try await CharityScene.runWithRegister { scene in
+            try await scene.edit("/v1/events/\(scene.event)", #"{"thankYou": "You keep a family dry."}"#)
+            let berta = try await scene.client.user("berta")
+            try await scene.refund(200, ofDonation: scene.give(500, as: berta))
+            let once = try require(try await scene.mails("donation-receipt", to: "berta").first).firstText
             once.expect(has: "Hello Name of berta,", "You keep a family dry.", "(America/New_York)", lacks: "repeats")
-            try require(try await world.mails("refund", to: "berta").first).firstText.expect(has: "Roofs")
+            try require(try await scene.mails("refund", to: "berta").first).firstText.expect(has: "Roofs")
 
-            try await world.create("/v1/recurring-gifts", world.cardGift(600, #", "interval": "monthly""#), as: berta)
-            let monthly = try require(try await world.mails("donation-receipt", to: "berta").last).firstText
+            try await scene.create("/v1/recurring-gifts", scene.cardGift(600, #", "interval": "monthly""#), as: berta)
+            let monthly = try require(try await scene.mails("donation-receipt", to: "berta").last).firstText
             monthly.expect(has: "This gift repeats every month.", "/me/recurring")
         }
     }
 
     @Test func aCharitysSiteSendsEverythingInItsName() async throws {
-        try await CharityWorld.runWithRegister { world in
+        try await CharityScene.runWithRegister { scene in
             let setting = "/v1/config/site.organization"
-            let version = try require(try await world.client.send(.get, setting).headers[.eTag])
-            let body = #"{"value": "\#(world.organization)"}"#
+            let version = try require(try await scene.client.send(.get, setting).headers[.eTag])
+            let body = #"{"value": "\#(scene.organization)"}"#
             try await requireComparison(
-                world.client.send(.put, setting, [.ifMatch: version], body: body).status,
+                scene.client.send(.put, setting, [.ifMatch: version], body: body).status,
                 ==,
                 200
             )
-            let berta = try await world.client.user("berta")
-            try await world.create("/v1/donations", world.cardGift(500), as: berta)
+            let berta = try await scene.client.user("berta")
+            try await scene.create("/v1/donations", scene.cardGift(500), as: berta)
             for kind in ["welcome", "donation-receipt"] {
-                let mail = try require(try await world.mails(kind, to: "berta").first)
+                let mail = try require(try await scene.mails(kind, to: "berta").first)
                 expectEqual(mail.value("From"), "River Homes <gala@localhost>")
                 mail.firstText.expect(has: "Charity 112233", lacks: "Gala")
             }
-            try await world.get("/v1/users/me/donations/statement", as: berta).pdfText
+            try await scene.get("/v1/users/me/donations/statement", as: berta).pdfText
                 .expect(has: "America/New_York", lacks: "UTC", "Gala")
         }
     }
 
     @Test func ownersLearnTheNameOfAMemberWhoHasAccepted() async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            let carl = try await world.client.user("carl")
-            try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
-            let mail = try require(try await world.mails("manager-added", to: "amelie").first).firstText
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            let carl = try await scene.client.user("carl")
+            try await scene.put("/members/\(berta.id)", #"{"role": "manager"}"#)
+            let mail = try require(try await scene.mails("manager-added", to: "amelie").first).firstText
             mail.expect(has: "Name of amelie made an invited person a manager", "/team", lacks: "berta")
-            let event = #"{"name": "Wells", "currency": "USD", "organizationId": "\#(world.organization)"}"#
-            try await world.create("/v1/events", event, as: berta)
-            try await world.notifications("manager-added", of: world.owner).joined()
+            let event = #"{"name": "Wells", "currency": "USD", "organizationId": "\#(scene.organization)"}"#
+            try await scene.create("/v1/events", event, as: berta)
+            try await scene.notifications("manager-added", of: scene.owner).joined()
                 .expect(has: "Name of amelie made Name of berta a manager")
 
-            try await world.put("/members/\(carl.id)", #"{"role": "owner"}"#)
-            try await expectEqual(world.client.send(.delete, world.uri + "/members/\(carl.id)", as: carl).status, 204)
-            try await world.notifications("owner-removed", of: world.owner).joined()
+            try await scene.put("/members/\(carl.id)", #"{"role": "owner"}"#)
+            try await expectEqual(scene.client.send(.delete, scene.uri + "/members/\(carl.id)", as: carl).status, 204)
+            try await scene.notifications("owner-removed", of: scene.owner).joined()
                 .expect(has: "an invited person", lacks: "carl", carl.id)
         }
     }
 
     @Test func anIssuedReceiptKeepsItsLetterheadOnPaperAndOnItsPage() async throws {
-        try await CharityWorld.runWithRegister { world in
-            let version = try await world.setLogo(Self.red)
-            let platform = world.server.platform
-            let berta = try await world.client.user("berta")
+        try await CharityScene.runWithRegister { scene in
+            let version = try await scene.setLogo(Self.red)
+            let platform = scene.server.platform
+            let berta = try await scene.client.user("berta")
             let png = try require(try await platform.services.database.snapshot().logo(version))
-            let gift = try await world.create(
+            let gift = try await scene.create(
                 "/v1/donations",
-                world.cardGift(500, #", "inHonorOf": "Gran""#),
+                scene.cardGift(500, #", "inHonorOf": "Gran""#),
                 as: berta
             )
-            let original = try await world.get("/v1/donations/\(gift)/receipt", as: berta)
+            let original = try await scene.get("/v1/donations/\(gift)/receipt", as: berta)
 
-            try await world.setLogo(Self.blue)
-            try await world.put("/profile", ##"{"legalName": "Marina", "color": "#123456"}"##)
-            try await expectEqual(world.get("/v1/donations/\(gift)/receipt", as: berta).bytes, original.bytes)
+            try await scene.setLogo(Self.blue)
+            try await scene.put("/profile", ##"{"legalName": "Marina", "color": "#123456"}"##)
+            try await expectEqual(scene.get("/v1/donations/\(gift)/receipt", as: berta).bytes, original.bytes)
             // What a node without the cached logo reads.
             try await expectEqual(platform.services.database.snapshot().logo(version), png)
-            let page = try await world.browser(berta).open("/me/gifts/\(gift)/receipt")
+            let page = try await scene.browser(berta).open("/me/gifts/\(gift)/receipt")
             expectContains(page.html, "v=\(version.number)")
             for text in [page.text, try original.pdfText] {
                 text.expect(has: "River Homes Trust", "1 Quay", "Charity 112233", "R-000001", "In honour of Gran")
@@ -137,11 +137,11 @@ import Testing
     }
 
     @Test func documentsShareOneDecodedLogo() async throws {
-        try await CharityWorld.run { world in
-            let platform = world.server.platform
+        try await CharityScene.run { scene in
+            let platform = scene.server.platform
             var logos: [DocumentLogo] = []
             for picture in [Self.red, Self.red, Self.blue] {
-                let id = try await world.setLogo(picture).organization
+                let id = try await scene.setLogo(picture).organization
                 let letterhead = Letterhead(try await platform.services.database.snapshot().identity(of: id))
                 logos.append(try require(try await platform.letterheads.printable(letterhead).logo))
             }
@@ -150,7 +150,7 @@ import Testing
     }
 }
 
-extension CharityWorld {
+extension CharityScene {
     @discardableResult fileprivate func setLogo(_ base64: String) async throws -> LogoVersion {
         let id = try require(OrganizationID(organization))
         let actor = Actor(user: try require(UserID(owner.id)), roles: .donor)

@@ -157,7 +157,7 @@ struct PaymentScene: Sendable {
     static let chequeDay = "2026-06-01"
     static let cheque = #""method": "cheque", "date": "\#(chequeDay)""#
 
-    let world: CharityWorld
+    let world: CharityScene
     let sandbox: SandboxWorld
     let currency: String
     let id: String
@@ -173,7 +173,7 @@ struct PaymentScene: Sendable {
     static func run(in country: String, _ script: @Sendable (PaymentScene) async throws -> Void) async throws {
         let sandbox = SandboxWorld()
         let currency = country == "GB" ? "GBP" : "USD"
-        try await CharityWorld.runWithRegister(sandbox: sandbox) { world in
+        try await CharityScene.runWithRegister(sandbox: sandbox) { world in
             try await world.advance(to: "2026-06-10T16:00:00Z")
             try await world.choose(country: country)
             let dinner = """

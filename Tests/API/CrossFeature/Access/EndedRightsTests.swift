@@ -18,55 +18,55 @@ import Testing
     /// Grant `organizer-messages` ends with: block, removal, hiding.
     /// Grant `team-invitations` ends with: block, removal, hiding.
     @Test(arguments: endings) func queuedMessagesAndInvitationsStop(ending: Grant.Ending?) async throws {
-        try await CharityWorld.run { world in
-            let carl = try await world.addOwner("carl")
-            try await world.moderate(world.uri + "/approve")
-            try await world.recordGift(sendsReceipt: false)
+        try await CharityScene.run { scene in
+            let carl = try await scene.addOwner("carl")
+            try await scene.moderate(scene.uri + "/approve")
+            try await scene.recordGift(sendsReceipt: false)
             let thanks = #"{"audience": "donors", "subject": "Thanks", "text": "Pay here."}"#
-            let message = try await world.create(world.uri + "/messages", thanks, as: carl)
-            let token = try await world.invite("berta", as: "owner", by: carl)
-            try await world.end(ending, for: carl)
+            let message = try await scene.create(scene.uri + "/messages", thanks, as: carl)
+            let token = try await scene.invite("berta", as: "owner", by: carl)
+            try await scene.end(ending, for: carl)
 
-            try await expectEqual(world.mails("message-to-donors", to: "grace").count, (ending == nil ? 1 : 0))
-            try await expectEqual(world.mails("team-invitation", to: "berta").count, (ending == nil ? 1 : 0))
-            let status = try await world.get(world.uri + "/messages/\(message)").json["status"].string
+            try await expectEqual(scene.mails("message-to-donors", to: "grace").count, (ending == nil ? 1 : 0))
+            try await expectEqual(scene.mails("team-invitation", to: "berta").count, (ending == nil ? 1 : 0))
+            let status = try await scene.get(scene.uri + "/messages/\(message)").json["status"].string
             expectEqual(status, ending == nil ? "sent" : "stopped")
-            try await expectEqual(world.accept(token, as: world.client.user("berta")), (ending == nil ? 200 : 410))
+            try await expectEqual(scene.accept(token, as: scene.client.user("berta")), (ending == nil ? 200 : 410))
         }
     }
 
     @Test(arguments: endings) func aTokenThatAnotherOwnerHasReadEndsWithTheirRight(ending: Grant.Ending?) async throws {
-        try await CharityWorld.run { world in
-            let carl = try await world.addOwner("carl")
-            let berta = try await world.client.user("berta")
-            let mailed = try await world.invite("berta", as: "owner", by: world.owner)
-            let list = try await world.get(world.uri + "/invitations", as: carl)
-            let page = try await world.browser(carl).open("/organizations/\(world.organization)/team")
+        try await CharityScene.run { scene in
+            let carl = try await scene.addOwner("carl")
+            let berta = try await scene.client.user("berta")
+            let mailed = try await scene.invite("berta", as: "owner", by: scene.owner)
+            let list = try await scene.get(scene.uri + "/invitations", as: carl)
+            let page = try await scene.browser(carl).open("/organizations/\(scene.organization)/team")
             let read = try require(list.json["items"].array?.first?["token"].string)
             expectNotContains(list.text, mailed)
             expectNotContains(page.html, mailed)
             expectContains(page.html, read)
-            try await world.end(ending, for: carl)
+            try await scene.end(ending, for: carl)
 
-            for suffix in ["", "-\(world.owner.id)"] {
-                try await expectEqual(world.accept(read.replacing("-\(carl.id)", with: suffix), as: berta), 410)
+            for suffix in ["", "-\(scene.owner.id)"] {
+                try await expectEqual(scene.accept(read.replacing("-\(carl.id)", with: suffix), as: berta), 410)
             }
-            try await expectEqual(world.accept(read, as: berta), (ending == nil ? 200 : 410))
-            try await expectEqual(world.accept(mailed, as: berta), (ending == .block || ending == .removal ? 200 : 410))
+            try await expectEqual(scene.accept(read, as: berta), (ending == nil ? 200 : 410))
+            try await expectEqual(scene.accept(mailed, as: berta), (ending == .block || ending == .removal ? 200 : 410))
         }
     }
 
     /// Grant `order-payment-links` ends with: block, removal, hiding.
     @Test(arguments: endings) func aQueuedLinkToPayForTicketsStops(ending: Grant.Ending?) async throws {
-        try await CharityWorld.run(sandbox: SandboxWorld()) { world in
-            let carl = try await world.addOwner("carl")
-            let event = "/v1/events/\(world.event)"
-            let seat = try await world.create(event + "/ticket-types", #"{"name": "Seat", "price": 5000}"#)
+        try await CharityScene.run(sandbox: SandboxWorld()) { scene in
+            let carl = try await scene.addOwner("carl")
+            let event = "/v1/events/\(scene.event)"
+            let seat = try await scene.create(event + "/ticket-types", #"{"name": "Seat", "price": 5000}"#)
             let order =
                 #"{"ticketTypeId": "\#(seat)", "name": "Grace", "email": "grace@example.org", "payment": "link"}"#
-            try await world.create(event + "/staff-orders", order, as: carl)
-            try await world.end(ending, for: carl)
-            try await expectEqual(world.mails("order-payment-requested", to: "grace").count, (ending == nil ? 1 : 0))
+            try await scene.create(event + "/staff-orders", order, as: carl)
+            try await scene.end(ending, for: carl)
+            try await expectEqual(scene.mails("order-payment-requested", to: "grace").count, (ending == nil ? 1 : 0))
         }
     }
 
@@ -74,17 +74,17 @@ import Testing
     @Test(arguments: [nil, Grant.Ending.block, .hiding]) func requestsToPayACommitmentStop(
         ending: Grant.Ending?
     ) async throws {
-        try await CharityWorld.run(sandbox: SandboxWorld()) { world in
-            let berta = try await world.client.user("berta")
-            let event = "/v1/events/\(world.event)"
-            let seat = try await world.create(event + "/ticket-types", #"{"name": "Seat", "price": 0}"#)
-            let places = #"{"eventId": "\#(world.event)", "items": [{"ticketTypeId": "\#(seat)", "quantity": 1}]}"#
-            try await world.create("/v1/reservations", places, as: berta)
-            try await requireComparison(world.post(event + "/paddles", "{}").status, ==, 200)
-            try await world.create(event + "/commitments", #"{"paddle": 101, "amount": 5000}"#)
-            try await world.end(ending, for: berta)
-            try await world.runJobs(after: .seconds(3_601))
-            try await expectEqual(world.mails("commitments-due", to: "berta").count, (ending == nil ? 1 : 0))
+        try await CharityScene.run(sandbox: SandboxWorld()) { scene in
+            let berta = try await scene.client.user("berta")
+            let event = "/v1/events/\(scene.event)"
+            let seat = try await scene.create(event + "/ticket-types", #"{"name": "Seat", "price": 0}"#)
+            let places = #"{"eventId": "\#(scene.event)", "items": [{"ticketTypeId": "\#(seat)", "quantity": 1}]}"#
+            try await scene.create("/v1/reservations", places, as: berta)
+            try await requireComparison(scene.post(event + "/paddles", "{}").status, ==, 200)
+            try await scene.create(event + "/commitments", #"{"paddle": 101, "amount": 5000}"#)
+            try await scene.end(ending, for: berta)
+            try await scene.runJobs(after: .seconds(3_601))
+            try await expectEqual(scene.mails("commitments-due", to: "berta").count, (ending == nil ? 1 : 0))
         }
     }
 
@@ -93,19 +93,19 @@ import Testing
     /// Grant `owner-notices` ends with: block, removal.
     /// Grant `income-digests` ends with: block, removal.
     @Test(arguments: endings.dropLast()) func aFormerOwnerLearnsNothingNew(ending: Grant.Ending?) async throws {
-        try await CharityWorld.run { world in
-            let carl = try await world.addOwner("carl")
-            try await world.put("/profile", CharityWorld.profile)
-            try await world.create(world.uri + "/webhooks", #"{"url": "https://example.org/carl"}"#, as: carl)
-            try await world.runJobs()
-            try await world.end(ending, for: carl)
-            try await world.give(100, as: world.client.user("berta"))
-            try await world.put("/bank-account", #"{"bankAccount": "DE89370400440532013000"}"#)
+        try await CharityScene.run { scene in
+            let carl = try await scene.addOwner("carl")
+            try await scene.put("/profile", CharityScene.profile)
+            try await scene.create(scene.uri + "/webhooks", #"{"url": "https://example.org/carl"}"#, as: carl)
+            try await scene.runJobs()
+            try await scene.end(ending, for: carl)
+            try await scene.give(100, as: scene.client.user("berta"))
+            try await scene.put("/bank-account", #"{"bankAccount": "DE89370400440532013000"}"#)
 
             for notice in ["new-gifts", "bank-account-changed"] {
-                try await expectEqual(world.mails(notice, to: "carl").count, (ending == nil ? 1 : 0), "\(notice)")
+                try await expectEqual(scene.mails(notice, to: "carl").count, (ending == nil ? 1 : 0), "\(notice)")
             }
-            expectEqual(world.webhookRequests > 0, ending == nil)
+            expectEqual(scene.webhookRequests > 0, ending == nil)
         }
     }
 
@@ -114,14 +114,14 @@ import Testing
     @Test(arguments: [nil, Grant.Ending.hiding]) func aHiddenOrganizationMailsNoDocuments(
         ending: Grant.Ending?
     ) async throws {
-        try await CharityWorld.run { world in
-            try await world.moderate(world.uri + "/approve")
-            try await world.recordGift(sendsReceipt: true)
-            try await expectEqual(world.post(world.uri + "/statement-mailings", #"{"year": 2024}"#).status, 202)
-            try await world.end(ending, for: world.owner)
-            for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }
+        try await CharityScene.run { scene in
+            try await scene.moderate(scene.uri + "/approve")
+            try await scene.recordGift(sendsReceipt: true)
+            try await expectEqual(scene.post(scene.uri + "/statement-mailings", #"{"year": 2024}"#).status, 202)
+            try await scene.end(ending, for: scene.owner)
+            for _ in 0..<2 { try await scene.runJobs(after: .seconds(2)) }
             for notice in ["offline-gift-receipt", "yearly-statement"] {
-                try await expectEqual(world.mails(notice, to: "grace").count, (ending == nil ? 1 : 0), "\(notice)")
+                try await expectEqual(scene.mails(notice, to: "grace").count, (ending == nil ? 1 : 0), "\(notice)")
             }
         }
     }
@@ -131,26 +131,26 @@ import Testing
         ending: Grant.Ending?,
         isYearEnd: Bool
     ) async throws {
-        try await CharityWorld.run { world in
-            let carl = try await world.addOwner("carl")
-            try await world.moderate(world.uri + "/approve")
-            try await world.recordGift(sendsReceipt: false)
+        try await CharityScene.run { scene in
+            let carl = try await scene.addOwner("carl")
+            try await scene.moderate(scene.uri + "/approve")
+            try await scene.recordGift(sendsReceipt: false)
             let (path, task) = isYearEnd ? ("/year-end", #", "task": "issue""#) : ("/statement-mailings", "")
-            let begun = try await world.post(world.uri + path, #"{"year": 2024\#(task)}"#, as: carl)
+            let begun = try await scene.post(scene.uri + path, #"{"year": 2024\#(task)}"#, as: carl)
             expectEqual(begun.status, 202)
-            try await world.end(ending, for: carl)
-            for _ in 0..<2 { try await world.runJobs(after: .seconds(2)) }
-            try await expectEqual(world.mails("yearly-statement", to: "grace").count, (ending == nil ? 1 : 0))
+            try await scene.end(ending, for: carl)
+            for _ in 0..<2 { try await scene.runJobs(after: .seconds(2)) }
+            try await expectEqual(scene.mails("yearly-statement", to: "grace").count, (ending == nil ? 1 : 0))
         }
     }
 
     @Test func aHiddenOrganizationIsToldThatItCannotMailAReceipt() async throws {
-        try await DonorWorld.run { world async throws in
-            try await expectComparison(world.client.send(.post, world.root + "/hide").status, <, 300)
+        try await DonorScene.run { scene async throws in
+            try await expectComparison(scene.client.send(.post, scene.root + "/hide").status, <, 300)
             let donor = #", "donor": {"name": "Grace", "email": "grace@example.org"}"#
-            try await expectEqual(world.record(1, donor + #", "sendReceipt": true"#).code, "organization-hidden")
-            try await expectEqual(world.record(2, donor).status, 201)
-            try await expectEqual(world.items("/gifts").count, 1)
+            try await expectEqual(scene.record(1, donor + #", "sendReceipt": true"#).code, "organization-hidden")
+            try await expectEqual(scene.record(2, donor).status, 201)
+            try await expectEqual(scene.items("/gifts").count, 1)
         }
     }
 
@@ -158,13 +158,13 @@ import Testing
     @Test(arguments: [nil, Grant.Ending.block, .hiding]) func aSuspendedOrganizationHasNoPublicPage(
         ending: Grant.Ending?
     ) async throws {
-        try await CharityWorld.run { world in
-            try await world.put("/profile", #"{"slug": "river", "terms": "Pay here."}"#)
+        try await CharityScene.run { scene in
+            try await scene.put("/profile", #"{"slug": "river", "terms": "Pay here."}"#)
             // An owner who never accepted does not keep it running.
-            try await world.put("/members/\(world.client.user("berta").id)", #"{"role": "owner"}"#)
-            try await world.end(ending, for: world.owner)
-            for address in ["/o/river", "/o/river/terms", world.uri + "/profile"] {
-                let status = try await Browser(world.client.client).open(address).status
+            try await scene.put("/members/\(scene.client.user("berta").id)", #"{"role": "owner"}"#)
+            try await scene.end(ending, for: scene.owner)
+            for address in ["/o/river", "/o/river/terms", scene.uri + "/profile"] {
+                let status = try await Browser(scene.client.client).open(address).status
                 expectEqual(status, ending == nil ? 200 : 404, "\(address)")
             }
         }
@@ -172,33 +172,33 @@ import Testing
 
     /// Grant `public-events` ends with: hiding.
     @Test func hidingAnOrganizationHidesAllItsEventsUntilItIsShown() async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            let details = #"{"name": "More", "currency": "USD", "organizationId": "\#(world.organization)"}"#
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            let details = #"{"name": "More", "currency": "USD", "organizationId": "\#(scene.organization)"}"#
             func listed() async throws -> Int? {
-                try await world.get("/v1/events", as: berta).json["items"].array?.count
+                try await scene.get("/v1/events", as: berta).json["items"].array?.count
             }
-            for _ in 0..<10 { try await world.create("/v1/events", details) }
-            try await world.moderate("/v1/events/\(world.create("/v1/events", details))/hide")
-            for _ in 0..<2 { try await world.moderate(world.uri + "/hide") }
-            try await expectEqual(world.notifications("organization-hidden", of: world.owner).count, 1)
-            try await world.create("/v1/events", details)
-            try await world.moderate("/v1/events/\(world.event)/show")
+            for _ in 0..<10 { try await scene.create("/v1/events", details) }
+            try await scene.moderate("/v1/events/\(scene.create("/v1/events", details))/hide")
+            for _ in 0..<2 { try await scene.moderate(scene.uri + "/hide") }
+            try await expectEqual(scene.notifications("organization-hidden", of: scene.owner).count, 1)
+            try await scene.create("/v1/events", details)
+            try await scene.moderate("/v1/events/\(scene.event)/show")
             try await expectEqual(listed(), 0)
-            let hidden = try await world.client.send(.get, "/v1/moderation/hidden-organizations").json["items"].array
-            expectEqual(hidden?.map { $0["organizationId"].string }, [world.organization])
+            let hidden = try await scene.client.send(.get, "/v1/moderation/hidden-organizations").json["items"].array
+            expectEqual(hidden?.map { $0["organizationId"].string }, [scene.organization])
             let invitee = #"{"email": "ada@example.org", "role": "member"}"#
-            try await expectEqual(world.post(world.uri + "/invitations", invitee).code, "organization-hidden")
+            try await expectEqual(scene.post(scene.uri + "/invitations", invitee).code, "organization-hidden")
 
-            try await world.moderate(world.uri + "/show")
-            try await expectEqual(world.notifications("organization-shown", of: world.owner).count, 1)
+            try await scene.moderate(scene.uri + "/show")
+            try await expectEqual(scene.notifications("organization-shown", of: scene.owner).count, 1)
             try await expectEqual(listed(), 12)
-            try await world.give(100, as: berta)
+            try await scene.give(100, as: berta)
         }
     }
 
     @Test func theConsoleHidesAPersonalOrganizationOnceTheUpgradeIsFinished() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             site.server.backend.level = .realMoney
             try await expectEqual(site.admin("/v1/organizations/\(site.olga.id)/hide"), 409)
             site.server.backend.level = .newest
@@ -214,7 +214,7 @@ import Testing
 
     /// Grant `ticket-announcements` ends with: hiding.
     @Test func aHiddenEventMailsNoTicketHolderUntilItIsShown() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let event = "/v1/events/\(site.event)"
             let organization = "/v1/organizations/\(site.olga.id)"
             let present = #", "complimentary": true, "userId": "\#(site.dora.id)""#
@@ -245,55 +245,55 @@ import Testing
     @Test(arguments: [nil, Grant.Ending.removal]) func anExportHasNothingWrittenAfterARemoval(
         ending: Grant.Ending?
     ) async throws {
-        try await CharityWorld.run { world in
-            let carl = try await world.addOwner("carl")
-            let draft = #"{"name": "A", "currency": "USD", "draft": true, "organizationId": "\#(world.organization)"}"#
-            let id = try await world.create("/v1/events", draft, as: carl)
-            try await world.end(ending, for: carl)
-            let version = try await world.get("/v1/events/\(id)").headers[.eTag]
-            _ = try await world.client.send(
+        try await CharityScene.run { scene in
+            let carl = try await scene.addOwner("carl")
+            let draft = #"{"name": "A", "currency": "USD", "draft": true, "organizationId": "\#(scene.organization)"}"#
+            let id = try await scene.create("/v1/events", draft, as: carl)
+            try await scene.end(ending, for: carl)
+            let version = try await scene.get("/v1/events/\(id)").headers[.eTag]
+            _ = try await scene.client.send(
                 .patch,
                 "/v1/events/\(id)",
-                as: world.owner,
+                as: scene.owner,
                 ifMatch: version,
                 body: #"{"name": "Merger"}"#
             )
-            let export = try await world.get("/v1/users/me/export", as: carl).text
+            let export = try await scene.get("/v1/users/me/export", as: carl).text
             expectContains(export, id)
             expectEqual(export.contains("Merger"), ending == nil)
         }
     }
 
     @Test func anOwnerWhoIsReplacedAtOnceIsToldOfBothSteps() async throws {
-        try await CharityWorld.run { world in
-            let carl = try await world.client.user("carl")
-            try await world.put("/members/\(carl.id)", #"{"role": "owner"}"#)
+        try await CharityScene.run { scene in
+            let carl = try await scene.client.user("carl")
+            try await scene.put("/members/\(carl.id)", #"{"role": "owner"}"#)
             try await expectEqual(
-                world.client.send(.delete, world.uri + "/members/\(world.owner.id)", as: carl).status,
+                scene.client.send(.delete, scene.uri + "/members/\(scene.owner.id)", as: carl).status,
                 204
             )
             for name in ["amelie", "carl"] {
                 for notice in ["owner-added", "owner-removed"] {
-                    try await expectEqual(world.mails(notice, to: name).count, 1, "\(notice) to \(name)")
+                    try await expectEqual(scene.mails(notice, to: name).count, 1, "\(notice) to \(name)")
                 }
             }
         }
     }
 
     @Test func onlyAMemberWhoHadAcceptedIsToldOfTheirRemoval() async throws {
-        try await CharityWorld.run { world in
-            let berta = try await world.client.user("berta")
-            let carl = try await world.client.user("carl")
-            try await expectEqual(world.accept(world.invite("carl", as: "member", by: world.owner), as: carl), 200)
-            try await world.put("/members/\(berta.id)", #"{"role": "manager"}"#)
-            for user in [berta, carl] { try await world.end(.removal, for: user) }
-            try await expectEqual(world.mails("role-ended", to: "carl").count, 1)
-            expectEmpty(try await world.mails("role-ended", to: "berta"))
+        try await CharityScene.run { scene in
+            let berta = try await scene.client.user("berta")
+            let carl = try await scene.client.user("carl")
+            try await expectEqual(scene.accept(scene.invite("carl", as: "member", by: scene.owner), as: carl), 200)
+            try await scene.put("/members/\(berta.id)", #"{"role": "manager"}"#)
+            for user in [berta, carl] { try await scene.end(.removal, for: user) }
+            try await expectEqual(scene.mails("role-ended", to: "carl").count, 1)
+            expectEmpty(try await scene.mails("role-ended", to: "berta"))
         }
     }
 }
 
-extension CharityWorld {
+extension CharityScene {
     fileprivate func moderate(_ uri: String) async throws {
         try await requireComparison(client.send(.post, uri).status, <, 300)
     }

@@ -63,7 +63,7 @@ import Testing
             try await expectEqual(scene.send(.delete, "/v1/users/\(guest)", scene.client.token).status, 204)
             try await scene.runJobs()
             try await expectEqual(scene.tables(containing: GuestScene.address), [])
-            try await expectEqual(scene.tables(containing: "Vera Verity"), [PersonalDataWorld.receiptsTable])
+            try await expectEqual(scene.tables(containing: "Vera Verity"), [PersonalDataScene.receiptsTable])
         }
     }
 }

@@ -15,7 +15,7 @@ import Testing
     private static let sources = [#"{"type": "wallet"}"#, #"{"type": "card", "token": "tok_ok"}"#]
 
     @Test(arguments: sources) func theIDsNextToAPublicTransactionAre404ForAllButTheDonor(source: String) async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let given = try await site.give(source: source, more: #", "anonymous": true"#).json
             let transaction = try require(given["transactions"][0]["id"].string.flatMap { UInt64($0) })
             let donation = try require(given["id"].string)
@@ -36,7 +36,7 @@ import Testing
 
     @Test(arguments: sources) func noListOrWebhookNamesTheDonorOrTheirIDs(source: String) async throws {
         let outside = RecordingTransport()
-        try await Site.test(outside: outside) { site async throws in
+        try await SiteScene.run(outside: outside) { site async throws in
             _ = try await site.make(
                 "/v1/organizations/\(site.olga.id)/webhooks",
                 #"{"url": "https://example.org/a", "events": ["donation.received", "donation.refunded"]}"#,
@@ -67,7 +67,7 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func deliveriesOmitAnAnonymousRecurringGift(isAnonymous: Bool) async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let body = """
                 {"allocations": [{"eventId": "\(site.event)", "amount": 100}], "currency": "USD",
                  "source": {"type": "wallet"}, "interval": "monthly", "anonymous": \(isAnonymous)}
@@ -81,7 +81,7 @@ import Testing
     }
 
     @Test func aUsersDeliveriesOmitAnonymousDonations() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let hidden = try await site.give(more: #", "anonymous": true"#).json["transactions"][0]["id"].string ?? ""
             try await expectEqual(site.post("/v1/transactions/\(hidden)/refunds", as: site.olga).status, 201)
             let named = try await site.give().json["id"].string ?? ""

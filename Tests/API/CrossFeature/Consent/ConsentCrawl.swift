@@ -17,7 +17,7 @@ import Testing
 /// Routes, pages, query tables and reports come from their catalogs. Event streams do not end, and are left out.
 struct ConsentCrawl {
     private var scene: ConsentScene
-    private var api: DispatchAPI { scene.api }
+    private var api: DispatchScene { scene.api }
     /// The marks by source: a path pattern, a link, or a name such as `query tickets`.
     private(set) var found: [String: Set<String>] = [:]
     /// The sources that were read successfully.
@@ -90,7 +90,7 @@ struct ConsentCrawl {
     }
 
     private mutating func readOutbox() async throws {
-        try await api.pass()
+        try await api.runJobs()
         for post in scene.outbox.posts.withLockedValue({ $0 }) { try inspect(post.body, from: "webhook") }
         for mail in scene.outbox.accepted.withLockedValue({ $0 }) where mail.recipient != ConsentScene.email {
             try inspect(Array(mail.unfolded.utf8), from: "mail")

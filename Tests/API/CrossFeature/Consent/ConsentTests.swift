@@ -52,7 +52,7 @@ import Testing
             for kind in [Invitation.Kind.membership, .ticket] { try await scene.invite(kind) }
             for (step, kinds) in [("/hide", []), ("/show", ["membership", "ticket", "ticket"])] {
                 try await expectComparison(scene.api.client.send(.post, scene.api.organization + step).status, <, 300)
-                try await scene.api.pass()
+                try await scene.api.runJobs()
                 try await expectEqual(scene.openKinds(), kinds)
             }
         }

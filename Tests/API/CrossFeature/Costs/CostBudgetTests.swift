@@ -167,7 +167,7 @@ import Testing
     }
 
     /// Returns a user with a confirmed address and money in their wallet.
-    private static func donor(_ name: String, _ world: DonorWorld) async throws -> TestUser {
+    private static func donor(_ name: String, _ world: DonorScene) async throws -> TestUser {
         let user = try await world.client.user(name)
         let id = try require(UserID(user.id))
         try await world.server.users.accounts.confirm(FoldedAddress("\(name)@example.org"), of: id)
@@ -183,7 +183,7 @@ import Testing
         _ body: String,
         _ number: Int,
         as user: TestUser,
-        _ world: DonorWorld
+        _ world: DonorScene
     ) async throws -> String {
         let response = try await world.post(path, body, key: String(repeating: "\(number)", count: 36), as: user)
         try requireComparison(response.status, <, 300, "\(path): \(response.text)")

@@ -41,7 +41,7 @@ struct CostScene {
     /// An idle node scans these too, so a worker's scans of them are not the cost of a job.
     private static let polledTables: Set = ["jobs", "dead-jobs", "used-slices"]
 
-    let world: DonorWorld
+    let world: DonorScene
     let sandbox: SandboxWorld
     private var sections: [String] = []
 
@@ -67,7 +67,7 @@ struct CostScene {
             let tess = try await client.user("tess")
             let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)
             let id = try require(made.json["id"].string)
-            var world = DonorWorld(server: server, client: client, outside: outside, tess: tess, organization: id)
+            var world = DonorScene(server: server, client: client, outside: outside, tess: tess, organization: id)
             let cause = #"{"name": "A well", "currency": "USD", "organizationId": "\#(id)"}"#
             world.event = try require(try await world.post("/v1/events", cause).json["id"].string)
             var scene = CostScene(world, sandbox)
@@ -76,7 +76,7 @@ struct CostScene {
         }
     }
 
-    private init(_ world: DonorWorld, _ sandbox: SandboxWorld) {
+    private init(_ world: DonorScene, _ sandbox: SandboxWorld) {
         self.world = world
         self.sandbox = sandbox
     }

@@ -21,7 +21,7 @@ import Testing
         let server = try await TestServer(.unthrottled, sandbox: SandboxWorld(), hasMail: true)
         try await server.backfill()
         try await server.test { client async throws in
-            var site = try await GrowingSite(server, client)
+            var site = try await GrowthScene(server, client)
             let script = site.script
             for pattern in script.patterns.flatMap(\.value) + Array(script.addresses.keys)
                 + script.bounds.map(\.pattern)
@@ -29,7 +29,7 @@ import Testing
                 expect(site.routes.contains { GrowthScript.matches($0, pattern) }, "\(pattern) names no route")
             }
             try await site.grow(by: 1)
-            var small: [(GrowingSite.Probe, GrowingSite.Cost)] = []
+            var small: [(GrowthScene.Probe, GrowthScene.Cost)] = []
             for route in site.routes where !script.says("skip", of: route) { small += try await site.probes(of: route) }
             expectComparison(small.count, >, 300)
             try await site.grow(by: 9)
@@ -43,7 +43,7 @@ import Testing
     }
 }
 
-private struct GrowingSite {
+private struct GrowthScene {
     struct Probe {
         let route: String
         let address: String

@@ -17,7 +17,7 @@ import Testing
 /// A page's GET runs in a `ReadScope`, unless its route opts out.
 @Suite struct PageReadTests {
     @Test func staffPagesTakeOneTimestampAndReadNoKeyTwice() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.give(300, by: world.client.user("vera"))
             try await world.record(500)
             try await world.runJobs()
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test func aPageShowsTheWriteBeforeItOnEveryNode() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.server.makeService().application().test(.router) { otherNode in
                 let browsers = [
                     try await Self.organizer(of: world, using: world.client.client),
@@ -113,7 +113,7 @@ import Testing
         expectEqual(examples.filter { !outside.contains($0) }, [])
     }
 
-    private static func organizer(of world: DonorWorld, using client: any TestClientProtocol) async throws -> Browser {
+    private static func organizer(of world: DonorScene, using client: any TestClientProtocol) async throws -> Browser {
         try await Browser(client, as: world.tess)
     }
 }

@@ -57,7 +57,7 @@ struct MarkerScene {
         }
     }
 
-    func mails(to reader: String) async throws -> [MailedSite.Mail] {
+    func mails(to reader: String) async throws -> [MailScene.Mail] {
         try await base.site.mails(to: "\(reader)@example.org")
     }
 

@@ -49,7 +49,7 @@ struct Markers: Sendable {
     }
 
     /// Returns a mail's text, followed by that of its attachments.
-    static func text(of mail: MailedSite.Mail) throws -> String {
+    static func text(of mail: MailScene.Mail) throws -> String {
         let attachments = mail.text.components(separatedBy: "\r\n\r\n").compactMap { part in
             // The outbox has taken the padding for a soft line break.
             let digits = part.prefix { $0 != "-" && $0 != "=" }.filter { !$0.isNewline }

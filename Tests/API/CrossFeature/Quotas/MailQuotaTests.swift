@@ -11,7 +11,7 @@ import Testing
 @testable import APISiteServices
 @testable import APITestSupport
 
-extension DonorWorld {
+extension DonorScene {
     func quotas() async throws -> ReadJSON { try await get("/v1/users/me/quotas").json }
 
     fileprivate func confirm(_ user: TestUser, _ name: String) async throws {
@@ -37,7 +37,7 @@ extension DonorWorld {
 
 @Suite struct MailQuotaTests {
     @Test(arguments: [false, true]) func complimentaryTicketsCannotFloodAMailbox(isConfirmed: Bool) async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.confirm(world.tess, "tess")
             let vera = try await world.client.user("vera")
             try await world.runJobs()
@@ -64,7 +64,7 @@ extension DonorWorld {
 
     /// Grant `delayed-mail` ends with: block.
     @Test(arguments: [false, true]) func aBlockedSendersDelayedMailIsNotSent(isBlocked: Bool) async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let vera = try await world.client.user("vera")
             try await world.confirm(vera, "vera")
             try await world.giveTickets(to: vera.id)
@@ -77,7 +77,7 @@ extension DonorWorld {
     }
 
     @Test func organizationsOfOneAccountShareItsQuota() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             var refusals: [APIResponse] = []
             for bank in 0..<3 {
                 let id = try await world.makeID("/v1/organizations", #"{"name": "Your bank"}"#)
@@ -103,7 +103,7 @@ extension DonorWorld {
     }
 
     @Test func anAPIKeyUsesItsCreatorsQuota() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let key = try await world.client.apiKey(of: world.organization, [.recordGifts], as: world.tess)
             var codes: [String?] = []
             for number in 0..<21 {
@@ -144,7 +144,7 @@ extension DonorWorld {
     }
 
     @Test func noticesToAnOwnerWhoHasNotAcceptedCount() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             let vera = try await world.client.user("vera")
             let path = world.root + "/members/\(vera.id)"
             try await expectComparison(
@@ -169,7 +169,7 @@ extension DonorWorld {
     }
 
     @Test func aCharityInvitesAThousandGuestsAndMailsItsStatements() async throws {
-        try await DonorWorld.run { world in
+        try await DonorScene.run { world in
             try await world.confirm(world.tess, "tess")
             let meeting = #"{"name": "Gala", "start": "2090-01-02T10:00", "timeZone": "Europe/Berlin"}"#
             let path = "/v1/meetings/\(try await world.makeID("/v1/meetings", meeting))/attendees"

@@ -11,7 +11,7 @@ import Testing
 @testable import APITestSupport
 @testable import DomainAccounts
 
-extension DonorWorld {
+extension DonorScene {
     fileprivate func attach(bytes: Int) async throws -> APIResponse {
         let content = [UInt8](repeating: 1, count: bytes)
         return try await client.send(
@@ -29,50 +29,50 @@ extension DonorWorld {
     private static let file = "name,amount,date\nAda,5,2024-01-01\n"
 
     @Test func filesOfAllMeetingsImportsAndPicturesShareOneQuota() async throws {
-        try await DonorWorld.run { world in
-            world.server.platform.registry[ClusterSettings.self].set(.unconfirmedStorageQuota, to: 2)
+        try await DonorScene.run { scene in
+            scene.server.platform.registry[ClusterSettings.self].set(.unconfirmedStorageQuota, to: 2)
             var meeting = ""
             for bytes in [3 << 19, 1 << 19] {
-                let file = try require(try await world.attach(bytes: bytes).json["id"].string)
+                let file = try require(try await scene.attach(bytes: bytes).json["id"].string)
                 let body =
                     #"{"name": "A", "start": "2090-01-02T10:00", "timeZone": "UTC", "attachmentIds": ["\#(file)"]}"#
-                meeting = try require(try await world.post("/v1/meetings", body).headers[.location])
+                meeting = try require(try await scene.post("/v1/meetings", body).headers[.location])
             }
             let refusals = [
-                try await world.attach(bytes: 1), try await world.attach(bytes: 3 << 19),
-                try await world.upload(Self.file.utf8),
-                try await world.client.setPicture(SamplePicture.png, of: world.event, as: world.tess),
+                try await scene.attach(bytes: 1), try await scene.attach(bytes: 3 << 19),
+                try await scene.upload(Self.file.utf8),
+                try await scene.client.setPicture(SamplePicture.png, of: scene.event, as: scene.tess),
             ]
             for refusal in refusals {
                 expectEqual(refusal.code, "storage-quota-exceeded")
                 expectContains(refusal.text, "confirm your e-mail")
             }
-            try await expectEqual(world.usedBytes(), 2 << 20)
+            try await expectEqual(scene.usedBytes(), 2 << 20)
             try await expectEqual(
-                world.client.patchCurrent(meeting, #"{"attachmentIds": []}"#, as: world.tess).status,
+                scene.client.patchCurrent(meeting, #"{"attachmentIds": []}"#, as: scene.tess).status,
                 200
             )
-            try await expectEqual(world.attach(bytes: 1 << 19).status, 201)
-            try await expectComparison(world.client.send(.post, world.root + "/approve").status, <, 300)
-            try await expectEqual(world.attach(bytes: 1).status, 201)
+            try await expectEqual(scene.attach(bytes: 1 << 19).status, 201)
+            try await expectComparison(scene.client.send(.post, scene.root + "/approve").status, <, 300)
+            try await expectEqual(scene.attach(bytes: 1).status, 201)
         }
     }
 
     @Test func expiryUndoingAndRemovalReturnTheBytes() async throws {
-        try await DonorWorld.run { world in
-            _ = try await world.attach(bytes: 100)
-            let booked = try await world.upload(Self.file.utf8)
-            try await world.finish(booked)
-            _ = try await world.upload(Self.file.utf8)
-            try await expectEqual(world.usedBytes(), 100 + 2 * Self.file.utf8.count)
-            try await world.runJobs(after: .seconds(86_500))
-            try await expectEqual(world.usedBytes(), Self.file.utf8.count)
-            try await world.finish(booked, "undo")
-            try await expectEqual(world.usedBytes(), 0)
-            _ = try await world.client.setPicture(SamplePicture.png, of: world.event, as: world.tess)
-            try await expectComparison(world.usedBytes(), >, 0)
-            _ = try await world.client.send(.delete, "/v1/events/\(world.event)/picture", as: world.tess)
-            try await expectEqual(world.usedBytes(), 0)
+        try await DonorScene.run { scene in
+            _ = try await scene.attach(bytes: 100)
+            let booked = try await scene.upload(Self.file.utf8)
+            try await scene.finish(booked)
+            _ = try await scene.upload(Self.file.utf8)
+            try await expectEqual(scene.usedBytes(), 100 + 2 * Self.file.utf8.count)
+            try await scene.runJobs(after: .seconds(86_500))
+            try await expectEqual(scene.usedBytes(), Self.file.utf8.count)
+            try await scene.finish(booked, "undo")
+            try await expectEqual(scene.usedBytes(), 0)
+            _ = try await scene.client.setPicture(SamplePicture.png, of: scene.event, as: scene.tess)
+            try await expectComparison(scene.usedBytes(), >, 0)
+            _ = try await scene.client.send(.delete, "/v1/events/\(scene.event)/picture", as: scene.tess)
+            try await expectEqual(scene.usedBytes(), 0)
         }
     }
 

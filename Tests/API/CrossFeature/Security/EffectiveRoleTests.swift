@@ -33,9 +33,9 @@ import Testing
     @Test func listsAndTheExportFollowTheEffectiveRole() async throws {
         try await StaffScene.run(isStrict: false) { scene in
             let team = try await Team(&scene)
-            let terms = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchAPI.zones)}"#
+            let terms = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchScene.zones)}"#
             let service = try await scene.must("POST /organizations/\(team.id)/services \(terms)", as: team.olga)
-            let request = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place), "note": "Zebra"}"#
+            let request = #"{"serviceId": "\#(service)", "place": \#(DispatchScene.place), "note": "Zebra"}"#
             try await scene.must("POST /dispatch/requests \(request)", as: scene.client.user("rita"))
             let meeting = #""name": "Board", "start": "2090-01-01T10:00", "timeZone": "UTC", "durationMinutes": 60"#
             try await scene.must(#"POST /meetings {\#(team.member), \#(meeting), "minutes": "Zebra"}"#, as: team.olga)
@@ -106,7 +106,7 @@ import Testing
     func casesAreNotMailedToAnAdminWithoutARequiredFactor(isRequired: Bool) async throws {
         var policy = SecurityPolicy()
         policy.requiresAdminSecondFactor = isRequired
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         try await site.test { client in
             let ada = try await client.user("ada")
             let rita = try await client.user("rita")

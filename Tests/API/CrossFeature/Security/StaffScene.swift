@@ -17,11 +17,11 @@ struct StaffScene {
         let browser: Browser
     }
 
-    let site: MailedSite
+    let site: MailScene
     let client: TestServer.Client
     private var recoveryCodes: [String: [String]] = [:]
 
-    init(site: MailedSite, client: TestServer.Client) {
+    init(site: MailScene, client: TestServer.Client) {
         self.site = site
         self.client = client
     }
@@ -30,7 +30,7 @@ struct StaffScene {
         var policy = SecurityPolicy()
         policy.hasStrictStaffLogins = isStrict
         policy.unconfirmedPerDay = 1_000
-        let site = try await MailedSite(policy, options: .unthrottled, sandbox: SandboxWorld())
+        let site = try await MailScene(policy, options: .unthrottled, sandbox: SandboxWorld())
         try await site.test { client async throws in
             var scene = StaffScene(site: site, client: client)
             try await script(&scene)

@@ -14,7 +14,7 @@ import Testing
 struct WriteScene: Sendable {
     struct Refusal: Error { let text: String }
 
-    let site: MailedSite
+    let site: MailScene
     let client: TestServer.Client
     let sandbox: SandboxWorld
     let writes: WriteOperations
@@ -40,7 +40,7 @@ struct WriteScene: Sendable {
     ) async throws {
         let sandbox = SandboxWorld()
         sandbox.mode = .live
-        let site = try await MailedSite(policy, options: .unthrottled, sandbox: sandbox)
+        let site = try await MailScene(policy, options: .unthrottled, sandbox: sandbox)
         try await site.server.test { client async throws in
             let scene = WriteScene(site: site, client: client, sandbox: sandbox, writes: WriteOperations(site.server))
             try await Backfills(scene.database, capabilities: Capabilities.all).complete()

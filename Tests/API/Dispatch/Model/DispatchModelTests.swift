@@ -15,7 +15,7 @@ import Testing
         let missing = NIOLockedValueBox(Set(ModelEvent.allCases))
         for seed in TestTier.seeds(Self.variable, short: "11,32,69,72,73,76", long: "1..300") {
             let sandbox = SandboxWorld()
-            try await DispatchAPI.run(sandbox: sandbox) { api in
+            try await DispatchScene.run(sandbox: sandbox) { api in
                 let run = ModelRun(api, sandbox, seed: seed)
                 do { try await run.run() } catch { run.report("\(error)") }
                 missing.withLockedValue { $0.subtract(run.site.events) }

@@ -78,7 +78,7 @@ extension ModelRun {
         let author = requester ?? pick(seller.managers)
         let associate = pick(seller.associates)
         let hasPromo = requester != nil && dice.oneIn(3)
-        var members = [#""serviceId": "\#(seller.service)""#, #""place": \#(DispatchAPI.place)"#]
+        var members = [#""serviceId": "\#(seller.service)""#, #""place": \#(DispatchScene.place)"#]
         members.append(#""minutes": \#(Self.expectedMinutes)"#)
         if requester == nil {
             members.append(#""callerName": "A caller""#)

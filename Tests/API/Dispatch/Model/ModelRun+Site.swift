@@ -54,7 +54,7 @@ extension ModelRun {
             commissionBasisPoints: commission
         )
         let body = """
-            {"name": "Cheer", "currency": "USD", "zones": \(DispatchAPI.zones), "baseFee": \(prices.baseFee), \
+            {"name": "Cheer", "currency": "USD", "zones": \(DispatchScene.zones), "baseFee": \(prices.baseFee), \
             "minuteFee": \(prices.minuteFee), "cancelFee": \(prices.cancelFee), \
             "taxBasisPoints": \(prices.taxBasisPoints)}
             """

@@ -23,7 +23,7 @@ final class ModelRun {
 
     private static let stepsPerMonth = 16
 
-    let api: DispatchAPI
+    let api: DispatchScene
     let sandbox: SandboxWorld
     let dice: Dice
     let site = ModelSite()
@@ -36,7 +36,7 @@ final class ModelRun {
     private(set) var log: [String] = []
     private let seed: UInt64
 
-    init(_ api: DispatchAPI, _ sandbox: SandboxWorld, seed: UInt64) {
+    init(_ api: DispatchScene, _ sandbox: SandboxWorld, seed: UInt64) {
         self.api = api
         self.sandbox = sandbox
         self.seed = seed

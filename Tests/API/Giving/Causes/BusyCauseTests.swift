@@ -20,7 +20,7 @@ import Testing
 @Suite(.timeLimit(.minutes(5))) struct BusyCauseTests {
     /// The pages of a node on which the cause is busy, and whose clock the test moves.
     private struct Crowd: Sendable {
-        let world: CharityWorld
+        let world: CharityScene
         let pages: BusyPages<CauseState>
         let id: EventID
 
@@ -29,7 +29,7 @@ import Testing
         var path: String { "/causes/\(id)" }
 
         static func run(_ script: @Sendable (Crowd) async throws -> Void) async throws {
-            try await CharityWorld.run(sandbox: SandboxWorld()) { world in
+            try await CharityScene.run(sandbox: SandboxWorld()) { world in
                 let id = try require(EventID(world.event))
                 try await BusyPages.run(on: world.server, { CauseStates($0, now: $1) }) { pages in
                     let crowd = Crowd(world: world, pages: pages, id: id)

@@ -13,7 +13,7 @@ import Testing
 /// Sales, recurring gifts, payouts and labels agree on when an event without an end is over.
 @Suite struct EventEndTests {
     @Test(arguments: [false, true]) func everythingEndsADayAfterTheStart(isFromEarlierRelease: Bool) async throws {
-        try await Site.test { site in
+        try await SiteScene.run { site in
             let platform = site.server.platform
             func finishUpgrade() async throws {
                 try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()

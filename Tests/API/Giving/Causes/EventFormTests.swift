@@ -16,7 +16,7 @@ import Testing
     func anUnchangedFormChangesNothing(members: String) async throws {
         try await TestServer().test { client async throws in
             let olga = try await client.user("olga")
-            let browser = try await Browser(client.client, username: "olga", password: olga.password)
+            let browser = try await Browser(client.client, as: olga)
             let body = #"{"name": "Dance", "currency": "KWD", \#(members)}"#
             let id = try require(try await client.send(.post, "/v1/events", as: olga, body: body).json["id"].string)
             let before = try await client.send(.get, "/v1/events/\(id)")

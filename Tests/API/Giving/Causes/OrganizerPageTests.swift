@@ -77,7 +77,7 @@ import Testing
     }
 
     @Test func giftsAreShownRefundedAndPaidOut() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             let gate = ["username": "organizer", "password": scene.organizer.password]
             _ = try await browser.send(browser.open("/sign-in").form(), gate)
             let donor = try await scene.client.user("donor")
@@ -119,7 +119,7 @@ import Testing
     }
 
     @Test func ticketsAreRefundedByTheOrganizer() async throws {
-        try await TicketScene.browse { scene, guest in
+        try await TicketScene.run { scene, guest in
             try await scene.guest(guest)
             let held = try await guest.send(guest.open("/events/\(scene.event)").form(), ["places1": "2"])
             _ = try await guest.send(held.form())
@@ -140,7 +140,7 @@ import Testing
     }
 
     @Test func manyHoldsDoNotHideSales() async throws {
-        try await TicketScene.browse { scene, guest in
+        try await TicketScene.run { scene, guest in
             try await scene.guest(guest)
             let address = "/events/\(scene.event)"
             _ = try await guest.send(guest.send(guest.open(address).form(), ["places1": "1"]).form())

@@ -12,7 +12,7 @@ import Testing
 @Suite struct StartPageTests {
     /// The verification after the script checks that the files, their charges and the page agree.
     @Test func aStartPageHasItsOwnWordsPictureAndSponsorsAndKeepsNoOtherFile() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             try await world.ownSite()
             let second = #"{"name": "Boats", "currency": "USD", "organizationId": "\#(world.organization)"}"#
             let boats = try await world.create("/v1/events", second)
@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test func aStartPageWaitsForTheUpgrade() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             let id = try require(OrganizationID(world.organization))
             let level = world.server.backend.level
             let actor = Actor(user: try require(UserID(world.owner.id)), roles: [])
@@ -76,7 +76,7 @@ import Testing
     }
 
     @Test func theOverviewListsOnlyTheStepsThatAreLeft() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             try await world.ownSite()
             try await world.put("/profile", #"{"country": "GB"}"#)
             let owner = try await world.browser(world.owner)
@@ -99,7 +99,7 @@ import Testing
     }
 
     @Test func aReceiptAndItsMailLabelTheCharityNumberAndFormatTheAmount() async throws {
-        try await CharityWorld.run { world in
+        try await CharityScene.run { world in
             try await world.put("/profile", #"{"registrationNumber": "SC012345"}"#)
             let gift = try await world.give(110_000, as: world.owner)
             let mail = try require(try await world.mails("donation-receipt", to: "amelie").first).firstText

@@ -148,7 +148,7 @@ import Testing
     }
 
     @Test func aGiftIsAddedToTicketsOnThePayPage() async throws {
-        try await TicketScene.browse { scene, browser in
+        try await TicketScene.run { scene, browser in
             try await scene.guest(browser)
             let page = try await browser.open("/events/\(scene.event)")
             let form = try await browser.send(page.form(), ["places1": "1"]).form()

@@ -13,14 +13,14 @@ import Testing
 
 @Suite struct PayoutOverrideTests {
     @Test func noOverrideLiftsTheHoldAfterARecovery() async throws {
-        try await CharityWorld.run { world in
-            let client = world.client
-            let database = world.server.platform.services.database
-            try await world.give(500, as: world.owner)
+        try await CharityScene.run { scene in
+            let client = scene.client
+            let database = scene.server.platform.services.database
+            try await scene.give(500, as: scene.owner)
             let order = #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#
-            let uri = "/v1/payouts/" + (try await world.create("/v1/events/\(world.event)/payouts", order))
+            let uri = "/v1/payouts/" + (try await scene.create("/v1/events/\(scene.event)/payouts", order))
             let earlier = try await database.snapshot().timestamp
-            try await world.give(500, as: client.user("berta"))
+            try await scene.give(500, as: client.user("berta"))
             let recovery = try await database.snapshot().timestamp
             _ = try await database.transact { try await RecoveryHold.begin(at: recovery, in: $0) }
             try await expectEqual(client.send(.post, "/v1/verify?at=\(earlier)").status, 200)
@@ -36,48 +36,48 @@ import Testing
     }
 
     @Test func theHoldIsStoredEvenIfNoRequestSeesTheRecoveryEnd() async throws {
-        try await CharityWorld.run { world in
-            let backend = world.server.backend
-            let platform = world.server.platform
+        try await CharityScene.run { scene in
+            let backend = scene.server.backend
+            let platform = scene.server.platform
             backend.recoveredAt = try await platform.services.database.snapshot().timestamp
             try await platform.backupMonitor.refresh()
             // A node that joins later has taken no part in the recovery.
             backend.recoveredAt = .zero
-            expect(try await world.client.send(.get, "/v1/backup").json["unverifiedSince"].string != nil)
+            expect(try await scene.client.send(.get, "/v1/backup").json["unverifiedSince"].string != nil)
         }
     }
 
     /// Grant `open-payouts` ends with: block, removal, hiding.
     @Test(arguments: ["requester-blocked", "requester-removed", "event-hidden", "organization-hidden"])
     func adminsSeeWhyAPayoutNeedsAnOverride(reason: String) async throws {
-        try await CharityWorld.run { world in
-            let client = world.client
-            let manager = try await world.client.user("berta")
-            try await world.put("/members/\(manager.id)", #"{"role": "manager"}"#)
-            try await world.give(500, as: world.owner)
+        try await CharityScene.run { scene in
+            let client = scene.client
+            let manager = try await scene.client.user("berta")
+            try await scene.put("/members/\(manager.id)", #"{"role": "manager"}"#)
+            try await scene.give(500, as: scene.owner)
             let order = #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#
-            let id = try await world.create("/v1/events/\(world.event)/payouts", order, as: manager)
+            let id = try await scene.create("/v1/events/\(scene.event)/payouts", order, as: manager)
             let uri = "/v1/payouts/\(id)"
             try await expectEqual(client.send(.get, uri).json["needsOverride"], .bool(false))
             switch reason {
             case "requester-blocked": _ = try await client.send(.post, "/v1/users/\(manager.id)/block")
-            case "event-hidden": _ = try await client.send(.post, "/v1/events/\(world.event)/hide")
-            case "organization-hidden": _ = try await client.send(.post, "/v1/organizations/\(world.organization)/hide")
-            default: try await world.put("/members/\(manager.id)", #"{"role": "member"}"#)
+            case "event-hidden": _ = try await client.send(.post, "/v1/events/\(scene.event)/hide")
+            case "organization-hidden": _ = try await client.send(.post, "/v1/organizations/\(scene.organization)/hide")
+            default: try await scene.put("/members/\(manager.id)", #"{"role": "member"}"#)
             }
             let warnings = try await client.send(.get, uri).json["warnings"].array ?? []
             let warning = try require(warnings.first { $0["code"].string == "override-needed" })
             let detail = try require(warning["detail"].string)
             expectEqual(warning["reason"].string, reason)
             expectEqual(warnings.count, 1)
-            try await expectEqual(world.get(uri).json["warnings"].array, [])
+            try await expectEqual(scene.get(uri).json["warnings"].array, [])
             let refusal = try await client.send(.post, uri + "/approve")
             expectEqual(refusal.code, "override-needed")
             expectEqual(refusal.json["detail"].string, detail)
 
             let admin = try await client.user("carl")
-            try await world.client.setRoles("admin", of: admin.id)
-            let browser = try await world.browser(admin)
+            try await scene.client.setRoles("admin", of: admin.id)
+            let browser = try await scene.browser(admin)
             let page = try await browser.open("/console/payouts/\(id)")
             expectContains(page.text, detail)
             try await expectEqual(browser.send(page.form(), ["step": "approve", "override": "on"]).status, 200)

@@ -13,10 +13,10 @@ import Testing
     }
 
     @Test func aFeedHasOwnMeetingsUntilItsURLIsReplaced() async throws {
-        try await InvitationSite.test { world in
-            let client = world.client
-            try await expectEqual(client.send(.get, Self.path, as: world.ada).status, 404)
-            let headers: HTTPFields = [.authorization: world.ada.authorization, .idempotencyKey: "first"]
+        try await InvitationScene.run { scene in
+            let client = scene.client
+            try await expectEqual(client.send(.get, Self.path, as: scene.ada).status, 404)
+            let headers: HTTPFields = [.authorization: scene.ada.authorization, .idempotencyKey: "first"]
             let url = try await client.send(.post, Self.path, headers).json["url"].string
             try await expectEqual(client.send(.post, Self.path, headers).json["url"].string, url)
 
@@ -26,23 +26,23 @@ import Testing
             expectEqual(lines.line("SUMMARY"), "SUMMARY:Board")
             expectEqual(lines.count("ATTENDEE"), 0)
             expectEqual(lines.line("ORGANIZER")?.hasSuffix(":mailto:gala@localhost"), true)
-            _ = try await client.send(.put, world.path + "/rsvp", as: world.ada, body: #"{"answer": "rejected"}"#)
+            _ = try await client.send(.put, scene.path + "/rsvp", as: scene.ada, body: #"{"answer": "rejected"}"#)
             expectEqual(CalendarLines(try await client.send(.get, Self.path(of: url)).text).count("UID"), 0)
 
-            let renewed = try await client.send(.post, Self.path, as: world.ada).json["url"].string
+            let renewed = try await client.send(.post, Self.path, as: scene.ada).json["url"].string
             try await expectEqual(client.send(.get, Self.path(of: url)).status, 404)
             try await expectEqual(client.send(.get, Self.path(of: renewed)).status, 200)
-            _ = try await client.send(.delete, Self.path, as: world.ada)
+            _ = try await client.send(.delete, Self.path, as: scene.ada)
             try await expectEqual(client.send(.get, Self.path(of: renewed)).status, 404)
         }
     }
 
     @Test func onlyAnAttendeesFileIsAnInvitation() async throws {
-        try await InvitationSite.test { world in
+        try await InvitationScene.run { scene in
             let body = #"{"name": "Own", "start": "2090-01-02T10:00", "timeZone": "UTC"}"#
-            let id = try await world.client.send(.post, "/v1/meetings", as: world.ada, body: body).json["id"].string
-            for (path, method) in [(world.path, "REQUEST"), ("/v1/meetings/\(id ?? "")", "PUBLISH")] {
-                let file = try await world.client.send(.get, path + "/calendar.ics", as: world.ada)
+            let id = try await scene.client.send(.post, "/v1/meetings", as: scene.ada, body: body).json["id"].string
+            for (path, method) in [(scene.path, "REQUEST"), ("/v1/meetings/\(id ?? "")", "PUBLISH")] {
+                let file = try await scene.client.send(.get, path + "/calendar.ics", as: scene.ada)
                 expectEqual(CalendarLines(file.text).line("METHOD"), "METHOD:" + method)
             }
         }

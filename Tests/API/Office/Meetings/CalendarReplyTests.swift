@@ -10,41 +10,41 @@ import Testing
     private static let declined = "ATTENDEE;PARTSTAT=DECLINED:mailto:gus@example.org"
 
     @Test func aCounterProposalIsAMessageWithItsTime() async throws {
-        try await InvitationSite.test { world in
+        try await InvitationScene.run { scene in
             let event = [Self.declined, "DTSTART:20900103T130000Z", "COMMENT:Tuesday?"]
             let expected = "[Proposes a time for the meeting: 2090-01-03 14:00 (Europe/Berlin).]\n\nTuesday?"
-            try await expectEqual(world.messages(after: event, method: "COUNTER"), [expected])
-            try await expectEqual(world.guestRecord()["answer"].string, "invited")
+            try await expectEqual(scene.messages(after: event, method: "COUNTER"), [expected])
+            try await expectEqual(scene.guestRecord()["answer"].string, "invited")
         }
     }
 
     @Test func aNoteInTheMailsTextIsKeptOnce() async throws {
-        try await InvitationSite.test { world in
-            expect(try await world.messages(after: [Self.declined], text: "Gus has declined your invitation.").isEmpty)
-            try await expectEqual(world.messages(after: [Self.declined], text: "I am ill."), ["I am ill."])
+        try await InvitationScene.run { scene in
+            expect(try await scene.messages(after: [Self.declined], text: "Gus has declined your invitation.").isEmpty)
+            try await expectEqual(scene.messages(after: [Self.declined], text: "I am ill."), ["I am ill."])
             let generated = "Gus has declined. https://calendar.google.com/calendar/"
-            try await expectEqual(world.messages(after: [Self.declined], text: generated).count, 1)
-            let both = try await world.messages(after: [Self.declined, #"COMMENT:Sorry\n"#], text: "Sorry")
+            try await expectEqual(scene.messages(after: [Self.declined], text: generated).count, 1)
+            let both = try await scene.messages(after: [Self.declined, #"COMMENT:Sorry\n"#], text: "Sorry")
             expectEqual(both, ["Sorry", "I am ill."])
         }
     }
 
     @Test func anotherPersonsAnswerIsOnlyAMessage() async throws {
-        try await InvitationSite.test { world in
-            let messages = try await world.messages(after: ["ATTENDEE;PARTSTAT=DECLINED:mailto:aide@example.org"])
+        try await InvitationScene.run { scene in
+            let messages = try await scene.messages(after: ["ATTENDEE;PARTSTAT=DECLINED:mailto:aide@example.org"])
             try requireComparison(messages.count, ==, 1)
             expectContains(messages[0], "from aide@example.org, which is not the invited")
-            try await expectEqual(world.guestRecord()["answer"].string, "invited")
+            try await expectEqual(scene.guestRecord()["answer"].string, "invited")
             let onBehalf = #"ATTENDEE;SENT-BY="mailto:aide@example.org";PARTSTAT=ACCEPTED:MAILTO:Gus@example.org"#
-            try await expectEqual(world.messages(after: [onBehalf]), messages)
-            try await expectEqual(world.guestRecord()["answer"].string, "accepted")
+            try await expectEqual(scene.messages(after: [onBehalf]), messages)
+            try await expectEqual(scene.guestRecord()["answer"].string, "accepted")
         }
     }
 
     @Test func whatIsNotRecordedIsExplained() async throws {
-        try await InvitationSite.test(Self.weekly) { world in
+        try await InvitationScene.run(Self.weekly) { scene in
             let delegated = #"ATTENDEE;PARTSTAT=DELEGATED;DELEGATED-TO="mailto:jo@example.org":mailto:gus@example.org"#
-            try await world.changeDate("2090-01-16T10:00", #"{"start": "2090-01-17T10:00"}"#)
+            try await scene.changeDate("2090-01-16T10:00", #"{"start": "2090-01-17T10:00"}"#)
             let cases = [
                 ([Self.declined, "RECURRENCE-ID;RANGE=THISANDFUTURE:20900109T090000Z"], "and all following dates"),
                 ([Self.declined, "RECURRENCE-ID:20900111T090000Z"], "does not identify a date"),
@@ -53,15 +53,15 @@ import Testing
                 ([delegated], "delegated the meeting to jo@example.org"),
             ]
             for (event, words) in cases {
-                let newest = try await world.messages(after: event).first
+                let newest = try await scene.messages(after: event).first
                 expectEqual(newest?.contains(words), true, "\(words)")
             }
-            try await expectEqual(world.notices("answered", of: world.olga), ["Gus has declined: Board (2090-01-09)"])
+            try await expectEqual(scene.notices("answered", of: scene.olga), ["Gus has declined: Board (2090-01-09)"])
         }
     }
 }
 
-extension InvitationSite {
+extension InvitationScene {
     /// Delivers an automatic reply of Gus's calendar twice, and returns the meeting's messages.
     fileprivate func messages(
         after event: [String],

@@ -15,7 +15,7 @@ import Testing
     ]
 
     @Test func anOrganizerAndAGuestGoThroughASeries() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client in
             let ada = Browser(client.client)
             let gus = Browser(client.client)

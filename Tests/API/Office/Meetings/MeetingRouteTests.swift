@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func routesReachOtherPartsOnlyWithTheScopeOfTheSeries() async throws {
-        try await MailedSite().test { client in
+        try await MailScene().test { client in
             let ada = try await client.user("ada")
             let created = try await Self.create(
                 #""start": "2025-10-21T10:00", "recurrence": "FREQ=WEEKLY""#,
@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test func aSeriesIsCreatedChangedAndCancelled() async throws {
-        try await MailedSite().test { client in
+        try await MailScene().test { client in
             let ada = try await client.user("ada")
             let members = #""start": "2025-10-21T10:00", "recurrence": "FREQ=WEEKLY;COUNT=3", "agenda": "a\r\n\tb\n""#
             let created = try await Self.create(members, client, as: ada)
@@ -110,7 +110,7 @@ import Testing
     }
 
     @Test func usersAndGuestsAnswerAndGiveFeedback() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client in
             let ada = try await client.user("ada")
             let berta = try await client.user("berta")
@@ -162,7 +162,7 @@ import Testing
     }
 
     @Test func filesAreForTheReadersOfTheirMeeting() async throws {
-        let site = try await MailedSite()
+        let site = try await MailScene()
         try await site.test { client in
             let ada = try await client.user("ada")
             let berta = try await client.user("berta")
@@ -193,7 +193,7 @@ import Testing
     }
 }
 
-extension MailedSite {
+extension MailScene {
     /// Returns the token in the link of the newest invitation to an address.
     func invitationToken(of address: String) async throws -> String {
         let mail = try require(try await mails(to: address, "meeting-invited").last)

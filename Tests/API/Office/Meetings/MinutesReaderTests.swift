@@ -9,7 +9,7 @@ import Testing
 /// Minutes and files reach only a meeting's organizers and the people whom they meant to invite.
 @Suite struct MinutesReaderTests {
     @Test func doorStaffNeedAnInvitationForMinutesAndFiles() async throws {
-        try await MailedSite().test { client in
+        try await MailScene().test { client in
             let ada = try await client.user("ada")
             let dan = try await client.user("dan")
             let club = try await client.post("/v1/organizations", strings: ["name": "Club"], as: ada).json["id"].string
@@ -80,19 +80,19 @@ import Testing
     }
 
     @Test func theFormRefusesABareNameAndSaysWhatAnInvitationDiscloses() async throws {
-        try await InvitationSite.test(#", "recurrence": "FREQ=WEEKLY""#) { world in
-            let ann = try await world.client.user("ann")
-            let olga = try await world.browser()
-            let page = try await olga.open(world.page + "/attendees?date=2090-01-16T10:00")
+        try await InvitationScene.run(#", "recurrence": "FREQ=WEEKLY""#) { scene in
+            let ann = try await scene.client.user("ann")
+            let olga = try await scene.browser()
+            let page = try await olga.open(scene.page + "/attendees?date=2090-01-16T10:00")
             page.text.expect(has: "all upcoming dates", "minutes and files of every date from 2 January 2090 on")
 
             let refused = try await olga.send(page.form(), ["people": "Ann\nann.lee@example.org"])
             refused.text.expect(has: "“Ann” has no email address")
-            try await expectEqual(world.client.send(.get, world.path, as: ann).status, 404)
+            try await expectEqual(scene.client.send(.get, scene.path, as: ann).status, 404)
             _ = try await olga.send(refused.form(), ["people": "@Ann"])
-            try await expectEqual(world.client.send(.get, world.path, as: ann).status, 200)
+            try await expectEqual(scene.client.send(.get, scene.path, as: ann).status, 200)
 
-            let single = try await olga.open(world.another().page + "/attendees")
+            let single = try await olga.open(scene.another().page + "/attendees")
             single.text.expect(has: "read this meeting’s agenda, minutes and files", lacks: "all upcoming dates")
         }
     }

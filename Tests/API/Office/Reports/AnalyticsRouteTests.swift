@@ -11,7 +11,7 @@ import Testing
 
 @Suite(.timeLimit(.minutes(10))) struct AnalyticsRouteTests {
     @Test func theDashboardAndTheDaysAgreeWithTheTotalsAtTheirSnapshot() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             let client = site.client
             let olga = site.olga
             let donation = try require(try await site.give().json["id"].string)
@@ -24,7 +24,7 @@ import Testing
             let dashboard = try await client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: olga).json
             let row = try require(dashboard["events"].array?.first)
             expectEqual(row["id"].string, site.event)
-            expectEqual(row["name"].string, Site.eventName)
+            expectEqual(row["name"].string, SiteScene.eventName)
             let counts = ["gifts", "sold", "used", "available", "openRefunds"].map { row[$0].int }
             expectEqual(counts, [2, 2, 1, nil, 0])
             expectEqual(row["raised"]["amount"].int, 1_000)
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test func agesCountEachNamedPersonOnce() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             site.server.platform.registry[ClusterSettings.self].set(.analyticsMinimumGroup, to: 5)
             func ages() async throws -> [ReadJSON] {
                 let found = try await site.client.send(.get, "/v1/events/\(site.event)/analytics", as: site.olga)
@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test func thePagesAreReachedByLinksAndShowTheFigures() async throws {
-        try await Site.test { site async throws in
+        try await SiteScene.run { site async throws in
             _ = try await site.give()
             _ = try await site.reserve(as: site.dora)
             _ = try await site.make("/v1/events", #"{"name": "<b>Yen</b>", "currency": "JPY"}"#, as: site.olga)

@@ -15,10 +15,10 @@ import Testing
     private static let large = (1...5).flatMap { [UInt8](repeating: $0, count: AttachmentLimits.partBytes - 7) }
 
     @Test func aFileComesBackAsItWasSent() async throws {
-        try await FileWorld.run { world async throws in
-            let ada = try await world.client.user("ada")
+        try await FileScene.run { scene async throws in
+            let ada = try await scene.client.user("ada")
             for content in [[], [0, 255], Self.large] {
-                let file = try await world.upload(
+                let file = try await scene.upload(
                     content,
                     name: "Pl%C3%A4ne+%22a%2Fb%22.pdf",
                     key: "\(content.count)",
@@ -27,7 +27,7 @@ import Testing
                 expectEqual(file.status, 201)
                 expectEqual(file.json["bytes"].int, content.count)
                 expectEqual(file.json["name"].string, "Pläne \"a/b\".pdf")
-                let download = try await world.download(file.json["id"].string, as: ada)
+                let download = try await scene.download(file.json["id"].string, as: ada)
                 expect(download.bytes.elementsEqual(content))
                 expectEqual(download.headers[.contentType], "application/pdf")
                 expectEqual(
@@ -39,13 +39,13 @@ import Testing
     }
 
     @Test func aBrowserCannotRunAFile() async throws {
-        try await FileWorld.run { world async throws in
-            let ada = try await world.client.user("ada")
+        try await FileScene.run { scene async throws in
+            let ada = try await scene.client.user("ada")
             for type in ["text/html", "image/svg+xml", "text/javascript", "text/css"] {
-                let file = try await world.upload(name: "a%E2%80%AEgpj.exe", type: type + "; charset=utf-8", as: ada)
+                let file = try await scene.upload(name: "a%E2%80%AEgpj.exe", type: type + "; charset=utf-8", as: ada)
                 expectEqual(file.json["mediaType"].string, type)
                 expectEqual(file.json["name"].string, "agpj.exe")
-                let headers = try await world.download(file.json["id"].string, as: ada).headers
+                let headers = try await scene.download(file.json["id"].string, as: ada).headers
                 expectEqual(headers[.contentType], "application/octet-stream")
                 expectEqual(headers[.xContentTypeOptions], "nosniff")
             }
@@ -53,12 +53,12 @@ import Testing
     }
 
     @Test func aRepeatedUploadIsStoredOnce() async throws {
-        try await FileWorld.run { world async throws in
-            let ada = try await world.client.user("ada")
-            let first = try await world.upload(Self.large, key: "k", as: ada)
-            try await expectEqual(world.upload(Self.large, key: "k", as: ada).text, first.text)
-            try await expectEqual(world.upload(Self.large + [1], key: "k", as: ada).code, "idempotency-key-reused")
-            expectEqual(world.storedParts, 5)
+        try await FileScene.run { scene async throws in
+            let ada = try await scene.client.user("ada")
+            let first = try await scene.upload(Self.large, key: "k", as: ada)
+            try await expectEqual(scene.upload(Self.large, key: "k", as: ada).text, first.text)
+            try await expectEqual(scene.upload(Self.large + [1], key: "k", as: ada).code, "idempotency-key-reused")
+            expectEqual(scene.storedParts, 5)
         }
     }
 
@@ -76,86 +76,86 @@ import Testing
     }
 
     @Test func aBadUploadChangesNothing() async throws {
-        try await FileWorld.run { world async throws in
-            let ada = try await world.client.user("ada")
-            world.settings.set(.attachmentBytes, to: 3)
-            let before = world.server.backend.contents
-            try await expectEqual(world.upload([1, 2, 3, 4], as: ada).code, "body-too-large")
-            try await expectEqual(world.upload(name: "", as: ada).status, 422)
-            try await expectEqual(world.client.send(.post, "/v1/attachments", as: ada, body: "a").status, 422)
-            try await expectEqual(world.upload(type: "multipart/form-data; boundary=x", as: ada).status, 415)
-            let level = world.server.backend.level
-            world.server.backend.level = .tickets
-            try await expectEqual(world.upload(as: ada).code, "upgrade-not-finished")
-            world.server.backend.level = level
-            expectEqual(world.server.backend.contents, before)
-            try await expectEqual(world.upload([1, 2, 3], as: ada).status, 201)
+        try await FileScene.run { scene async throws in
+            let ada = try await scene.client.user("ada")
+            scene.settings.set(.attachmentBytes, to: 3)
+            let before = scene.server.backend.contents
+            try await expectEqual(scene.upload([1, 2, 3, 4], as: ada).code, "body-too-large")
+            try await expectEqual(scene.upload(name: "", as: ada).status, 422)
+            try await expectEqual(scene.client.send(.post, "/v1/attachments", as: ada, body: "a").status, 422)
+            try await expectEqual(scene.upload(type: "multipart/form-data; boundary=x", as: ada).status, 415)
+            let level = scene.server.backend.level
+            scene.server.backend.level = .tickets
+            try await expectEqual(scene.upload(as: ada).code, "upgrade-not-finished")
+            scene.server.backend.level = level
+            expectEqual(scene.server.backend.contents, before)
+            try await expectEqual(scene.upload([1, 2, 3], as: ada).status, 201)
         }
     }
 
     @Test func unboundFilesAreLimitedAndExpire() async throws {
-        try await FileWorld.run { world async throws in
-            let ada = try await world.client.user("ada")
+        try await FileScene.run { scene async throws in
+            let ada = try await scene.client.user("ada")
             var ids: [String] = []
-            for _ in 0..<50 { ids.append(try require(try await world.upload(as: ada).json["id"].string)) }
-            try await expectEqual(world.upload(as: ada).code, "too-many-files")
-            try await expectEqual(world.upload(Self.large, as: ada).code, "too-many-files")
-            _ = try await world.raiseCase(with: [ids[0]], by: ada)
-            try await expectEqual(world.upload(as: ada).status, 201)
+            for _ in 0..<50 { ids.append(try require(try await scene.upload(as: ada).json["id"].string)) }
+            try await expectEqual(scene.upload(as: ada).code, "too-many-files")
+            try await expectEqual(scene.upload(Self.large, as: ada).code, "too-many-files")
+            _ = try await scene.raiseCase(with: [ids[0]], by: ada)
+            try await expectEqual(scene.upload(as: ada).status, 201)
 
-            try await world.runJobs(after: .seconds(86_000))
-            expectEqual(world.storedParts, 51)
-            try await world.runJobs(after: .seconds(500))
-            expectEqual(world.storedParts, 1)
-            try await expectEqual(world.download(ids[0], as: ada).status, 200)
-            try await expectEqual(world.download(ids[1], as: ada).status, 404)
+            try await scene.runJobs(after: .seconds(86_000))
+            expectEqual(scene.storedParts, 51)
+            try await scene.runJobs(after: .seconds(500))
+            expectEqual(scene.storedParts, 1)
+            try await expectEqual(scene.download(ids[0], as: ada).status, 200)
+            try await expectEqual(scene.download(ids[1], as: ada).status, 404)
         }
     }
 
     @Test func aFileIsBoundOnceAndReadByTheOwnersReaders() async throws {
-        try await FileWorld.run { world async throws in
-            let ada = try await world.client.user("ada")
-            let bob = try await world.client.user("bob")
-            let id = try require(try await world.upload(as: ada).json["id"].string)
-            let staged = try await world.server.platform.attachments.stage(
+        try await FileScene.run { scene async throws in
+            let ada = try await scene.client.user("ada")
+            let bob = try await scene.client.user("bob")
+            let id = try require(try await scene.upload(as: ada).json["id"].string)
+            let staged = try await scene.server.platform.attachments.stage(
                 .init(name: "a", mediaType: nil, content: [1])
             )
             for (ids, user) in [([id], bob), ([id, id], ada), ([id, "77"], ada), (["\(staged)"], ada)] {
-                let error = await expectThrows(DomainError.self) { try await world.raiseCase(with: ids, by: user) }
+                let error = await expectThrows(DomainError.self) { try await scene.raiseCase(with: ids, by: user) }
                 expectEqual(error?.faults.map(\.pointer), ["/attachmentIds/\(ids.count - 1)"])
             }
-            try await expectEqual(world.client.send(.get, "/v1/attachments/\(id)").status, 404)
+            try await expectEqual(scene.client.send(.get, "/v1/attachments/\(id)").status, 404)
 
-            _ = try await world.raiseCase(with: [id], by: ada)
-            await expectThrows(DomainError.self) { try await world.raiseCase(with: [id], by: ada) }
-            try await expectEqual(world.client.send(.get, "/v1/attachments/\(id)").status, 200)
-            try await expectEqual(world.download(id, as: bob).status, 404)
-            try await world.runJobs(after: AttachmentLimits.stagedLifetime + .seconds(1))
-            expectEqual(world.storedParts, 1)
+            _ = try await scene.raiseCase(with: [id], by: ada)
+            await expectThrows(DomainError.self) { try await scene.raiseCase(with: [id], by: ada) }
+            try await expectEqual(scene.client.send(.get, "/v1/attachments/\(id)").status, 200)
+            try await expectEqual(scene.download(id, as: bob).status, 404)
+            try await scene.runJobs(after: AttachmentLimits.stagedLifetime + .seconds(1))
+            expectEqual(scene.storedParts, 1)
         }
     }
 
     @Test func filesAreExportedAndErased() async throws {
-        try await FileWorld.run { world async throws in
-            let ada = try await world.client.user("ada")
-            let id = try require(try await world.upload(name: "bound.txt", as: ada).json["id"].string)
-            _ = try await world.raiseCase(with: [id], by: ada)
-            _ = try await world.upload(name: "unbound.txt", as: ada)
-            let export = try await world.client.send(.get, "/v1/users/me/export", as: ada).json
+        try await FileScene.run { scene async throws in
+            let ada = try await scene.client.user("ada")
+            let id = try require(try await scene.upload(name: "bound.txt", as: ada).json["id"].string)
+            _ = try await scene.raiseCase(with: [id], by: ada)
+            _ = try await scene.upload(name: "unbound.txt", as: ada)
+            let export = try await scene.client.send(.get, "/v1/users/me/export", as: ada).json
             expectEqual(export["attachments"].array?.compactMap { $0["name"].string }, ["bound.txt", "unbound.txt"])
-            try await expectEqual(world.client.send(.delete, "/v1/users/\(ada.id)").status, 204)
-            try await world.runJobs(after: .seconds(1))
-            try await world.runJobs(after: .seconds(1))
-            expectEqual(world.storedParts, 0)
+            try await expectEqual(scene.client.send(.delete, "/v1/users/\(ada.id)").status, 204)
+            try await scene.runJobs(after: .seconds(1))
+            try await scene.runJobs(after: .seconds(1))
+            expectEqual(scene.storedParts, 0)
         }
     }
 
     @Test func verificationFindsAMissingPart() async throws {
-        try await FileWorld.run { world async throws in
-            let file = try await world.upload(as: world.client.user("ada"))
+        try await FileScene.run { scene async throws in
+            let file = try await scene.upload(as: scene.client.user("ada"))
             let key = AttachmentKeys.part(0, of: try require(file.json["id"].string.flatMap { AttachmentID($0) }))
                 .bytes
-            let backend = world.server.backend
+            let backend = scene.server.backend
             let part = backend.contents.first { $0.key == key }?.entry.content
             backend.damage(key, nil)
             try await expectEqual(Verification(Database(backend)).run().breaches.map(\.rule), ["attachment"])

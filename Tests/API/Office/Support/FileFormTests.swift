@@ -63,23 +63,23 @@ import Testing
     }
 
     @Test func filesSurviveAValidationErrorAndADoubleClick() async throws {
-        try await FileWorld.run { world async throws in
-            let browser = Browser(world.client.client)
+        try await FileScene.run { scene async throws in
+            let browser = Browser(scene.client.client)
             try await browser.signUp("ada")
-            world.settings.set(.attachmentBytes, to: 5)
+            scene.settings.set(.attachmentBytes, to: 5)
             let page = "/meetings/new"
             let send = { (fields: [String: String], files: [(name: String, content: String)]) in
                 let cookie = "gala=\(browser.session ?? "")"
                 var headers: HTTPFields = [.cookie: cookie, .contentType: Self.contentType, .fetchSite: "same-origin"]
                 headers[.contentLength] = "\(Self.body(fields, files: files).count)"
-                let client = TestServer.Client(client: world.client.client, token: "")
+                let client = TestServer.Client(client: scene.client.client, token: "")
                 let answer = try await client.send(.post, page, headers, body: Self.body(fields, files: files))
                 return Browser.Window(address: page, status: answer.status, headers: answer.headers, html: answer.text)
             }
             var fields = try await browser.open(page).form().fields
             fields["files"] = nil
             try await expectEqual(send(fields.merging(["token": "forged"]) { $1 }, [("a.txt", "a")]).status, 403)
-            expectEqual(world.storedParts, 0)
+            expectEqual(scene.storedParts, 0)
 
             let files = [("<b>.txt", "small"), ("big.txt", "too large")]
             let refused = try await send(fields, files)
@@ -89,21 +89,21 @@ import Testing
             let ticked = try refused.form().fields.filter { $0.key.hasPrefix("file-") }
             expectEqual(Array(ticked.values), ["<b>.txt"])
             expectNotContains(refused.html, "<b>.txt")
-            expectEqual(world.storedParts, 1)
+            expectEqual(scene.storedParts, 1)
             try expectEqual(again.form().fields.filter { $0.key.hasPrefix("file-") }, ticked)
 
             let link = "/files/\(ticked.keys.first?.dropFirst(5) ?? "")"
             try await expectEqual(browser.open(link).html, "small")
-            expect(try await Browser(world.client.client).open(link).address.hasPrefix("/sign-in"))
+            expect(try await Browser(scene.client.client).open(link).address.hasPrefix("/sign-in"))
             browser.session = nil
             fields["name"] = "Trustees"
             let signIn = try await send(fields, [("b.txt", "b")])
             expectEqual(signIn.status, 401)
             expectContains(signIn.html, "Trustees")
-            expectEqual(world.storedParts, 1)
+            expectEqual(scene.storedParts, 1)
             let large = [("b.txt", String(repeating: "b", count: 64 << 10))]
             expect(try await send(fields, large).html.contains("Trustees"))
-            expectEqual(world.storedParts, 1)
+            expectEqual(scene.storedParts, 1)
         }
     }
 }

@@ -14,139 +14,139 @@ import Testing
 /// Mail and chat messages that open and join support cases.
 @Suite struct InboundCaseTests {
     @Test func aMailOpensOneCaseHoweverOftenItArrives() async throws {
-        try await FileWorld.run { world async throws in
+        try await FileScene.run { scene async throws in
             let body = "--x\n\nHello\n--x\nContent-Disposition: attachment; filename=a.txt\n\nfile\n--x--"
             let header = "Content-Type: multipart/mixed; boundary=x"
-            async let first = world.mail("1", header, body)
-            async let second = world.mail("1", header, body)
+            async let first = scene.mail("1", header, body)
+            async let second = scene.mail("1", header, body)
             let id = try require(try await first)
             try await expectEqual(second, id)
-            try await expectEqual(world.mail("1", header, body), id)
+            try await expectEqual(scene.mail("1", header, body), id)
 
-            let found = try await world.read(id)
+            let found = try await scene.read(id)
             expectEqual(found.record.requester, .mail("ada@example.org"))
             expectEqual(found.messages.map(\.text), ["Hello"])
             let file = try require(found.messages.first?.attachments.first)
-            try await expectEqual(world.client.send(.get, "/v1/attachments/\(file)").text, "file")
+            try await expectEqual(scene.client.send(.get, "/v1/attachments/\(file)").text, "file")
             // The case belongs to the address, not to the account that names it.
-            try await expectEqual(world.download("\(file)", as: world.client.user("ada")).status, 404)
-            try await world.runJobs(after: .seconds(1_000))
+            try await expectEqual(scene.download("\(file)", as: scene.client.user("ada")).status, 404)
+            try await scene.runJobs(after: .seconds(1_000))
             // The file and the original.
-            expectEqual(world.storedParts, 2)
+            expectEqual(scene.storedParts, 2)
 
-            try await expectComparison(world.mail("1", from: "bob@example.org"), !=, id)
-            let unnamed = try await world.mail(nil, "Received: by a")
-            try await expectEqual(world.mail(nil, "Received: by b"), unnamed)
+            try await expectComparison(scene.mail("1", from: "bob@example.org"), !=, id)
+            let unnamed = try await scene.mail(nil, "Received: by a")
+            try await expectEqual(scene.mail(nil, "Received: by b"), unnamed)
         }
     }
 
     @Test func onlyTheRequestersReplyJoinsACase() async throws {
-        try await FileWorld.run { world async throws in
-            let id = try require(try await world.mail("first"))
-            let sent = try require(try await world.sentMail(to: "ada@example.org").first)
+        try await FileScene.run { scene async throws in
+            let id = try require(try await scene.mail("first"))
+            let sent = try require(try await scene.sentMail(to: "ada@example.org").first)
             let clues = [
                 "In-Reply-To: \(sent.value("Message-ID") ?? "")", "Cc: \(sent.value("Reply-To") ?? "")",
                 "References: <first@example.org> <unknown@example.org>", "Subject: Re: [#1001] Help",
             ]
             let body = "More\n\nOn Monday, Gala wrote:\n> Old"
             for (index, clue) in clues.enumerated() {
-                try await expectEqual(world.mail("own-\(index)", from: "ADA@example.org", clue, body), id, "\(clue)")
+                try await expectEqual(scene.mail("own-\(index)", from: "ADA@example.org", clue, body), id, "\(clue)")
                 let other = try require(
-                    try await world.mail("other-\(index)", from: "eve\(index)@example.org", clue, body)
+                    try await scene.mail("other-\(index)", from: "eve\(index)@example.org", clue, body)
                 )
-                try await expectEqual(world.read(other).messages.map(\.text), [body])
+                try await expectEqual(scene.read(other).messages.map(\.text), [body])
             }
-            try await expectEqual(world.read(id).messages.map(\.text), ["Hello", "More", "More", "More", "More"])
+            try await expectEqual(scene.read(id).messages.map(\.text), ["Hello", "More", "More", "More", "More"])
         }
     }
 
     @Test func anAccountsCaseIsJoinedOnlyWithAToken() async throws {
-        try await FileWorld.run { world async throws in
-            let ada = try await world.client.user("ada")
-            let id = try await world.raiseCase(by: ada)
-            let tokens = MailTokens(world.registry[NotificationSettings.self], secrets: SystemSecrets())
+        try await FileScene.run { scene async throws in
+            let ada = try await scene.client.user("ada")
+            let id = try await scene.raiseCase(by: ada)
+            let tokens = MailTokens(scene.registry[NotificationSettings.self], secrets: SystemSecrets())
             let answer = "Cc: \(tokens.address("case", [id.rawValue]) ?? "")\nContent-Type: image/png"
-            try await expectComparison(world.mail("1", "Subject: [#1001]"), !=, id)
-            try await expectComparison(world.mail("2", from: "eve@example.org", answer), !=, id)
-            try await expectEqual(world.mail("3", answer), id)
-            let message = try require(try await world.read(id).messages.last)
+            try await expectComparison(scene.mail("1", "Subject: [#1001]"), !=, id)
+            try await expectComparison(scene.mail("2", from: "eve@example.org", answer), !=, id)
+            try await expectEqual(scene.mail("3", answer), id)
+            let message = try require(try await scene.read(id).messages.last)
             expectEqual(message.author.user?.description, ada.id)
             expectEqual(message.text, "(no text)")
-            try await expectEqual(world.download(message.attachments.first?.description, as: ada).text, "Hello")
+            try await expectEqual(scene.download(message.attachments.first?.description, as: ada).text, "Hello")
         }
     }
 
     @Test func onlyAPersonsReplyReopensACase() async throws {
-        try await FileWorld.run { world async throws in
-            let id = try require(try await world.mail("first"))
+        try await FileScene.run { scene async throws in
+            let id = try require(try await scene.mail("first"))
             let reply = "In-Reply-To: <first@example.org>"
             let automatic = "\nAuto-Submitted: auto-replied"
-            try await world.close(id)
-            try await expectEqual(world.mail("away", reply + automatic), id)
-            try await expectEqual(world.read(id).record.status, .closed)
-            try await expectEqual(world.mail("back", reply), id)
-            try await expectEqual(world.read(id).record.status, .open)
+            try await scene.close(id)
+            try await expectEqual(scene.mail("away", reply + automatic), id)
+            try await expectEqual(scene.read(id).record.status, .closed)
+            try await expectEqual(scene.mail("back", reply), id)
+            try await expectEqual(scene.read(id).record.status, .open)
 
-            try await world.close(id)
-            try await world.runJobs(after: .seconds(31 * 86_400))
-            try await expectNil(world.mail("away again", reply + automatic))
-            expect(try await ![nil, id].contains(world.mail("much later", reply)))
+            try await scene.close(id)
+            try await scene.runJobs(after: .seconds(31 * 86_400))
+            try await expectNil(scene.mail("away again", reply + automatic))
+            expect(try await ![nil, id].contains(scene.mail("much later", reply)))
         }
     }
 
     @Test func programsCannotKeepEachOtherBusy() async throws {
-        try await FileWorld.run { world async throws in
+        try await FileScene.run { scene async throws in
             let automatic = "Auto-Submitted: auto-generated"
-            let before = world.server.backend.contents
-            let own = world.registry[NotificationSettings.self].sender.address
-            try await expectNil(world.mail("own", from: own, automatic + "\nGala-Notice: welcome"))
-            try await expectNil(world.mail("report", "Content-Type: multipart/report; boundary=x"))
-            try await expectNil(world.mail("daemon", from: "MAILER-DAEMON@example.org"))
-            expectEqual(world.server.backend.contents, before)
-            try await expectNil(world.mail("away", automatic + "\nIn-Reply-To: <receipt.\(own)>"))
+            let before = scene.server.backend.contents
+            let own = scene.registry[NotificationSettings.self].sender.address
+            try await expectNil(scene.mail("own", from: own, automatic + "\nGala-Notice: welcome"))
+            try await expectNil(scene.mail("report", "Content-Type: multipart/report; boundary=x"))
+            try await expectNil(scene.mail("daemon", from: "MAILER-DAEMON@example.org"))
+            expectEqual(scene.server.backend.contents, before)
+            try await expectNil(scene.mail("away", automatic + "\nIn-Reply-To: <receipt.\(own)>"))
             var opened = 0
-            for number in 0..<11 where try await world.mail("\(number)", automatic) != nil { opened += 1 }
+            for number in 0..<11 where try await scene.mail("\(number)", automatic) != nil { opened += 1 }
             expectEqual(opened, 10)
-            expect(try await world.sentMail(to: "ada@example.org").isEmpty)
+            expect(try await scene.sentMail(to: "ada@example.org").isEmpty)
         }
     }
 
     @Test func forgedSendersCauseABoundedNumberOfMails() async throws {
-        try await FileWorld.run { world async throws in
-            world.settings.set(.supportAcknowledgements, to: 2)
-            world.settings.set(.supportMailsPerSender, to: 1)
-            expect(try await world.mail("forged", "Authentication-Results: mx; dmarc=fail") != nil)
-            for number in 0..<4 { expect(try await world.mail("1", from: "victim\(number)@example.org") != nil) }
-            try await world.runJobs()
-            expectEqual(world.outside.mails.map(\.recipient).sorted(), ["victim0@example.org", "victim1@example.org"])
-            try await expectEqual(world.inbound("From: ada+tag@example.org\n\nAgain").code, "rate-limited")
-            try await world.runJobs(after: .seconds(86_401))
-            expect(try await world.mail("next day") != nil)
+        try await FileScene.run { scene async throws in
+            scene.settings.set(.supportAcknowledgements, to: 2)
+            scene.settings.set(.supportMailsPerSender, to: 1)
+            expect(try await scene.mail("forged", "Authentication-Results: mx; dmarc=fail") != nil)
+            for number in 0..<4 { expect(try await scene.mail("1", from: "victim\(number)@example.org") != nil) }
+            try await scene.runJobs()
+            expectEqual(scene.outside.mails.map(\.recipient).sorted(), ["victim0@example.org", "victim1@example.org"])
+            try await expectEqual(scene.inbound("From: ada+tag@example.org\n\nAgain").code, "rate-limited")
+            try await scene.runJobs(after: .seconds(86_401))
+            expect(try await scene.mail("next day") != nil)
         }
     }
 
     @Test func oversizedContentIsAttachedOrNamed() async throws {
-        try await FileWorld.run { world async throws in
-            world.settings.set(.attachmentBytes, to: 30_000)
+        try await FileScene.run { scene async throws in
+            scene.settings.set(.attachmentBytes, to: 30_000)
             let text = String(repeating: "a", count: 21_000)
             let files = (0..<21).map { number in
                 "--x\nContent-Disposition: attachment; filename=f\(number)\n\n\(number == 0 ? text + text : "a")\n"
             }
             let header = "Subject: \u{7}\(text.prefix(900))\nContent-Type: multipart/mixed; boundary=x"
-            let id = try require(try await world.mail("1", header, "--x\n\n\(text)\n\(files.joined())--x--"))
-            let found = try await world.read(id)
+            let id = try require(try await scene.mail("1", header, "--x\n\n\(text)\n\(files.joined())--x--"))
+            let found = try await scene.read(id)
             let message = try require(found.messages.first)
             expectEqual(found.record.subject.count, 200)
             expectEqual(message.attachments.count, 20)
             expectSuffix(message.text, "a…\n\n[Not attached, too large: f0]\n\n[Not attached, too many files: f20]")
-            try await expectEqual(world.client.send(.get, "/v1/attachments/\(message.attachments[0])").text, text)
+            try await expectEqual(scene.client.send(.get, "/v1/attachments/\(message.attachments[0])").text, text)
         }
     }
 
     @Test func chatMessagesFormAThread() async throws {
-        try await FileWorld.run { world async throws in
+        try await FileScene.run { scene async throws in
             let chat = { (members: String) in
-                try await world.inbound(#"{"subject": "", \#(members)}"#, type: "application/json")
+                try await scene.inbound(#"{"subject": "", \#(members)}"#, type: "application/json")
             }
             let first = try await chat(#""id": "1", "from": "@ada", "text": " Hi\r\n\tthere\u0007 ""#)
             let id = try require(first.json["caseId"].string.flatMap { SupportCaseID($0) })
@@ -160,22 +160,22 @@ import Testing
                 !=,
                 first.text
             )
-            let found = try await world.read(id)
+            let found = try await scene.read(id)
             expectEqual(found.record.subject, "Hi there")
             expectEqual(found.messages.map(\.text), ["Hi\n there", "More"])
             try await expectEqual(chat(#""from": "@ada", "text": " ""#).json["errors"].array?.count, 2)
             try await expectEqual(chat("").code, "malformed-json")
-            try await world.runJobs()
-            expectEmpty(world.outside.mails)
+            try await scene.runJobs()
+            expectEmpty(scene.outside.mails)
         }
     }
 
     @Test func anAccessLinkInAChatIsMasked() async throws {
-        try await FileWorld.run { world async throws in
+        try await FileScene.run { scene async throws in
             let link = "https://example.org/rsvps/" + String(repeating: "secret", count: 7)
             let body = #"{"id": "1", "from": "@ada", "subject": "\#(link)", "text": "\#(link)"}"#
-            let response = try await world.inbound(body, type: "application/json")
-            let found = try await world.read(require(response.json["caseId"].string.flatMap { SupportCaseID($0) }))
+            let response = try await scene.inbound(body, type: "application/json")
+            let found = try await scene.read(require(response.json["caseId"].string.flatMap { SupportCaseID($0) }))
             for text in [found.record.subject, found.messages[0].text] {
                 text.expect(has: "/rsvps/xxx", lacks: "secret")
             }
@@ -183,24 +183,24 @@ import Testing
     }
 
     @Test func anUnsignedMailIsRefusedBeforeItsSizeIsLookedAt() async throws {
-        try await FileWorld.run { world async throws in
+        try await FileScene.run { scene async throws in
             let headers: HTTPFields = [.authorization: "", .contentType: "message/rfc822", .contentLength: "99999999"]
-            try await expectEqual(world.client.send(.post, "/v1/inbound", headers).code, "bad-signature")
+            try await expectEqual(scene.client.send(.post, "/v1/inbound", headers).code, "bad-signature")
         }
     }
 
     @Test func nothingIsOpenedWithoutTheSetting() async throws {
-        try await FileWorld.run { world async throws in
-            world.settings.set(.supportInbound, to: false)
-            let before = world.server.backend.contents
-            let answer = try await world.inbound("From: ada@example.org\n\nHello")
+        try await FileScene.run { scene async throws in
+            scene.settings.set(.supportInbound, to: false)
+            let before = scene.server.backend.contents
+            let answer = try await scene.inbound("From: ada@example.org\n\nHello")
             expectEqual(answer.text, #"{"result":"ignored"}"#)
-            expectEqual(world.server.backend.contents, before)
+            expectEqual(scene.server.backend.contents, before)
         }
     }
 }
 
-extension FileWorld {
+extension FileScene {
     fileprivate static let agent = Actor(user: UserID(1 << 40), roles: .admin)
 
     fileprivate func inbound(_ body: String, type: String = "message/rfc822") async throws -> APIResponse {

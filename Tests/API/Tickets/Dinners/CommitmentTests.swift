@@ -204,7 +204,7 @@ import Testing
             expect(try await scene.must(.get, "/v1/guests/me/export", as: token).text.contains("\"\(raise.first)\""))
             try await scene.must(.delete, "/v1/guests/me", as: token)
             try await scene.wait(hours: 2)
-            try await expectEqual(scene.base.tables(containing: "Vera Verity"), [PersonalDataWorld.receiptsTable])
+            try await expectEqual(scene.base.tables(containing: "Vera Verity"), [PersonalDataScene.receiptsTable])
             try await expectEqual(raise.reminders(), 0)
             try await expectEqual(scene.items(scene.event + "/commitments").map { $0["paddle"].int }, [101])
         }

@@ -303,7 +303,7 @@ extension DinnerScene {
             )
             try await scene.must(.delete, "/v1/guests/me", as: scene.base.token(of: scene.base.signInLink()))
             try await scene.wait(hours: 2)
-            try await expectEqual(scene.base.tables(containing: "Vera Verity"), [PersonalDataWorld.receiptsTable])
+            try await expectEqual(scene.base.tables(containing: "Vera Verity"), [PersonalDataScene.receiptsTable])
             let tables = try await scene.base.tables(containing: GuestScene.address)
             expectEmpty(tables)
             try await expectEqual(scene.balances(), [[10_000, 0, 0]])

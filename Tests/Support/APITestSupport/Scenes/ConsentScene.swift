@@ -19,7 +19,7 @@ struct ConsentScene: Sendable {
     /// Parts of Zelda's name, address, residence and position, in lower case.
     static let marks = ["zelda", "quixote", "windmill", "lamancha", "toboso", "47.0009", "8.0007"]
 
-    let api: DispatchAPI
+    let api: DispatchScene
     let outbox: RecordingTransport
     let zelda: TestUser
     /// The organization's records, by the name of their path parameter.
@@ -33,13 +33,13 @@ struct ConsentScene: Sendable {
         let outbox = RecordingTransport()
         let server = try await TestServer(.unthrottled, hasMail: true, outside: outbox)
         try await server.test(setup) { client async throws in
-            var scene = try await ConsentScene(DispatchAPI(server, client), outbox)
+            var scene = try await ConsentScene(DispatchScene(server, client), outbox)
             try await script(&scene)
             try await server.verify()
         }
     }
 
-    private init(_ api: DispatchAPI, _ outbox: RecordingTransport) async throws {
+    private init(_ api: DispatchScene, _ outbox: RecordingTransport) async throws {
         self.api = api
         self.outbox = outbox
         let profile = [
@@ -103,7 +103,7 @@ struct ConsentScene: Sendable {
         case .meeting: try await addAttendee()
         case .ticket: try await giveTickets()
         }
-        try await api.pass()
+        try await api.runJobs()
     }
 
     /// As an owner, and as the recipient of a report.
@@ -129,7 +129,7 @@ struct ConsentScene: Sendable {
         let point = GeoPoint(latitude: 47.00095, longitude: 8.00075)
         try positions.report(require(point), accuracyMeters: 5, at: positions.now, of: require(UserID(zelda.id)))
         try await requireComparison(api.shift(zelda, online: true).status, ==, 200)
-        let request = #"{"serviceId": "\#(self["service"])", "place": \#(DispatchAPI.place)}"#
+        let request = #"{"serviceId": "\#(self["service"])", "place": \#(DispatchScene.place)}"#
         try await create("request", "/v1/dispatch/requests", request)
         _ = try await api.offer(to: zelda)
     }
@@ -177,7 +177,7 @@ struct ConsentScene: Sendable {
             }
         }
         try await expectEqual(openKinds(), [])
-        try await api.pass()
+        try await api.runJobs()
     }
 }
 

@@ -13,19 +13,19 @@ import Testing
 struct GiftAidScene {
     static let own = "/v1/users/me/gift-aid-declarations"
 
-    let world: CharityWorld
+    let world: CharityScene
     let sandbox: SandboxWorld
     let event: String
 
     var uri: String { world.uri + "/gift-aid" }
     var services: Services { world.server.platform.services }
 
-    static func run(_ script: @Sendable (GiftAidScene, CharityWorld) async throws -> Void) async throws {
+    static func run(_ script: @Sendable (GiftAidScene, CharityScene) async throws -> Void) async throws {
         let sandbox = SandboxWorld()
-        try await CharityWorld.run(sandbox: sandbox) { world in
+        try await CharityScene.run(sandbox: sandbox) { world in
             try await world.advance(to: "2026-06-10T12:00:00Z")
             try await world.beginSeries()
-            try await world.put("/profile", CharityWorld.profile)
+            try await world.put("/profile", CharityScene.profile)
             try await world.choose(country: "GB")
             let cause = #"{"name": "Boats", "currency": "GBP", "organizationId": "\#(world.organization)"}"#
             try await script(Self(world: world, sandbox: sandbox, event: world.create("/v1/events", cause)), world)
@@ -100,7 +100,7 @@ struct GiftAidScene {
     func cheque(
         _ amount: Int,
         on day: String = "2026-03-01",
-        from donor: String = CharityWorld.grace
+        from donor: String = CharityScene.grace
     ) async throws -> (gift: String, donor: String) {
         let body =
             #"{"eventId": "\#(event)", "amount": \#(amount), "date": "\#(day)", "method": "cheque", "donor": \#(donor)}"#

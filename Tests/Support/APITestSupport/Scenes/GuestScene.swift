@@ -127,7 +127,7 @@ struct GuestScene: ServerScene, Sendable {
         for key in server.backend.contents.map(\.key) {
             guard case .bytes(let value) = try await snapshot.get(key)?.content else { continue }
             if String(decoding: key + value, as: UTF8.self).contains(text) {
-                tables.insert(PersonalDataWorld.table(of: key))
+                tables.insert(PersonalDataScene.table(of: key))
             }
         }
         return tables

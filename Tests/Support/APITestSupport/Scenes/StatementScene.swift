@@ -15,7 +15,7 @@ import Testing
 
 /// Olga's approved organization with the event Roofs, and Dora, who pays. It reads pages, files and mails as they do.
 struct StatementScene {
-    let site: Site
+    let site: SiteScene
     let payer: Browser
     let organizer: Browser
     let organization: String
@@ -24,10 +24,10 @@ struct StatementScene {
     private var sandbox: SandboxWorld { site.sandbox }
 
     static func run(_ script: @Sendable (StatementScene) async throws -> Void) async throws {
-        try await Site.test { site in
+        try await SiteScene.run { site in
             let organization = try await site.make("/v1/organizations", #"{"name": "River Homes"}"#, as: site.olga)
             let path = "/v1/organizations/\(organization)"
-            let saved = try await site.client.send(.put, path + "/profile", as: site.olga, body: CharityWorld.profile)
+            let saved = try await site.client.send(.put, path + "/profile", as: site.olga, body: CharityScene.profile)
             let approval = try await site.admin(path + "/approve")
             try requireComparison(saved.status, <, 300, "\(saved.text)")
             try requireComparison(approval, <, 300, "\(saved.text)")

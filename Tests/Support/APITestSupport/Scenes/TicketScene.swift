@@ -14,7 +14,7 @@ struct TicketScene {
     let organizer: TestUser
     let event: String
 
-    static func browse(
+    static func run(
         price: Int = 1_200,
         _ event: String =
             #"{"name": "Run for the well", "currency": "USD", "capacity": 10, "startsAt": "2031-09-20T16:00:00Z"}"#,

@@ -17,7 +17,7 @@ extension TestServer {
     }
 }
 
-extension DispatchAPI {
+extension DispatchScene {
     func socialPost(
         _ id: String,
         _ text: String,

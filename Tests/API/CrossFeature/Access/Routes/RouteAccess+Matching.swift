@@ -48,7 +48,7 @@ extension RouteAccess.Part {
         // The user manages the organization, and so may read this request, which is offered to them.
         let requester = try await client.user("requester")
         let headers: HTTPFields = [.authorization: requester.authorization, .idempotencyKey: "request"]
-        let body = #"{"serviceId": "\#(service)", "place": \#(DispatchAPI.place)}"#
+        let body = #"{"serviceId": "\#(service)", "place": \#(DispatchScene.place)}"#
         let request = try await client.send(.post, "/v1/dispatch/requests", headers, body: body)
         let status = try await client.send(.get, "/v1/associates/me", as: user)
         let offer: String = try require(status.json["offer"]["id"].string)
@@ -59,5 +59,5 @@ extension RouteAccess.Part {
         ids["assignments"] = ids["requests"]
     }
 
-    private static let serviceBody = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchAPI.zones)}"#
+    private static let serviceBody = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchScene.zones)}"#
 }

@@ -30,10 +30,10 @@ import Testing
     }
 
     /// A delayed mail would leave a calendar behind the model.
-    private static func siteWithoutMailLimits() async throws -> MailedSite {
+    private static func siteWithoutMailLimits() async throws -> MailScene {
         var policy = SecurityPolicy()
         policy.unconfirmedPerDay = 10_000
-        let site = try await MailedSite(policy)
+        let site = try await MailScene(policy)
         for quota in [Setting.unconfirmedMailQuota, .mailsPerRecipient] { site.senderSettings.set(quota, to: 10_000) }
         return site
     }

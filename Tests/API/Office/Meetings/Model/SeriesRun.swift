@@ -31,7 +31,7 @@ final class SeriesRun {
     static let guests = ["ann@example.org", "ben@example.org", "cem@example.org"]
     private static let stepCount = 42
 
-    let site: MailedSite
+    let site: MailScene
     let client: TestServer.Client
     let rhythm: Rhythm
     var model: SeriesModel
@@ -45,7 +45,7 @@ final class SeriesRun {
     private var random: SeededGenerator
     private var today: WallTime
 
-    init(_ site: MailedSite, _ client: TestServer.Client, seed: UInt64) async throws {
+    init(_ site: MailScene, _ client: TestServer.Client, seed: UInt64) async throws {
         let rhythm: Rhythm = (seed / 2).isMultiple(of: 2) ? .weekly : .monthly
         // The site's clock starts on Sunday, 15 June 2025.
         try await site.advance(seconds: Int64(rhythm.firstDay.day - WallTime("2025-06-15T12:00").day) * 86_400)

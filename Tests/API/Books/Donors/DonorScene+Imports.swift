@@ -5,7 +5,7 @@ import Testing
 
 @testable import APITestSupport
 
-extension DonorWorld {
+extension DonorScene {
     /// Reads a file in `Exports`.
     static func sampleExport(_ name: String) throws -> [UInt8] {
         Array(

@@ -14,7 +14,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with an organizer, a donor with money, and one event with a ticket type.
-struct Site: ServerScene, Sendable {
+struct SiteScene: ServerScene, Sendable {
     let server: TestServer
     let client: TestServer.Client
     let outside: RecordingTransport
@@ -27,10 +27,10 @@ struct Site: ServerScene, Sendable {
     static let eventName = "A well for Tamale"
 
     /// Runs a test, and then verifies the store.
-    static func test(
+    static func run(
         policy: SecurityPolicy = SecurityPolicy(),
         outside: RecordingTransport = RecordingTransport(),
-        _ script: @Sendable (Site) async throws -> Void
+        _ script: @Sendable (SiteScene) async throws -> Void
     ) async throws {
         let sandbox = SandboxWorld()
         let server = try await TestServer(
@@ -41,7 +41,7 @@ struct Site: ServerScene, Sendable {
             outside: outside
         )
         try await server.test { client async throws in
-            var site = Site(
+            var site = SiteScene(
                 server: server,
                 client: client,
                 outside: outside,

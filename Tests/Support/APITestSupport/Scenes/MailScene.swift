@@ -13,7 +13,7 @@ import Testing
 @testable import DomainCore
 
 /// A test server whose jobs run on request, and whose mails and text messages are kept.
-struct MailedSite: Sendable {
+struct MailScene: Sendable {
     struct Mail: Sendable {
         let recipient: String
         let text: String

@@ -13,7 +13,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with mail, and an organization of Tess's with one cause in euros. The store must verify at the end.
-struct DonorWorld: ServerScene {
+struct DonorScene: ServerScene {
     let server: TestServer
     let client: TestServer.Client
     let outside: SimulatedOutbound
@@ -23,7 +23,7 @@ struct DonorWorld: ServerScene {
 
     var root: String { "/v1/organizations/\(organization)" }
 
-    static func run(level: FeatureLevel? = nil, _ script: @Sendable (DonorWorld) async throws -> Void) async throws {
+    static func run(level: FeatureLevel? = nil, _ script: @Sendable (DonorScene) async throws -> Void) async throws {
         let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(.unthrottled, hasMail: true, outside: outside)
         if let level { server.backend.level = level }
@@ -32,15 +32,15 @@ struct DonorWorld: ServerScene {
             let tess = try await client.user("tess")
             let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)
             let organization = try require(made.json["id"].string)
-            var world = DonorWorld(
+            var scene = DonorScene(
                 server: server,
                 client: client,
                 outside: outside,
                 tess: tess,
                 organization: organization
             )
-            world.event = try await world.cause()
-            try await script(world)
+            scene.event = try await scene.cause()
+            try await script(scene)
             try await server.verify()
         }
     }

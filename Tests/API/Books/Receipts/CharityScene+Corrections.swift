@@ -11,7 +11,7 @@ import Testing
 @testable import DomainCharities
 @testable import DomainCore
 
-extension CharityWorld {
+extension CharityScene {
     func deliverYear() async throws {
         for task in ["issue", "confirm-post"] { _ = try await yearEnd(task) }
     }

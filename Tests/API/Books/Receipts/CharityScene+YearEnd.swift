@@ -6,7 +6,7 @@ import Testing
 @testable import API
 @testable import APITestSupport
 
-extension CharityWorld {
+extension CharityScene {
     /// Runs a task for 2025, and returns the counts that are not zero.
     func yearEnd(_ task: String) async throws -> [String: Int] {
         try await runJobs()

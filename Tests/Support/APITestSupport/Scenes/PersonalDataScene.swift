@@ -12,7 +12,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with an organizer, their event, and Zelda, whose data is easy to recognize.
-struct PersonalDataWorld: ServerScene {
+struct PersonalDataScene: ServerScene {
     static let name = "Zelda Quixote"
     static let username = "zquixote"
     static let email = "zq.windmill@lamancha.example"
@@ -39,10 +39,10 @@ struct PersonalDataWorld: ServerScene {
         }
     }
 
-    static func run(_ script: @Sendable (PersonalDataWorld) async throws -> Void) async throws {
+    static func run(_ script: @Sendable (PersonalDataScene) async throws -> Void) async throws {
         let sandbox = SandboxWorld()
         let server = try await TestServer(.unthrottled, sandbox: sandbox, hasMail: true)
-        try await server.test { client async throws in try await script(PersonalDataWorld(server, client, sandbox)) }
+        try await server.test { client async throws in try await script(PersonalDataScene(server, client, sandbox)) }
     }
 
     private init(_ server: TestServer, _ client: TestServer.Client, _ sandbox: SandboxWorld) async throws {

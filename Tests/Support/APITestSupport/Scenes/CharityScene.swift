@@ -12,7 +12,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with mail, and the organization River Homes with its owner Amelie and its cause Roofs.
-struct CharityWorld: ServerScene {
+struct CharityScene: ServerScene {
     static let profile = """
         {"legalName": "River Homes Trust", "address": "1 Quay\\n  Bristol", "registrationNumber": "Charity 112233", \
         "contactEmail": " help@river.example ", "timeZone": "america/new york"}
@@ -26,17 +26,17 @@ struct CharityWorld: ServerScene {
     private let outside: SimulatedOutbound
 
     /// Runs a script, and then verifies the store.
-    static func run(sandbox: SandboxWorld? = nil, _ script: @Sendable (CharityWorld) async throws -> Void) async throws
+    static func run(sandbox: SandboxWorld? = nil, _ script: @Sendable (CharityScene) async throws -> Void) async throws
     {
         let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(.unthrottled, sandbox: sandbox, hasMail: true, outside: outside)
         try await server.test { client async throws in
             let owner = try await client.user("amelie")
-            var world = CharityWorld(server: server, client: client, owner: owner, outside: outside)
-            world.organization = try await world.create("/v1/organizations", #"{"name": "River Homes"}"#)
-            let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(world.organization)"}"#
-            world.event = try await world.create("/v1/events", roofs)
-            try await script(world)
+            var scene = CharityScene(server: server, client: client, owner: owner, outside: outside)
+            scene.organization = try await scene.create("/v1/organizations", #"{"name": "River Homes"}"#)
+            let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(scene.organization)"}"#
+            scene.event = try await scene.create("/v1/events", roofs)
+            try await script(scene)
             try await server.verify()
         }
     }

@@ -10,42 +10,42 @@ import Testing
 @testable import APITestSupport
 
 /// A meeting of Olga's, to which the user Ada and the guest Gus are invited.
-struct InvitationSite: Sendable {
+struct InvitationScene: Sendable {
     static let guest = "gus@example.org"
     static let adasAddress = "ada@example.org"
 
-    let site: MailedSite
+    let site: MailScene
     let client: TestServer.Client
     let olga: TestUser
     let ada: TestUser
     let path: String
 
     /// - Parameter members: More members of the meeting, each with a leading comma.
-    static func test(
+    static func run(
         _ members: String = "",
         receivesMail: Bool = true,
-        _ script: @Sendable (InvitationSite) async throws -> Void
+        _ script: @Sendable (InvitationScene) async throws -> Void
     ) async throws {
-        let site = try await MailedSite(receivesMail: receivesMail)
+        let site = try await MailScene(receivesMail: receivesMail)
         try await site.test { client in
             let olga = try await client.signedUp("olga", email: "olga@example.org")
             let ada = try await client.signedUp("ada", email: adasAddress)
             let body = #"{"name": "Board", "start": "2090-01-02T10:00", "timeZone": "Europe/Berlin"\#(members)}"#
             let id = try require(try await client.send(.post, "/v1/meetings", as: olga, body: body).json["id"].string)
-            let world = InvitationSite(site: site, client: client, olga: olga, ada: ada, path: "/v1/meetings/\(id)")
-            try await world.confirmAddress(of: olga)
-            try await world.invite(#"{"username": "ada"}, {"username": "olga"}, {"email": "\#(guest)", "name": "Gus"}"#)
-            try await script(world)
+            let scene = InvitationScene(site: site, client: client, olga: olga, ada: ada, path: "/v1/meetings/\(id)")
+            try await scene.confirmAddress(of: olga)
+            try await scene.invite(#"{"username": "ada"}, {"username": "olga"}, {"email": "\#(guest)", "name": "Gus"}"#)
+            try await script(scene)
         }
     }
 
     var page: String { String(path.dropFirst("/v1".count)) }
 
     /// Creates another meeting of Olga's, without attendees.
-    func another(start: String = "2090-02-02T10:00", _ members: String = "") async throws -> InvitationSite {
+    func another(start: String = "2090-02-02T10:00", _ members: String = "") async throws -> InvitationScene {
         let body = #"{"name": "Outing", "start": "\#(start)", "timeZone": "UTC"\#(members)}"#
         let path = try require(try await client.send(.post, "/v1/meetings", as: olga, body: body).headers[.location])
-        return InvitationSite(site: site, client: client, olga: olga, ada: ada, path: path)
+        return InvitationScene(site: site, client: client, olga: olga, ada: ada, path: path)
     }
 
     func confirmAddress(of user: TestUser) async throws {
@@ -101,7 +101,7 @@ struct InvitationSite: Sendable {
         return try require(items?.first { $0["name"].string == "Gus" })
     }
 
-    func newest(_ kind: String, to address: String = guest) async throws -> MailedSite.Mail {
+    func newest(_ kind: String, to address: String = guest) async throws -> MailScene.Mail {
         try require(try await site.mails(to: address, "meeting-" + kind).last, "no \(kind) to \(address)")
     }
 
@@ -115,7 +115,7 @@ struct InvitationSite: Sendable {
     @discardableResult
     func reply(
         _ status: String,
-        to mail: MailedSite.Mail,
+        to mail: MailScene.Mail,
         minute: Int = 10,
         more: String = "",
         address: (String) -> String = { $0 }
@@ -154,7 +154,7 @@ struct CalendarLines {
     func count(_ prefix: String) -> Int { all.count { $0.hasPrefix(prefix) } }
 }
 
-extension MailedSite.Mail {
+extension MailScene.Mail {
     var calendar: CalendarLines {
         let encoded = text.firstMatch(of: #/base64\r\n\r\n([^-]*)/#)?.1.filter { !$0.isNewline && $0 != "=" } ?? ""
         return CalendarLines(String(decoding: Base64.decodeWithoutPadding(encoded) ?? [], as: UTF8.self))

@@ -6,7 +6,7 @@ import Testing
 @testable import API
 @testable import APITestSupport
 
-extension PersonalDataWorld {
+extension PersonalDataScene {
     /// The records of Zelda's activity.
     struct History {
         /// Ids for route parameters, by the preceding path segment.

@@ -15,8 +15,8 @@ import Testing
 @testable import DomainCore
 
 /// A server with an organization that Mia owns, its associate Alan, who is online 100 m from the place of requests, and
-/// the requester Rita.
-struct DispatchAPI: ServerScene, Sendable {
+/// the requester Rita. Positions expire after 120 seconds.
+struct DispatchScene: ServerScene, Sendable {
     let server: TestServer
     let client: TestServer.Client
     let mia: TestUser
@@ -35,11 +35,11 @@ struct DispatchAPI: ServerScene, Sendable {
         _ setup: TestingSetup = .router,
         sandbox: SandboxWorld? = nil,
         outside: SimulatedOutbound = SimulatedOutbound(seed: 1),
-        _ script: @Sendable (DispatchAPI) async throws -> Void
+        _ script: @Sendable (DispatchScene) async throws -> Void
     ) async throws {
         let server = try await TestServer(.unthrottled, sandbox: sandbox, hasMail: true, outside: outside)
         try await server.test(setup) { client async throws in
-            try await script(DispatchAPI(server, client))
+            try await script(DispatchScene(server, client))
             try await server.verify()
         }
     }
@@ -73,20 +73,15 @@ struct DispatchAPI: ServerScene, Sendable {
         try require(try await get(path, as: user).json["items"].array).compactMap { $0[member].string }
     }
 
-    /// Advances cluster time, and runs the jobs that are due. Positions expire after 120 seconds; tokens do not expire.
-    func pass(seconds: Int = 0) async throws {
-        try await server.runJobs(after: .seconds(seconds))
-    }
-
     /// Runs the jobs, and returns the templates of a user's notifications about dispatch, oldest first.
     func notices(of user: TestUser) async throws -> [String] {
-        try await pass()
+        try await runJobs()
         return try await list("kind", "/v1/notifications", as: user).filter { $0.hasPrefix("order-") }.reversed()
     }
 
     /// Runs the jobs, and returns the templates of the alerts that a manager has got, oldest first.
     func alerts(of user: TestUser) async throws -> [String] {
-        try await pass()
+        try await runJobs()
         return try await list("kind", "/v1/notifications", as: user).filter { $0.hasPrefix("dispatch-") }.reversed()
     }
 
@@ -164,14 +159,14 @@ struct DispatchAPI: ServerScene, Sendable {
         let path = try await order(service, members).order
         try await start(path)
         // The model's clock also advances a little with every call.
-        try await pass(seconds: minutes * 60 - 30)
+        try await runJobs(after: .seconds(minutes * 60 - 30))
         let stopped = try await post(path + "/stop", as: alan)
         try requireComparison(stopped.status, ==, 200, "\(stopped.text)")
         return path
     }
 }
 
-extension DispatchAPI {
+extension DispatchScene {
     /// Returns the body that holds an order's code.
     func code(of order: String) async throws -> String {
         #"{"code": "\#(try await get(order, as: rita).json["code"].string ?? "")"}"#

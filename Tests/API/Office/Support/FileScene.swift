@@ -14,7 +14,7 @@ import Testing
 @testable import DomainCore
 
 /// A server with mail, for the tests of files and inbound messages. The store must verify at the end of each.
-struct FileWorld: ServerScene {
+struct FileScene: ServerScene {
     let server: TestServer
     let client: TestServer.Client
     let outside: SimulatedOutbound
@@ -22,13 +22,13 @@ struct FileWorld: ServerScene {
     var registry: ServiceRegistry { server.platform.registry }
     var settings: ClusterSettings { registry[ClusterSettings.self] }
 
-    static func run(_ script: @Sendable (FileWorld) async throws -> Void) async throws {
+    static func run(_ script: @Sendable (FileScene) async throws -> Void) async throws {
         let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(hasMail: true, outside: outside)
         try await server.test { client async throws in
-            let world = FileWorld(server: server, client: client, outside: outside)
-            world.settings.set(.supportInbound, to: true)
-            try await script(world)
+            let scene = FileScene(server: server, client: client, outside: outside)
+            scene.settings.set(.supportInbound, to: true)
+            try await script(scene)
             try await server.verify()
         }
     }

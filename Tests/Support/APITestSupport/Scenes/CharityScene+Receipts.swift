@@ -15,7 +15,7 @@ struct RegisterRow: Equatable {
     let total: Int?
 }
 
-extension CharityWorld {
+extension CharityScene {
     static let grace = #"{"name": "Grace Hopper", "email": "grace@example.org", "address": "2 Hill\nBath"}"#
     static let taxDetails = """
         , "taxReceipt": {"firstName": "Berta M", "lastName": "Benz", "street": "3 Ring", "town": "Ulm", \
@@ -25,14 +25,14 @@ extension CharityWorld {
     /// Runs a script for an approved organization with a profile, whose series has begun.
     static func runWithRegister(
         sandbox: SandboxWorld = SandboxWorld(),
-        _ script: @Sendable (CharityWorld) async throws -> Void
+        _ script: @Sendable (CharityScene) async throws -> Void
     ) async throws {
-        try await run(sandbox: sandbox) { world in
-            try await world.beginSeries()
-            try await world.put("/profile", profile)
-            try await requireComparison(world.client.send(.post, world.uri + "/approve").status, <, 300)
-            try await script(world)
-            try await expectEqual(world.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
+        try await run(sandbox: sandbox) { scene in
+            try await scene.beginSeries()
+            try await scene.put("/profile", profile)
+            try await requireComparison(scene.client.send(.post, scene.uri + "/approve").status, <, 300)
+            try await script(scene)
+            try await expectEqual(scene.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
         }
     }
 

@@ -1,7 +1,7 @@
 import HTTPTypes
 import Testing
 
-extension CharityWorld {
+extension CharityScene {
     /// Gives the site to River Homes, or makes it a platform again.
     @discardableResult func ownSite(_ isOwn: Bool = true, expecting status: Int = 200) async throws -> APIResponse {
         try await client.configure("site.organization", "\"\(isOwn ? organization : "")\"", expecting: status)
