@@ -88,6 +88,7 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
 
     private static let amount = IntegerRule(range: 1...OfflineGift.maxAmount, unit: "minor units")
 
+    /// `alternative` reads a member like `optional`, and omits it from examples. Null clears a `removableChange`.
     private static func correction(_ body: inout Body) -> PaymentChange.Correction {
         var new = PaymentChange.Correction()
         new.amount = body.optional("amount", amount)

@@ -22,7 +22,7 @@ extension InboundMessage {
         references = mail.references
         recipients = mail.recipients
         isAutomatic = mail.isAutomatic
-        isSuspect = mail.isSuspect
+        isSuspect = mail.isSuspect  // Marked as spam, or as having a forged sender.
         isRedirected = mail.isRedirected
         isSpam = mail.isSpam
         language = mail.language.flatMap { Language(rawValue: $0) }

@@ -6,6 +6,8 @@ import Hummingbird
 import KVStore
 
 /// The dashboard of an organization and the analytics of an event.
+///
+/// A user who is not an organizer gets 403, or 404 for a hidden event or another user's personal organization.
 struct AnalyticsRoutes: PlatformRouteGroup {
     static let title = "Analytics"
     static let about = """
@@ -46,6 +48,7 @@ struct AnalyticsRoutes: PlatformRouteGroup {
                 let organization: OrganizationID = try call.id("id")
                 let user = try call.user()
                 let first = try await analytics.dashboard(of: organization, for: user)
+                // The feed also ends with a revoked session or an ended API key, but not when an access token expires.
                 return Feed { client in try await follow(organization, for: user, from: first, client) }
                     .ending(with: call.context.caller, authentication)
             },

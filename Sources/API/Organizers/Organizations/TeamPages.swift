@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// An organization's members and open invitations.
+/// An organization's members and open invitations. On these pages, an admin counts as an owner.
 struct TeamPages: PlatformPageGroup {
     private let platform: Platform
     private let sessions: Sessions

@@ -46,7 +46,7 @@ package struct PageScope: Sendable {
         self.host = host
     }
 
-    /// Nil for UTC.
+    /// Nil for UTC. The site's owner is its charity, or the operator of a platform.
     package var timeZone: String? {
         workspace?.identity?.profile.timeZone ?? host?.timeZone ?? site.owner?.profile.timeZone
     }

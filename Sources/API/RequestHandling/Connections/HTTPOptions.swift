@@ -17,10 +17,11 @@ public struct HTTPOptions: Sendable {
     public var shutdownSeconds: Int64 = 5
     /// The memory budget for request bodies and large responses, across all clients.
     public var heldBytesLimit = 256 << 20
-    /// How long a put or a delete of one key is retried before its outcome is reported as unknown.
+    /// How long a put or a delete of one key is retried before its outcome is reported as unknown. It applies to
+    /// `/v1/kv` and to the fast path. Other writes to a namespace have their own timeout.
     public var writeTimeout: Duration = .seconds(5)
 
-    /// The rate limit per user and node.
+    /// The rate limit per user and node. It does not apply to the API keys of namespaces.
     public var userRequestsPerSecond = 200
     /// The sign-up rate limit per client address and node.
     public var signUpsPerMinute = 600
@@ -33,7 +34,7 @@ public struct HTTPOptions: Sendable {
     /// Whether requests wait until the node has read the cluster's configuration.
     package var awaitsConfiguration = false
 
-    /// Whether the fast path is enabled. Tests compare both paths.
+    /// Whether simple requests for keys, gifts and positions bypass the router. Tests compare both paths.
     package var usesFastPath = true
 
     /// The monotonic clock for rate limits, in nanoseconds.

@@ -1,5 +1,6 @@
 extension NetworkAddress: CustomStringConvertible {
-    /// The dotted form for IPv4, or eight uncompressed hexadecimal groups for IPv6.
+    /// The dotted form for IPv4, or eight uncompressed hexadecimal groups for IPv6. An IPv4-mapped address is parsed
+    /// and printed as IPv6.
     public var description: String {
         if bytes.count == 4 { return bytes.map(String.init).joined(separator: ".") }
         return stride(from: 0, to: 16, by: 2)

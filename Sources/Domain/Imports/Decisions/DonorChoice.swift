@@ -20,6 +20,7 @@ package struct DonorChoice: Record, Hashable {
         let finder = DonorFinder(of: organization, in: snapshot)
         if let id {
             try await finder.reader.load([id])
+            // An erased user and an operator account have no name.
             if finder.reader.donor(id)?.name != nil { return Self(id: id) }
             throw DomainError.invalid(pointer + "/donorId", "unknown-donor", "must be a donor of the organization")
         }

@@ -1,7 +1,7 @@
 import DomainCore
 import KVStore
 
-/// A reason why a payout needs an administrator's override.
+/// A reason why approving or paying a payout needs an administrator's override.
 struct PayoutRisk: Hashable, Sendable {
     /// The raw values are stored, and used in the API.
     enum Reason: String, Sendable, CaseIterable {
@@ -23,6 +23,7 @@ struct PayoutRisk: Hashable, Sendable {
         case requesterRemoved = "requester-removed"
         /// The cluster has lost data, which may include an earlier payout of the same money.
         case dataGap = "data-gap"
+        /// The payout does not go to the bank account that the organization's owners have saved.
         case otherBankAccount = "other-bank-account"
     }
 

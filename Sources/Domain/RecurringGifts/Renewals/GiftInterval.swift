@@ -61,7 +61,7 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
     ///
     /// - Parameters:
     ///   - first: A date that has been reached.
-    ///   - day: The day of the month chosen by the donor.
+    ///   - day: The UTC day of the month of the gift's start, or of the next date that the donor last set.
     func dates(until time: Instant, from first: Instant, day: Int) -> (last: Instant, next: Instant) {
         let elapsed = time > first ? time.milliseconds - first.milliseconds : 0
         // An estimate that never overshoots and is at most a few steps short.

@@ -8,7 +8,7 @@ extension FeatureLevel {
 }
 
 /// How a message arrived. A chat message has no envelope, nor has one that a signed-in user wrote on the site.
-/// Requesters see only the channel.
+/// In a case, requesters see only the channel. An export also has the original and omitted text of their own messages.
 package struct SupportEnvelope: Record, Hashable {
     package enum Channel: UInt64, Hashable, Sendable, CaseIterable {
         case mail = 1
@@ -56,7 +56,7 @@ package struct SupportEnvelope: Record, Hashable {
 
 extension AttachmentOwner {
     /// Returns the owner of an original email. Its part is the file's own id, because an original has fewer readers
-    /// than the message's other files.
+    /// than the message's other files: the case's agents, and a requester only if they wrote the email.
     static func original(_ file: AttachmentID, in id: SupportCaseID) -> Self {
         Self(.supportMessage, id, part: file.rawValue)
     }
