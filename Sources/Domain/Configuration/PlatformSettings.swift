@@ -1,3 +1,5 @@
+import DomainCore
+
 // The settings that `ConfigurationCapability` provides. Other capabilities declare their own. A node also takes each of
 // them as an option, with the same default and rule, except `effects`.
 
