@@ -40,8 +40,9 @@ def page(sources: list[Source]) -> str:
     of_capabilities = [name for name in points if conformers(name) <= conformers("Capability")]
     return f"""# Extension points
 
-These protocols are found by casts at run time, so a missing optional conformance does nothing. `make lint` fails
-if a protocol or a conformance differs from this page.
+These protocols are found by casts at run time, so a missing conformance does nothing. The compiler requires only
+`CarryOverProvider`, `PersonalDataProvider` and `RightsProvider` of every capability. `make lint` fails if a protocol or
+a conformance differs from this page.
 
 ## Capabilities
 
