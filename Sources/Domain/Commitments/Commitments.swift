@@ -115,9 +115,9 @@ package struct Commitments: Sendable {
             guard let old = try await txn.commitments(with: id.rawValue, at: eventID),
                 var entry = old.commitments.first(where: { $0.id == id })
             else { throw DomainError.notFound }
-            if entry.status == decision { return answer(ListedCommitment(entry, of: old)) }
             let isOrganizer = try await organizers.mayOrganize(user, event, in: txn)
             if !isOrganizer, try await txn.now() >= entry.endOfClerksView { throw DomainError.notFound }
+            if entry.status == decision { return answer(ListedCommitment(entry, of: old)) }
             guard entry.status == .open, decision == .writtenOff || entry.gifts.isEmpty else {
                 if isOrganizer, entry.status != .open {
                     throw DomainError.illegalTransition(from: entry.status.name, possible: [])

@@ -68,6 +68,7 @@ import Testing
             try await expectEqual(scene.get(path, as: clerk)["items"].array, [])
             try await entry.expectWithheldReplay()
             try await undo.expectWithheldReplay()
+            try await expectEqual(scene.send(.post, undo.path, as: clerk).status, 404, "with a new key")
             try await byOrganizer.expectSameReplay()
         }
     }
