@@ -46,11 +46,33 @@ package struct GuestAdmission: Sendable {
             return try await first(of: candidates, opening: nil).map(Caller.init)
         }
         guard let object = context.guestObject(kind) else { return nil }
-        var candidates = held.filter(\.mark.isConfirmed) + held.filter { !$0.mark.isConfirmed }
-        if let user = account?.user, account?.session != nil {
-            candidates = try await guests.services.database.snapshot().guestPasses(of: user) + candidates
-        }
+        let candidates = try await passes(of: account, holding: held)
         return try await first(of: candidates, opening: object).map { account?.acting(with: $0) ?? Caller($0) }
+    }
+
+    /// Returns a submission as that of the guest who has sent it before, or nil if no pass of the visitor has sent it.
+    ///
+    /// The pass need not open the object any more, because the request's record prevents any further effect.
+    func repetition(of call: PageCall, _ route: PageRoute, _ sessions: PageSessions) async throws -> PageCall? {
+        guard let makeKey = route.repeatedKey, !call.isGuest else { return nil }
+        let account = call.context.caller
+        for pass in try await passes(of: account, holding: sessions.guestPasses(in: call.request)) {
+            var context = call.context
+            context.caller = account?.acting(with: pass) ?? Caller(pass)
+            let asGuest = call.replacing(call.form, context: context)
+            guard let key = try? makeKey(asGuest) else { return nil }
+            let snapshot = try await guests.services.database.snapshot()
+            if try await snapshot.record(RequestRecord.self, at: key.place) == nil { continue }
+            if try await snapshot.isValid(pass) { return asGuest }
+        }
+        return nil
+    }
+
+    /// Returns the passes of an account and of its browser, with the confirmed ones first.
+    private func passes(of account: Caller?, holding held: [GuestPass]) async throws -> [GuestPass] {
+        let ofBrowser = held.filter(\.mark.isConfirmed) + held.filter { !$0.mark.isConfirmed }
+        guard let user = account?.user, account?.session != nil else { return ofBrowser }
+        return try await guests.services.database.snapshot().guestPasses(of: user) + ofBrowser
     }
 
     private func first(of passes: [GuestPass], opening object: GuestObject?) async throws -> GuestPass? {
@@ -125,6 +147,15 @@ extension PageRoute {
     package func admittingGuests() -> PageRoute {
         var route = self
         route.admitsGuests = true
+        return route
+    }
+
+    /// The same route, for a form that ends a guest's access to its object. The guest can still send the form again.
+    ///
+    /// - Parameter key: Returns the idempotency key that the form's handler uses.
+    package func admittingRepetitions(by key: @escaping @Sendable (PageCall) throws -> RequestKey) -> PageRoute {
+        var route = self
+        route.repeatedKey = key
         return route
     }
 }

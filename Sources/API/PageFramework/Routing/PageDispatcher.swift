@@ -247,7 +247,7 @@ package struct PageDispatcher: Sendable {
         _ route: PageRoute,
         _ send: @escaping PageRoute.Handler
     ) async throws -> Response {
-        var call = submission
+        var call = try await self.guests?.repetition(of: submission, route, sessions) ?? submission
         let request = call.request
         let visitor = call.visitor
         let guests = guests?.isGuestForm(route, call) == true ? guests : nil

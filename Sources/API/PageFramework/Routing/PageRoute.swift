@@ -79,6 +79,8 @@ package struct PageRoute: Sendable {
     var attachments: Attachments?
     /// See ``admittingGuests()``.
     var admitsGuests = false
+    /// See ``admittingRepetitions(by:)``.
+    var repeatedKey: (@Sendable (PageCall) throws -> RequestKey)?
     /// Whether a GET runs in a ``ReadScope``. See ``readingAfresh``.
     private(set) var sharesReads: Bool
     /// The size limit of a form whose files go to the handler. See ``acceptingUpload(bytesLimit:)``.

@@ -112,6 +112,42 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func aGuestCanSendTheTransferFormAgain(hasAccount: Bool) async throws {
+        try await DinnerScene.run { scene in
+            let ticket = try await Self.ticket(sentTo: GuestScene.address, scene)
+            var browser = Browser(scene.base.client.client)
+            if hasAccount {
+                browser = try await scene.browser(Self.claimingAccount(scene))
+            } else {
+                _ = try await browser.open("/guest/open?token=" + scene.base.link(to: ticket))
+            }
+            let form = try await browser.open("/tickets/\(ticket)/pass-on").form()
+            let confirmation = "The ticket has been transferred"
+            for _ in 0..<2 {
+                try await expectContains(browser.send(form, ["username": "pat@example.org"]).text, confirmation)
+            }
+            try await expectNotContains(browser.send(form, ["username": "kim@example.org"]).text, confirmation)
+            let stranger = Browser(scene.base.client.client)
+            try await expectNotContains(stranger.send(form, ["username": "pat@example.org"]).text, confirmation)
+        }
+    }
+
+    /// Returns the id of a new ticket that the guest user of an address holds.
+    private static func ticket(sentTo address: String, _ scene: DinnerScene) async throws -> String {
+        let party = try await scene.add("Sam Speaker", scene.seat)
+        try await scene.must(.post, transfer(of: party), #"{"email": "\#(address)"}"#)
+        return party.tickets[0]
+    }
+
+    /// Returns a new account that has confirmed the guest's address.
+    private static func claimingAccount(_ scene: DinnerScene) async throws -> TestUser {
+        let user = try await scene.base.client.user("vera")
+        let address = FoldedAddress(GuestScene.address)
+        try await scene.base.server.users.accounts.confirm(address, of: require(UserID(user.id)))
+        return user
+    }
+
     private static func transfer(of party: DinnerScene.Party) -> String { "/v1/tickets/\(party.tickets[0])/transfer" }
 
     /// Rewrites the stored responses of transfers as releases up to level 7 stored them, and returns their number.

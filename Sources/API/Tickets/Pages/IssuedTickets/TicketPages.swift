@@ -29,7 +29,7 @@ struct TicketPages: SimplePageGroup {
                 guests: .object(.ticket),
                 show: showPassingOn,
                 send: passOn
-            ),
+            ).admittingRepetitions { try Self.transfer(in: $0).key },
             PageRoute(
                 "/tickets/{ticket}/give-back",
                 for: .users,
@@ -166,12 +166,12 @@ struct TicketPages: SimplePageGroup {
         .page("pass-on", try await one(call).view, title: tr("Transfer a ticket"))
     }
 
-    @Sendable private func passOn(_ call: PageCall) async throws -> PageReply {
+    /// Reads the form of a transfer: the recipient's username or address as typed, their name, and the request's key.
+    private static func transfer(in call: PageCall) throws -> (typed: String, name: String?, key: RequestKey) {
         let id: TicketID = try call.id("ticket")
-        let label = tr("Recipient")
         let (typed, name) = try call.read { form in
             (
-                form.required("username", label, .text(1...254)),
+                form.required("username", tr("Recipient"), .text(1...254)),
                 form.optional("receiver", tr("Their name"), .text(1...TicketAttendee.nameLimit))
             )
         }
@@ -180,7 +180,13 @@ struct TicketPages: SimplePageGroup {
         let recipient = username?.description ?? typed
         var members = [JSONInput.Member(name: isAddress ? "email" : "username", value: .string(recipient))]
         if isAddress, let name { members.append(.init(name: "name", value: .string(name))) }
-        let key = try call.key(for: .transferTicket.with(id), choosing: .object(members))
+        return (typed, name, try call.key(for: .transferTicket.with(id), choosing: .object(members)))
+    }
+
+    @Sendable private func passOn(_ call: PageCall) async throws -> PageReply {
+        let id: TicketID = try call.id("ticket")
+        let (typed, name, key) = try Self.transfer(in: call)
+        let username = Username(marked: typed)
         let holders = platform.tickets.holders
         let answer = TicketSchemas.transferred
         do {
@@ -195,8 +201,8 @@ struct TicketPages: SimplePageGroup {
             let unknown = tr("There is no user named “\(typed)”. Use their email address.")
             form.refuse(
                 "username",
-                label,
-                isAddress ? tr("Please enter one email address, such as ada@example.org.") : unknown
+                tr("Recipient"),
+                username == nil ? tr("Please enter one email address, such as ada@example.org.") : unknown
             )
             throw FormRejection(form: form)
         } catch TransactionError.unknown {
