@@ -44,6 +44,11 @@ extension Authentication {
         else { return account }
         let snapshot = try await database.snapshot()
         for pass in try await snapshot.guestPasses(of: user) where try await access.reaches(pass, context, snapshot) {
+            // All guest users of an account have the same key scope, so only the record shows which one has acted.
+            if access == .outcome, let parts = context.parameters.get("outcome").flatMap(OutcomeURL.parts) {
+                let place = RequestKey.place(caller: pass.user, route: parts.route, key: parts.key)
+                if try await snapshot.record(RequestRecord.self, at: place) == nil { continue }
+            }
             return account.acting(with: pass)
         }
         return account

@@ -7,6 +7,7 @@ import TestAssertions
 import Testing
 
 @testable import API
+@testable import APIRequestHandling
 @testable import APITestSupport
 
 /// Checks the replays whose access depends on more than a role: a clerk's entries, and transfers of tickets.
@@ -130,6 +131,24 @@ import Testing
             try await expectNotContains(browser.send(form, ["username": "kim@example.org"]).text, confirmation)
             let stranger = Browser(scene.base.client.client)
             try await expectNotContains(stranger.send(form, ["username": "pat@example.org"]).text, confirmation)
+        }
+    }
+
+    @Test func anAccountGetsTheOutcomesOfAnEarlierAddress() async throws {
+        try await DinnerScene.run { scene in
+            let path = try await "/v1/tickets/\(Self.ticket(sentTo: GuestScene.address, scene))/transfer"
+            let vera = try await Self.claimingAccount(scene)
+            let user = try require(UserID(vera.id))
+            try await scene.base.patch("/v1/users/me", #"{"email": "new@example.org"}"#, vera.accessToken)
+            _ = try await Self.ticket(sentTo: "new@example.org", scene)
+            try await scene.base.server.users.accounts.confirm(FoldedAddress("new@example.org"), of: user)
+
+            let sent = try await KeyedRequest(path, Self.receiver, as: vera.accessToken, scene)
+            for (name, status) in [("repeated", "completed"), ("unsent", "absent")] {
+                let key = RequestKey(caller: user, route: "POST \(path) guest:0", key: name, fingerprint: [])
+                try await expectEqual(scene.get(OutcomeURL.path(key), as: vera.accessToken)["status"].string, status)
+            }
+            try await sent.expectSameReplay()
         }
     }
 
