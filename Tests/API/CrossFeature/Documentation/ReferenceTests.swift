@@ -23,7 +23,8 @@ import Testing
             ## Run-time settings
 
             Set these [for the cluster](../operating/configuration.md#change-settings-at-run-time) or, except for
-            `effects`, `site.organization` and `site.operator`, in a node's options, environment or file.
+            `effects`, `site.organization` and `site.operator`, in a node's options, environment or file. The cluster's
+            value overrides a node's. A daily limit of 0 allows nothing.
 
             \(ReferencePage.table(["setting", "default", "values", "meaning"], dynamic))
 
