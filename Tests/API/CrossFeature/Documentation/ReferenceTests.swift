@@ -49,7 +49,8 @@ import Testing
             # Errors
 
             The [API's conventions](../api/conventions.md#errors) describe the format, and when to retry. `/docs` on any
-            node lists the errors of each route.
+            node lists the errors of each route. A code can apply more widely than its title says: `already-paid` is
+            also for dispatch orders. A response's `detail`, if it has one, gives the cause.
 
             \(ReferencePage.table(["status", "code", "title"], rows))
             """
