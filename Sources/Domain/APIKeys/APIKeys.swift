@@ -168,7 +168,8 @@ package struct APIKeys: Sendable {
     package enum Standing: Sendable {
         case valid, revoked
         /// The creator of an organization's key is blocked or erased, or has left it since, even if they have rejoined.
-        /// Under strict staff logins, a key is also suspended once its creator's account counts as taken over.
+        /// Lifting a block makes the key valid again. Under strict staff logins, a key is also suspended for good when
+        /// its creator resets their password or undoes a change of address, or an admin ends their sessions.
         case suspended
     }
 

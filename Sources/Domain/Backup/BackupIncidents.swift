@@ -75,6 +75,7 @@ package actor BackupIncidents {
     /// Raises and resolves incidents. It writes only if something has changed, or to refresh an open incident once an
     /// hour.
     package func review(isCopy: Bool) async throws {
+        // This checks only the feature level. A cluster without a continuous backup is reviewed too.
         guard continuousBackups.hasDestinations else { return }
         let snapshot = try await continuousBackups.database.snapshot()
         let now = snapshot.timestamp

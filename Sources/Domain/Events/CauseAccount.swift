@@ -5,8 +5,8 @@ package import KVStore
 /// An event's donation account, as used by card payments, refunds, disputes and payouts.
 ///
 /// An event's balance is the sum of several counters in different partitions, and each donation picks one: see
-/// ``CauseHomes``. For that reason no other code may create transfers from or to `LedgerAccount.cause`, or use the keys
-/// of such an account. A `CauseAccount` creates the transfers, and ``Ledger`` applies them. Mint their ids at ``home``.
+/// ``CauseHomes``. For that reason no other code may create transfers from or to `LedgerAccount.cause`. A
+/// `CauseAccount` creates the transfers, and ``Ledger`` applies them. Mint their ids at ``home``.
 ///
 ///     let account = CauseAccount(event, currency, in: leg.home)
 ///
@@ -20,11 +20,13 @@ package import KVStore
 ///
 ///     // A refund, dispute or payout: locate the money, then withdraw it with one transfer per portion.
 ///     let snapshot = try await services.database.snapshot()
-///     guard let portions = try await account.portions(of: 1_250, from: leg.home, in: snapshot) else { …insufficient funds… }
+///     guard let portions = try await account.portions(of: 1_250, from: leg.home, in: snapshot)
+///     else { …insufficient funds… }
 ///     let ids = try await services.ids.mint(at: portions.map { _ in account.home })
 ///     // In the transaction, with `Ledger.post` or `Ledger.hold`:
 ///     for (portion, id) in zip(portions, ids) {
-///         try Ledger.hold(account.debit(portion, to: bank, as: TransferID(id), kind, reference: payout), since: now, in: txn)
+///         let transfer = account.debit(portion, to: bank, as: TransferID(id), kind, reference: payout)
+///         try Ledger.hold(transfer, since: now, in: txn)
 ///     }
 ///
 /// If another transaction withdraws the money first, this one is refused with `bound-reached`. Recompute the portions
@@ -97,7 +99,8 @@ package struct CauseAccount: Hashable, Sendable {
         }
     }
 
-    /// Returns the amount that can be withdrawn. Pending payouts and refunds are already deducted.
+    /// Returns the balance, which can be negative. Pending payouts and refunds are already deducted, but not the
+    /// amounts that must stay in the event, so a payout may be limited to less. See `EventBalance`.
     package func available(in snapshot: Snapshot) async throws(TransactionError) -> Int64 {
         let sum = try await balances(in: snapshot).reduce(Int128(0)) { $0 + Int128($1.amount) }
         return Int64(clamping: sum)

@@ -15,7 +15,8 @@ extension Meetings {
         return try await services.database.snapshot().meeting(id).record
     }
 
-    /// Hides a meeting from its attendees, or shows it again. Idempotent.
+    /// Hides a meeting from its attendees, or shows it again. Idempotent. Nobody is notified, and the notifications
+    /// that were dropped while it was hidden are not sent later.
     ///
     /// - Throws: `forbidden`, `not-found`, `upgrade-not-finished`.
     package func setHidden(_ isHidden: Bool, _ id: MeetingID, _ actor: Actor) async throws {
@@ -43,7 +44,7 @@ extension Meetings {
 
 extension RecordView {
     /// Returns whether a meeting is hidden or its organization is suspended. Only the organization's members can then
-    /// read the meeting, and attendees get no emails about it but a cancellation.
+    /// read the meeting, and an attendee is notified only of their removal or of the whole meeting's cancellation.
     func isWithheld(_ meeting: Meeting) async throws(TransactionError) -> Bool {
         if meeting.isHidden { return true }
         return try await isSuspended(meeting.organization)

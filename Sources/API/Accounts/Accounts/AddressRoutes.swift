@@ -73,6 +73,8 @@ struct AddressRoutes: PlatformRouteGroup {
                 try await sessions.verifyPassword(call.body.password, ofLinked: user.id, address: call.address)
                 try await users.accounts.confirm(user.address, of: user.id)
             },
+            // The password stays. Under strict staff logins, the organizations' API keys that the user has created end
+            // too.
             // No limit per client address: the token cannot be guessed, and an intruder must not be able to block this.
             Route(
                 .post("/v1/email-changes/undo"),

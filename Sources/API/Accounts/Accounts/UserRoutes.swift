@@ -68,6 +68,7 @@ struct UserRoutes: RouteGroup {
             ) { call in
                 let change = call.body
                 let user = try call.user()
+                // The password is optional. Without it, a new address gets no password resets for seven days.
                 var verified: Accounts.LoginCandidate?
                 if let password = change.currentPassword {
                     verified = try await sessions.verifyPassword(password, of: user, address: call.address)

@@ -3,7 +3,8 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// The console's queue of refunds that guests' cards could not take.
+/// The console's queue of refunds that guests' cards could not take. An admin pays a guest from the platform's bank
+/// account, and records that here. Gala sends no money.
 struct GuestLiabilityPages: PlatformPageGroup {
     private static let path = "/console/guest-refunds"
 

@@ -62,6 +62,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 reply: .recorded(CommitmentSchemas.commitment, statuses: [200]),
                 problems: [.illegalTransition]
             ) { call in
+                // A clerk can undo an entry only for a day. Nobody can once anything is paid or written off.
                 try await commitments.undo(
                     call.id("commitment"),
                     at: call.id("event"),

@@ -7,6 +7,7 @@ import KVStore
 /// A manager's forms to finish or reassign an order, to correct its bill, and to mark its unanswered door as seen. For
 /// the partial `order-managing`.
 extension OrderPages {
+    /// - Parameter hasTrustedSeller: Whether the order's organization is the site's own charity.
     func addManagerForms(_ order: Order, hasTrustedSeller: Bool, _ form: Form, to view: inout OrderPageView) {
         let isOngoing = order.endedAt == nil
         let mayRaise = database.level >= .attendedOrders

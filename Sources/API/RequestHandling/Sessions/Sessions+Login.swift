@@ -2,7 +2,8 @@ package import DomainAccounts
 package import DomainCore
 import NIOConcurrencyHelpers
 
-/// Logging in, and checking passwords without allowing them to be guessed.
+/// Logging in, and checking passwords without allowing them to be guessed. Each node counts wrong passwords in its own
+/// memory.
 extension Sessions {
     package struct Login: Sendable {
         package enum Name: Sendable {

@@ -4,7 +4,8 @@
 /// routes call the same service, so neither can omit that. On a strict site, ``AdminWrite`` covers the other writes of
 /// admins.
 package struct SensitiveAction: Sendable {
-    /// What the caller must have proved, under `security.staffLogins: strict`.
+    /// What the caller must have proved, under `security.staffLogins: strict`. An API key needs no proof, and an
+    /// operator account needs only a recent login.
     enum Proof: Sendable {
         /// The action only completes one that was checked.
         case nothing
@@ -16,7 +17,7 @@ package struct SensitiveAction: Sendable {
     }
 
     /// A change that is mailed to the organization's owners or, if it concerns no organization, to the admins. The
-    /// values are stored.
+    /// site need not be strict. The values are stored.
     package enum Announcement: String, Sendable, CaseIterable {
         case adminAppointed = "admin-appointed"
         case adminRemoved = "admin-removed"

@@ -5,6 +5,8 @@ package import DomainDonors
 package import DomainTickets
 import KVStore
 
+/// Deposits of cheques and cash at the bank, for the organization's managers and owners. The admin role gives no
+/// access.
 extension Books {
     /// Returns a page of the deposits, the most recently recorded first.
     package func deposits(_ page: PageRequest) async throws -> Page<Deposit> {

@@ -31,7 +31,7 @@ package struct RecordedPayment: Sendable {
     package let payment: OfflinePayment
     /// The order that a sale pays. Nil for a gift.
     package let order: Reservation?
-    /// Whether this payment has set its order's price.
+    /// Whether staff have accepted this payment as settling its order, which has changed the order's price.
     package let isFinal: Bool
     /// The payment's deposit. A removed payment stays in its deposit, with an amount of 0.
     package let deposit: Deposit?

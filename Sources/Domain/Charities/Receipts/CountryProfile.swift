@@ -10,6 +10,7 @@ package struct CountryProfile: Sendable, CaseIterable {
     /// The settings that the country requires. Every profile also needs the organization's address and registration
     /// number.
     package var requiredFields: [ReceiptSettings.Field] = []
+    /// Whether a receipt without the donor's postal address cannot be a tax receipt.
     package var needsDonorAddress = true
     /// Whether a company can get a tax receipt.
     package var coversCompanies = true
@@ -23,7 +24,8 @@ package struct CountryProfile: Sendable, CaseIterable {
     /// The percentage of a gift that its donor may receive in return and still get a tax receipt, or nil for no limit.
     /// A receipt certifies the remainder.
     package var maxBenefitPercent: Int64? = 0
-    /// The wording of the country's tax receipts. Nil if the country prescribes a form of its own, or has none.
+    /// The wording of the country's tax receipts. Nil if the country prescribes a form of its own, or has none. Gala
+    /// then prints no tax receipts.
     package var form: Form?
     /// The wording for gifts up to `limit`, which is in minor units. See ``Receipt/smallGiftForm``.
     package var smallGifts: (limit: Int64, currency: String, form: Form)?

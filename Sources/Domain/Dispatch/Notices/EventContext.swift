@@ -3,7 +3,8 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// An event with the records that its notices depend on, as they are when its job runs.
+/// A ``DispatchEvent`` with the records that its notices depend on, as they are when its job runs. A *row* is a
+/// ``NoticeRow``: one recipient's notice.
 struct EventContext {
     let event: DispatchEvent
     let level: FeatureLevel
@@ -77,7 +78,7 @@ struct EventContext {
 
     /// Anybody can make requests and engage users, so the emails about those events count against their sender's quota.
     ///
-    /// - Returns: Nil if such an email has no sender.
+    /// - Returns: Nil if such an email has no sender. The notification then has no email.
     private func cause(of row: NoticeRow) -> MailCause? {
         switch (event.kind, row.recipient) {
         case (.offered, _), (.engaged, _): engagementCause

@@ -3,7 +3,8 @@ package import DomainCore
 import DomainEvents
 import KVStore
 
-/// Lets organizers announce and end matching pledges. ``GiftMatching`` applies them to gifts.
+/// Lets organizers announce and end matching pledges. ``GiftMatching`` applies them to gifts. A pledge moves no money:
+/// the sponsor pays separately.
 package struct MatchingPledges: Sendable {
     private let services: Services
     private let organizers: any Organizers

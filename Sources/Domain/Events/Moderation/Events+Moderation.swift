@@ -8,7 +8,8 @@ import KVStore
 extension Events {
     // MARK: Visibility
 
-    /// Throws `not-found` if the event is hidden from the caller. Reads nothing unless it is hidden.
+    /// Throws `not-found` if the event is hidden or a draft, unless the caller is an admin or one of its organizers.
+    /// Reads nothing for a visible event.
     ///
     /// - Parameter actor: Nil for a visitor who has not signed in.
     package func requireVisible(_ event: Event, to actor: Actor?) async throws {
@@ -46,8 +47,8 @@ extension Events {
         return try await listings(of: [event], under: policy)[0]
     }
 
-    /// Hides an event or shows it again. Its status does not change. The organization's owners are notified, unless the
-    /// event stays hidden with its organization.
+    /// Hides an event or shows it again. Its status does not change, but a hidden event takes no donations and sells no
+    /// tickets. The organization's owners are notified, unless the event stays hidden with its organization.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `other-organizers`, `upgrade-not-finished`), or
     ///   ``TransactionError``.
@@ -98,7 +99,8 @@ extension Events {
 
     // MARK: Approvals
 
-    /// Approves an organization, or a user's personal one, and notifies its owners.
+    /// Approves an organization, or a user's personal one, and notifies its owners. If the site lists only approved
+    /// organizers, the events of the others are open only to visitors who have their link.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or ``TransactionError``.
     package func approve(_ organization: OrganizationID, _ actor: Actor) async throws {

@@ -13,7 +13,7 @@ import KVStore
 /// may turn out to be one of them by its id.
 ///
 /// ``ImportAnalysis`` calls `compare` for each piece of the file, and then `conclude`. Neither writes anything. For a
-/// reconciled statement, the lines are only identified, because they are matched when staff decide them.
+/// reconciled statement, whose lines staff match and decide one by one after the upload, the lines are only identified.
 final class ImportComparison {
     /// `start` is a position at or before the row, and `net` is the row's amount after refunds.
     private typealias Row = (candidate: ImportCandidate, start: CSVRows.Position, net: Int64)

@@ -14,7 +14,7 @@ enum RefundReport: Hashable {
     /// There is no decision yet, for the given reason.
     case pending(String)
     case succeeded
-    /// The card cannot take the money, so it goes to the payer's wallet.
+    /// The card cannot take the money, so it goes to the payer's wallet. An admin then repays a guest by hand.
     case failed
     /// The payer already has the money, by a chargeback or another refund. The refund's money is withheld or, for a
     /// top-up, returns to the wallet.

@@ -25,9 +25,9 @@ public struct TopUp: Record, Hashable {
         /// The gateway's decision is not known yet. With the built-in gateway, this state never times out. A top-up by
         /// card ends together with its payment, which can expire.
         case processing = 1
-        /// The money is in the wallet.
+        /// The wallet was credited. A later refund or chargeback does not change this status.
         case succeeded = 2
-        /// The gateway declined the charge.
+        /// The gateway declined the charge, or the card payment has expired.
         case declined = 3
 
         /// The name used in the API.

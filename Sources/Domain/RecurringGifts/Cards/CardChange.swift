@@ -10,7 +10,7 @@ package struct CardChange: Record, Hashable {
         case processing = 1
         /// The gift is paid with the new card from now on.
         case succeeded = 2
-        /// The page was closed without a card.
+        /// The page was closed without a card, or Gala has closed it after too many declines. The gift is unchanged.
         case expired = 3
 
         /// The name used in the API.

@@ -43,7 +43,8 @@ extension SupportCases {
         }
     }
 
-    /// Gives a case to another requester. Idempotent.
+    /// Gives a case, and those merged into it, to another requester. Requires an agent. Idempotent. The requester is
+    /// fixed if a user raised one of these cases, or if the case belongs to an organization.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `requester-fixed`, `upgrade-not-finished`), or a
     ///   store error.

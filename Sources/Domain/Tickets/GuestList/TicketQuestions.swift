@@ -4,7 +4,8 @@ import KVStore
 /// The questions that an organizer asks about each ticket of an event. They are stored in ``TicketSales``, and belong
 /// to feature level 3.
 package struct TicketQuestions: Record, Hashable {
-    /// Whether each ticket needs a name. Otherwise a name is optional.
+    /// Whether each ticket needs a name. Otherwise a name is optional. A ticket can still lack a required name or
+    /// answer, as when it was sold before the requirement.
     package var requiresNames = false
     package var questions: [TicketQuestion] = []
     /// The removed questions, with the most recently removed last. Their answers stay in the export. Belongs to feature

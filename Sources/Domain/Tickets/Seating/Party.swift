@@ -9,7 +9,7 @@ package struct NamedPromiser: Sendable {
     package let name: String?
     /// The person's own name. Their consent to be named covers only this name.
     package let ownName: String?
-    /// The person's email address. Only organizers may see it.
+    /// The person's email address. The caller must show it only to organizers.
     package let email: String?
     /// The number of the person's current paddle, or else of the one that they held last.
     package let paddle: Int64?

@@ -1,10 +1,11 @@
 import DomainCore
 import DomainNotifications
 
-/// The notifications about an order's money after its bill.
+/// The notifications about an order's money after its bill. Those named `seller` go to the organization's managers.
 enum MoneyNotices {
     static let all = [reminder, refunded, chargeback, sellerRefunded, sellerChargeback]
 
+    /// For the requester. The variant `caller` is for the managers.
     static let reminder = Notice(
         205,
         "order-reminder",
@@ -52,6 +53,7 @@ enum MoneyNotices {
         ]
     )
 
+    /// For the associate. A manager who has guaranteed the cash gets the variant `cash`.
     static let refunded = Notice(
         206,
         "order-refunded",
@@ -124,6 +126,7 @@ enum MoneyNotices {
         ]
     )
 
+    /// For the associate. The requester is told only of a reversal, in the variant `payer`.
     static let chargeback = Notice(
         207,
         "order-chargeback",
