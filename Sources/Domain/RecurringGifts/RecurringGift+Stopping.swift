@@ -38,7 +38,7 @@ extension RecurringGift {
 }
 
 extension Transaction {
-    /// Pauses the recurring gift of a donation whose dispute was lost.
+    /// Pauses the recurring gift of a donation whose dispute was lost. Resuming needs no new card for this cause.
     func stopRecurringGift(of donation: Donation, at now: Instant) async throws(TransactionError) {
         guard let id = donation.recurringGift else { return }
         let key = RecurringGiftKeys.gift(id, of: donation.donor)

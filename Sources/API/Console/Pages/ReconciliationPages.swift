@@ -136,6 +136,7 @@ struct ReconciliationPages: SimplePageGroup {
 
     /// Handles all forms of the page: it accepts a difference, assigns or refunds a charge, or else reconciles now.
     @Sendable private func run(_ call: PageCall) async throws -> PageReply {
+        // Accepting books a difference of the balances to `suspense`. An unmatched charge stays there.
         if let id = call.form.text("accept") {
             try await call.repeating { try await reconciliation.accept(difference: id) }
             return .redirect("/console/reconciliation")

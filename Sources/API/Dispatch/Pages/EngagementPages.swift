@@ -117,6 +117,7 @@ struct EngagementPages: PlatformPageGroup {
         let desk = try await DispatchDesk(.helpers, call, platform)
         let manager = try call.user()
         let user: UserID = call.part("user").isEmpty ? try await person(in: call.form) : try call.id("user")
+        // Removing an associate also ends their ongoing order for this organization. Work that has started is billed.
         if call.form.text("step") == "remove" {
             try await call.repeating {
                 try await platform.associates.dismiss(user, from: desk.organization, by: manager)

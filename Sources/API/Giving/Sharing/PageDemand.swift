@@ -1,6 +1,7 @@
 import APISiteServices
 
-/// Counts the requests for one kind of page, to tell which events are busy on this node.
+/// Counts the requests for one kind of page, to tell which events are busy on this node. ``SharedStates`` caches the
+/// pages of busy events.
 ///
 /// If the node gets ``threshold`` requests in one second, every event with at least two of them is busy in that second
 /// and the next. An event is also busy after ``steadySeconds`` seconds in a row with at least two anonymous requests

@@ -3,7 +3,7 @@ import HTTPTypes
 import Hummingbird
 
 /// A request that waits for a login. The login's forms carry it in the hidden fields `next`, `repeat` and `fields`, so
-/// its text reaches no URL or cookie. Only the user's click repeats it.
+/// its text reaches no URL or cookie. Only the user's click repeats it, as the account that has then logged in.
 package enum InterruptedRequest {
     /// Leaves room for the login's own fields within the size limit of a form.
     private static let maxCarriedBytes = PageDispatcher.formBytesLimit - (16 << 10)

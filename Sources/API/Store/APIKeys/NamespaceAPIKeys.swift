@@ -34,7 +34,8 @@ package struct NamespaceAPIKeys: Sendable {
         try await platform.apiKeys.list(of: owner(named: namespace, actor), page, actor)
     }
 
-    /// Revokes any key: at once on this node, and on the others when they read the revocation log.
+    /// Revokes a key: at once on this node, and on the others when they read the revocation log. An admin may revoke
+    /// any key, and an organization's managers and owners may revoke its keys. Anybody else gets `not-found`.
     package func revoke(_ id: APIKeyID, _ actor: Actor) async throws {
         let revocation = try await platform.apiKeys.revoke(id, actor)
         revocations?.note(revocation)
@@ -45,6 +46,7 @@ package struct NamespaceAPIKeys: Sendable {
         try await withoutOrphans(platform.apiKeys.list(of: nil, page, actor))
     }
 
+    /// Requires an admin, even for the caller's own keys.
     package func list(createdBy user: UserID, _ page: PageRequest, _ actor: Actor) async throws -> Page<APIKey> {
         try await withoutOrphans(platform.apiKeys.list(createdBy: user, page, actor))
     }

@@ -10,7 +10,7 @@ public struct Organization: Record, Hashable {
     public internal(set) var name: String
     public let createdAt: Instant
     public internal(set) var updatedAt: Instant
-    /// Whether owners and managers have their role only with a second factor.
+    /// Whether owners and managers have their role only with a second factor. Without one, they act as members.
     package internal(set) var requiresSecondFactor = false
     public var unknownFields = UnknownFields()
 
@@ -57,8 +57,8 @@ public struct Membership: Record, Hashable {
     /// The time at which the user joined.
     public let since: Instant
     /// The user who added this member, until the member accepts or first acts for the organization. Anybody can be
-    /// added without being asked, so such a member has not consented yet. Nil means accepted, which includes the
-    /// founder and memberships from before feature level 3.
+    /// added without being asked, so such a member has not consented yet. The role applies even so. Nil means accepted,
+    /// which includes the founder and memberships from before feature level 3.
     package internal(set) var addedBy: UserID?
     /// When the member was last made an owner. Nil for the founder, and below ``FeatureLevel/staffLogins``.
     var promotedAt: Instant?

@@ -1,8 +1,8 @@
 package import DomainCore
 
-/// The part of a profile that only its user reads.
+/// The part of a profile that only its user reads, except that an admin's export of the user's data includes it.
 ///
-/// It is stored apart from ``User``, so code that shows a user to somebody else never has it.
+/// It is stored apart from ``User``, so code that shows a user to somebody else does not load it.
 package struct PrivateProfile: Record, Hashable {
     package static let lineCharacters = 1...200
     package static let lifeEventCount = 0...50

@@ -14,7 +14,9 @@ extension Table {
 ///
 /// Nodes apply settings at different moments. A rule reads this record instead, and conflicts with a change.
 package struct SiteOwners: Record, Hashable {
+    /// The one charity that owns the site and its gateway account. Nil on a platform for many organizers.
     package var charity: OrganizationID?
+    /// The organization whose name, logo and legal texts a platform shows. A ``charity`` takes precedence.
     package var platformOperator: OrganizationID?
     package var unknownFields = UnknownFields()
 

@@ -22,7 +22,8 @@ package struct Credentials: Record {
     /// on.
     var promotedAt: Instant?
     var promotedBy: UserID?
-    /// The organizations' API keys that the user has created until then are invalid.
+    /// The organizations' API keys that the user has created until this time are invalid. Under strict staff logins, it
+    /// is set by a password reset, by undoing an address change, and when an admin ends the user's sessions.
     package internal(set) var keysEndedAt: Instant?
     package var unknownFields = UnknownFields()
 

@@ -56,7 +56,8 @@ extension GiftAid {
         try await GiftAidPlanner(of: organization, in: snapshot()).schedule(for: selection)
     }
 
-    /// Plans and stores the next claim. If a gift changes in the meantime, the following claim makes up the difference.
+    /// Plans, stores and books the next claim, which staff submit to HMRC themselves. If a gift changes in the
+    /// meantime, the following claim makes up the difference.
     ///
     /// - Throws: `nothing-to-claim`, also if there are only adjustments, which HMRC does not accept; `later-claim`.
     package func claim(

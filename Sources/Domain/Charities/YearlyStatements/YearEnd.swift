@@ -30,7 +30,8 @@ package struct YearEnd: Record, Hashable {
     package enum Task: UInt64, Hashable, Sendable, CaseIterable {
         /// Finds the documents that donors lack, and changes none.
         case check = 1
-        /// Also issues the missing documents, and emails them or prepares their letters.
+        /// Also issues the missing documents, and emails them or prepares their letters. It sends email only if an
+        /// admin has approved the organization and the site has a mail server.
         case issue = 2
         /// Records that staff have posted the letters.
         case confirmPost = 3

@@ -70,7 +70,8 @@ package struct OrderFeedback: Record, Hashable {
 package struct DispatchRating: Record, Hashable {
     package private(set) var count = 0
     package private(set) var sum = 0
-    /// For a requester, the associates of their latest orders with a complaint by either party.
+    /// For a requester, the associates of their latest orders with a complaint (a rating of 1 or 2) by either party.
+    /// The searches for the requester's later requests skip them.
     private(set) var avoided: [UserID] = []
     package var unknownFields = UnknownFields()
 

@@ -7,7 +7,7 @@ extension FeatureLevel {
 }
 
 /// A gift from before the first day of the books is *history*: it counts for its donor and its cause, but not as
-/// income.
+/// income. A gift that is in a deposit is not history, whatever its date.
 extension OfflineGift {
     /// Whether what happened to the gift on a day is in the books.
     package func isBooked(on day: CalendarDate) -> Bool { historyBefore.map { $0 <= day } ?? true }
@@ -39,6 +39,8 @@ extension OfflineGifts {
         txn.put(book, at: key)
     }
 
+    /// Marks or unmarks the gifts as history. The caller checks permissions, and passes a day only for gifts that are
+    /// in no deposit.
     package func applyFirstDay(
         _ firstDay: CalendarDate?,
         to ids: [OfflineGiftID],

@@ -101,8 +101,8 @@ package struct OfflineGifts: Sendable {
         return gift
     }
 
-    /// Corrects how much of a gift is deductible. The gift's receipt is replaced, and its yearly statement is
-    /// cancelled. Idempotent.
+    /// Corrects how much of a gift is deductible. A job then replaces the gift's receipt, and cancels its yearly
+    /// statement. Idempotent.
     ///
     /// - Throws: ``DomainError`` `not-found`, `invalid`, `upgrade-not-finished`, or `not-paid` for a void gift.
     package func setTerms(

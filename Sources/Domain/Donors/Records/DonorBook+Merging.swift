@@ -18,7 +18,8 @@ extension DonorBook {
         relink(donor.records.map(\.id))
     }
 
-    /// Marks a record as a different person from `other`. Only the latest marks are kept.
+    /// Marks a record as a different person from `other`, so that the two are neither suggested as duplicates nor
+    /// merged automatically. Only the latest marks are kept.
     func distinguish(_ id: DonorID, from other: DonorID) {
         let earlier = self[id]?.distinctFrom.filter { $0 != other } ?? []
         self[id]?.distinctFrom = earlier.suffix(Self.maxDistinctions - 1) + [other]

@@ -2,6 +2,7 @@ import DomainCore
 import DomainDonations
 
 /// Assigns an online gift to a donor other than its payer. The donation itself is the payer's, and does not change.
+/// An issued receipt stays as it is until staff replace it.
 struct MovedGift: TableRecord, Hashable {
     let organization: OrganizationID
     let transfer: TransferID

@@ -64,6 +64,7 @@ struct MoneyCatalog {
                 switch item.id.kind {
                 case .sale: self.basis(ofSale: item, line, donors, payers, distance: abs(age))
                 case .deposit: abs(age) > MoneyMatcher.maxDays ? nil : donors.isEmpty ? .total : .amount
+                // The remaining kind is `undeposited`: cheques and cash in hand, which the line may deposit.
                 default: age >= 0 && donors.isEmpty ? .amount : nil
                 }
             let match = basis.map { MoneyMatch(id: item.id, basis: $0, distance: abs(age)) }

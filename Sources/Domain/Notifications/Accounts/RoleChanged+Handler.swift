@@ -3,7 +3,8 @@ import DomainCore
 import KVStore
 
 extension RoleChanged {
-    /// Announces the change, pauses the webhooks of a former manager, and hands over their work.
+    /// Announces the change, pauses the webhooks of a former manager, and hands over their work. Giving the role back
+    /// does not resume the webhooks.
     static func handler() -> JobHandler {
         JobHandler.commit(RoleChanged.self) { job, run in
             let witnesses = try await run.snapshot.unblocked(job.witnesses)

@@ -67,6 +67,7 @@ package struct CheckoutSession: Hashable, Sendable {
     package var intent: PaymentIntent?
     /// The saved card, once the session is complete.
     package var keptCard: KeptCard?
+    /// Whether the session uses test or live money. This is unrelated to ``CheckoutRequest/Mode``.
     package var mode: GatewayMode?
     /// Why a new session offers only cards, if the gateway has refused the other payment methods.
     package var methodsRefusal: String?

@@ -46,7 +46,7 @@ public struct TicketTypes: Sendable {
 
     // MARK: Changing
 
-    /// Creates a ticket type.
+    /// Creates a ticket type. A closed event accepts one: `event-closed` means that the event is cancelled.
     ///
     /// - Parameters:
     ///   - details: Returns the type's fields, given its event.
