@@ -3,7 +3,7 @@ import DomainLedger
 
 /// The sum of some entries of an event's account.
 struct PeriodTotals: Hashable, Sendable {
-    /// The number of donations.
+    /// The number of donations, including those that were refunded later.
     var gifts: Int64 = 0
     /// Gifts or sales, minus refunds and disputes.
     var income: Int64 = 0

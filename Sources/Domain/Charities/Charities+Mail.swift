@@ -7,8 +7,9 @@ import KVStore
 
 extension CharitiesCapability {
     /// Adds the links and attachments to one of this capability's emails, before each attempt to send it. Returns nil
-    /// to drop the email, for example if its invitation has ended or its organization is suspended, which means that it
-    /// is hidden or all of its managers and owners are blocked.
+    /// to drop the email: an invitation that has ended or may no longer be sent, or a statement, receipt or invoice of
+    /// a suspended organization. An organization is suspended if it is hidden or all of its managers and owners are
+    /// blocked.
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
         var content = MailContent()
         let site = mail.settings.siteURL

@@ -3,7 +3,8 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// The page on which a donor reads and cancels their Gift Aid declarations.
+/// The page on which a donor reads and cancels their Gift Aid declarations. A cancellation applies from today, and also
+/// ends their other declarations to that charity: see ``OwnDeclarations/cancel(_:)``.
 struct OwnDeclarationPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

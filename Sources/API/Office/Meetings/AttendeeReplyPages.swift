@@ -2,7 +2,8 @@ import APIPageFramework
 import APISiteServices
 import DomainMeetings
 
-/// Shows organizers what attendees have written, and lets them enter an answer that they got in another way.
+/// Shows organizers what attendees have written, and lets them enter an answer that they got in another way. The
+/// attendee is notified of such an answer.
 struct AttendeeReplyPages: MeetingPageGroup {
     let platform: Platform
 

@@ -4,7 +4,8 @@ import APISiteServices
 import DomainSupport
 import KVStore
 
-/// One case: its conversation, live updates and history. `SupportCasePages+Forms.swift` handles its forms.
+/// One case: its conversation, live updates and history. Its requester and the agents can read it, but only agents see
+/// internal notes and the history. `SupportCasePages+Forms.swift` handles its forms.
 struct SupportCasePages: SimplePageGroup {
     /// The latest messages that the page shows, and the most that it shows on request.
     private static let shownMessages = (usual: 50, all: 2_000)

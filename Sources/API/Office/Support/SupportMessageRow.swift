@@ -15,7 +15,7 @@ struct SupportMessageRow: Sendable {
     let omitted: String?
     let original: String?
     let addresses: String?
-    /// What became of the email to the requester about this message.
+    /// What became of the email to the requester about this message. Only agents get it.
     let fate: String?
     let isUndelivered: Bool
 

@@ -2,7 +2,8 @@ import HTTPTypes
 package import Hummingbird
 
 /// Hides the operator accounts from logins that a proxy has forwarded, because they have no second factor. It is
-/// installed only under `security.operatorLogin: direct`.
+/// installed only under `security.operatorLogin: direct`. A token that an operator already has still works through a
+/// proxy.
 ///
 /// The right password then fails like a wrong one, so it cannot be guessed from outside either. The proxy need not be
 /// a trusted one: a client that forges the header only locks itself out.

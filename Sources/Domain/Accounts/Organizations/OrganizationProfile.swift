@@ -13,7 +13,7 @@ package struct OrganizationProfile: Record, Hashable {
     package var registrationNumber: String?
     /// The reply address of the organization's emails.
     package var contactEmail: String?
-    /// The IANA name of the zone that dates its receipts and statements.
+    /// The IANA name of the zone that dates its receipts and statements. Nil means UTC.
     package var timeZone: String?
     package var taxYearStart = TaxYearStart.january
     /// The logo's version, which changes with each new logo so that its URL can be cached. Nil without a logo.
@@ -26,9 +26,11 @@ package struct OrganizationProfile: Record, Hashable {
     package var country: String?
     /// The currency that is proposed for new events.
     package var currency: Currency?
-    /// The code of the language for donors who have none of their own.
+    /// The code of the language for donors who have neither a recorded language nor a user. If it is nil, they get the
+    /// language of the longest-serving owner.
     package var language: String?
-    /// The organization's earlier slugs, oldest first. They still lead to its page.
+    /// The organization's last five earlier slugs, oldest first. They still lead to its page. Any older slug is free
+    /// for other organizations.
     package var formerSlugs: [String] = []
     package var unknownFields = UnknownFields()
 

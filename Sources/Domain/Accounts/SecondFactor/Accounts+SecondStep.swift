@@ -53,8 +53,8 @@ extension Accounts {
         return isRight ? .passed : .failed
     }
 
-    /// Returns how far the nodes' clocks are behind, as a negative duration, while cluster time falls back to them. That
-    /// takes hours after the restore of a backup from the future, and an app's codes follow the true time.
+    /// Returns how far the nodes' clocks are behind, as a negative duration, while cluster time falls back to them.
+    /// That takes hours after the restore of a backup from the future, and an app's codes follow the true time.
     func clockSkew() async -> Duration {
         guard let report = try? await services.database.clockReport(), (-report.maxStep..<0).contains(report.medianSkew)
         else { return .zero }
@@ -63,7 +63,8 @@ extension Accounts {
 
     // MARK: Tickets
 
-    /// Returns a short-lived proof that the password was verified, so that a form need not repeat the password.
+    /// Returns a short-lived proof that the password was verified, so that a form need not repeat the password. It can
+    /// be used repeatedly until it expires, and a login with it still needs the code.
     ///
     ///     user: 8 │ expiry in milliseconds: 8 │ MAC of both and of the password hash: 32
     ///

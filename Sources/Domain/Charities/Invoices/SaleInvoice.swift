@@ -44,6 +44,7 @@ package struct SaleInvoice: Record, Hashable {
     /// sale's first invoice. It and ``note`` are nil below feature level 6.
     package let suppliedOn: CalendarDate?
     package let note: String?
+    /// Also set if the invoice was replaced.
     package internal(set) var cancelledAt: Instant?
     package internal(set) var replacedBy: UInt64?
     package var unknownFields = UnknownFields()

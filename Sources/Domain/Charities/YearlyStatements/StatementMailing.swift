@@ -24,7 +24,8 @@ package struct StatementMailing: Record, Hashable {
     var eventCursor: [UInt8]?
     /// The cursor in the list that the phase reads.
     var cursor: [UInt8]?
-    /// The manager whose quota and permission the mailing uses. Nil for an admin, and below feature level 4.
+    /// The manager whose quota and permission the mailing uses. Donors whose turn comes while that permission is
+    /// missing, or while the organization is hidden, are skipped. Nil for an admin, and below feature level 4.
     var author: UserID?
     /// Whether named donors get the statement of their donor record. False if the mailing began below feature level 4.
     var isByDonorRecord = false

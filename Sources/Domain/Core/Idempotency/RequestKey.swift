@@ -1,6 +1,7 @@
 public import KVStore
 
-/// Identifies a request across retries by its caller, route, `Idempotency-Key` header and body fingerprint.
+/// Identifies a request across retries by its caller, route and `Idempotency-Key` header. A request that repeats them
+/// with another body fingerprint is refused with `idempotency-key-reused`.
 public struct RequestKey: Hashable, Sendable {
     /// The caller. Each caller has a separate key namespace.
     public let caller: UserID

@@ -16,7 +16,8 @@ package struct Associates: Sendable {
 
     // MARK: Engagements
 
-    /// Engages a user, or replaces their skills and zones. A new associate is offline until they begin a shift.
+    /// Engages a user, or replaces their skills and zones. A new associate is offline until they begin a shift. Until
+    /// they accept the engagement they are *invited*: they get automatic offers, but no assignments.
     ///
     /// - Parameter zones: Names of zones, or nil for all.
     /// - Throws: ``DomainError`` (`invalid`, `not-found`, `unknown-user`, `engagement-refused`,
@@ -89,7 +90,7 @@ package struct Associates: Sendable {
         if let request { await matcher.follow(request: request, associate: user) }
     }
 
-    /// Lets an organization that a user has left engage them again.
+    /// Lets an organization that a user has left engage them again. It does not restore the engagement.
     package func allow(_ organization: OrganizationID, by user: UserID) async throws {
         let refusal = MatchingKeys.refusals(by: user).appending(organization)
         _ = try await services.database.transact { txn in

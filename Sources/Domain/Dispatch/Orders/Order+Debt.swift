@@ -1,7 +1,7 @@
 import DomainCore
 import KVStore
 
-/// An unpaid order gets one reminder, and is not archived until it is closed.
+/// An unpaid order gets one reminder, and is not archived until it is closed, which means paid or waived.
 extension Order {
     /// The state of the reminder. It is stored, so that nodes of every feature level derive the same timer from a
     /// record.

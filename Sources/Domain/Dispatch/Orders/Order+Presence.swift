@@ -35,7 +35,7 @@ extension Order {
     package var arrivedInTime: Bool { arrivedAt.map { $0 <= arriveBy } ?? false }
 
     /// Returns a party's position if the other party may see it. A requester may have ordered for somebody else, so
-    /// theirs is shared only at the place.
+    /// theirs is shared only at the place. The caller must check that the reader is a party.
     package func sharedPosition(of user: UserID, _ positions: Positions) -> UserPosition? {
         guard endedAt == nil, let place = details.place,
             let position = NamedUser.acting(user).disclose(positions.position(of:))

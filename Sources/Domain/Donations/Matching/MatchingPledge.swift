@@ -7,7 +7,8 @@ package struct PledgeID: HomedIdentifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A sponsor's offer to double the gifts to a cause, up to a limit. It moves no money.
+/// A sponsor's offer to double the gifts to a cause, up to a limit. It moves no money. Offline gifts are not matched.
+/// Any donation with `fulfillsPledge` counts as a payment by the sponsor, whoever makes it.
 package struct MatchingPledge: Record, Hashable {
     package let id: PledgeID
     /// The sponsor's public name.
@@ -70,7 +71,8 @@ package struct MatchingPledge: Record, Hashable {
     }
 }
 
-/// The pledges of one cause, oldest first. They share a record, so that one read finds them all.
+/// The pledges of one cause, oldest first. They share a record, so that one read finds them all. Ended pledges stay,
+/// and count towards ``limit``.
 struct CausePledges: Record, Hashable {
     static let limit = 20
 
@@ -93,8 +95,8 @@ struct CausePledges: Record, Hashable {
         return shares
     }
 
-    /// Divides a sponsor's payment, which names no pledge. It goes to the pledge with exactly that amount due, or else to
-    /// the amounts due, oldest first. The rest pays open pledges in advance.
+    /// Divides a sponsor's payment, which names no pledge. It goes to the pledge with exactly that amount due, or else
+    /// to the amounts due, oldest first. The rest pays open pledges in advance.
     mutating func pay(_ amount: Int64) -> [MatchedGift.Share] {
         let claims: [(MatchingPledge) -> Int64] = [
             { $0.due == amount ? amount : 0 }, { $0.due }, { $0.ended == nil ? $0.limit.amount - $0.paid : 0 },

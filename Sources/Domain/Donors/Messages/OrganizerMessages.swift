@@ -18,7 +18,8 @@ package struct OrganizerMessages: Sendable {
         package let isApproved: Bool
         /// Whether the site has a mail server.
         package let hasMail: Bool
-        /// The number of emails that the organization may send in a day.
+        /// The number of emails that the organization may send in a day. A day is the 24 hours from the first email,
+        /// not a calendar day.
         package let limit: Int
         package let remaining: Int
     }
@@ -124,7 +125,7 @@ package struct OrganizerMessages: Sendable {
 }
 
 extension RecordView {
-    /// Returns whether a message's author could still send it.
+    /// Returns whether a message's author could still send it. Otherwise the sending job stops the message for good.
     func maySend(_ message: OrganizerMessage) async throws -> Bool {
         if let id = message.draft.event, try await event(id)?.isHiddenByAdmin == true { return false }
         guard try await isApproved(message.organization) else { return false }

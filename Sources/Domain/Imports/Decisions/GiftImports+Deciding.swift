@@ -22,7 +22,8 @@ extension GiftImports {
         }
     }
 
-    /// Changes a line's decision, and removes what the earlier decision booked. Idempotent.
+    /// Changes a line's decision, and removes what the earlier decision booked. Requires a manager or an owner.
+    /// Idempotent.
     ///
     /// Repeating the present decision declines the line's alternatives, so that it is no longer listed as a duplicate.
     ///

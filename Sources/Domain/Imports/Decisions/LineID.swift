@@ -6,7 +6,7 @@ import DomainDonors
 package struct LineID: Hashable, Sendable {
     /// The digest of ``ImportRowReader/content(of:_:)``, under the organization's ``LineKey``.
     let digest: UInt64
-    /// Numbers the lines that have the same content, from 0.
+    /// Numbers the lines of one file that have the same content, from 0. See ``LineCounter``.
     var occurrence: Int
 }
 

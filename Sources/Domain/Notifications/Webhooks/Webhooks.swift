@@ -3,7 +3,8 @@ public import DomainCore
 public import KVStore
 
 /// Manages the webhooks of organizations. Requires a manager or an owner. The security policy may also require a recent
-/// login to add or change a webhook, but not to disable or delete one.
+/// login to add or change a webhook, but not to disable or delete one. A webhook is disabled when its
+/// ``Webhook/author`` stops being a manager. Whoever enables it again becomes its author.
 public struct Webhooks: Sendable {
     /// The maximum number of webhooks per organization.
     public static let limit = 20
@@ -251,7 +252,8 @@ public struct Webhooks: Sendable {
         return Page(items: selected.map(\.0.record), places: selected.map(\.1), next: listed.next)
     }
 
-    /// Sends a `webhook.test` request, so that a manager can check the endpoint.
+    /// Sends a `webhook.test` request, so that a manager can check the endpoint. The delivery fails if the webhook is
+    /// disabled.
     public func test(_ id: WebhookID, by user: UserID) async throws -> Delivery {
         let home = Home(namedBy: id)
         let delivery = DeliveryID(try await services.ids.mint(at: [home])[0])
@@ -278,7 +280,8 @@ public struct Webhooks: Sendable {
         return try await Deliveries(services).redeliver(delivery, of: id)
     }
 
-    /// Records the result of a request. Disables the webhook after a permanent failure or three days without a success.
+    /// Records the result of a request. Disables the webhook after a permanent failure, which is status 410 or a URL
+    /// that Gala may not call, or after any other failure once three days have passed without a success.
     package static func note(
         _ delivery: Delivery,
         _ result: CallResult,

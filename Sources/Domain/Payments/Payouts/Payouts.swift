@@ -160,7 +160,8 @@ public struct Payouts: Sendable {
     }
 
     /// Applies a decision to a payout. Repeating the last decision changes nothing. Any of the event's organizers, the
-    /// paid associate or an administrator may cancel. Every other step needs an administrator.
+    /// paid associate or an administrator may cancel, but only until the payout is approved. Every other step needs an
+    /// administrator.
     ///
     /// - Throws: ``DomainError``: `not-found`; `forbidden`, also for approving or rejecting one's own request;
     ///   `illegal-transition`; for `approve` and `pay` also `payout-uncovered`, `override-needed`, `event-not-over`,

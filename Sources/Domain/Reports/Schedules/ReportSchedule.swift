@@ -20,7 +20,8 @@ package struct ReportSchedule: Record, Hashable {
 
     package let id: ReportScheduleID
     package let organization: OrganizationID
-    /// The organizer who last changed it, or their successor after a ``ScheduleHandover``. It runs with their rights.
+    /// The organizer who last changed, paused or resumed it, or their successor after a ``ScheduleHandover``. It runs
+    /// with their rights.
     package internal(set) var owner: UserID
     package internal(set) var source: ReportSource
     package internal(set) var format: ReportFormat
@@ -29,6 +30,7 @@ package struct ReportSchedule: Record, Hashable {
     /// A canonical RRULE; nil for a single slot.
     package internal(set) var recurrence: String?
     package internal(set) var period: ReportPeriod
+    /// The members who are notified of each report and can read it, even if they are only door staff.
     package internal(set) var recipients: [UserID]
     /// Nil while it is active.
     package internal(set) var pauseReason: PauseReason?

@@ -2,7 +2,7 @@ import DomainCore
 import DomainNotifications
 
 extension Notices {
-    /// Sent to a buyer whose added gift was a second payment, and could not be made.
+    /// Sent to a buyer whose added gift was to be charged separately from their tickets, and could not be made.
     static let addedGiftFailed = Notice(
         154,
         "added-gift-failed",

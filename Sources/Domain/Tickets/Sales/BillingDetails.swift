@@ -12,7 +12,8 @@ package struct BillingDetails: Record, Hashable {
     package var address: String?
     /// The buyer's own reference, such as a purchase order.
     package var reference: String?
-    /// How often the buyer has set these details after the sale. Each change uses up an invoice number.
+    /// How often the buyer has set these details after the sale. Each change uses up an invoice number, so a buyer can
+    /// make at most five.
     var changesByBuyer: UInt64 = 0
     package var unknownFields = UnknownFields()
 

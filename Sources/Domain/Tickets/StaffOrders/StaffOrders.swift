@@ -9,17 +9,18 @@ package import KVStore
 /// pays through a link.
 ///
 /// Like complimentary tickets, orders use blocked places first, and ignore the sale period and the limit per user. The
-/// holder is the guest user of the guest's email address. If the guest has no address, the organization keeps the
-/// tickets.
+/// holder is the guest user of the guest's email address, even if an account has that address. If the guest has no
+/// address, the organization keeps the tickets.
 package struct StaffOrders: Sendable {
     package struct Draft: Sendable {
         package enum Settlement: Sendable {
             case free
             case offline(OfflineSale.Entry)
             /// The guest is emailed a link to pay. By default, the places are held for two weeks or until the event
-            /// begins.
+            /// begins, whichever is sooner, but for at least one day.
             case link(payBy: Instant?)
-            /// The tickets are issued unpaid, with an invoice. By default, the invoice is due in two weeks.
+            /// The tickets are issued unpaid, with an invoice. By default, the invoice is due in two weeks. Staff are
+            /// notified when it is overdue, and the tickets stay valid.
             case invoice(payBy: Instant?)
         }
 
