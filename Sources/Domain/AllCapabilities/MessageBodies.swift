@@ -26,7 +26,8 @@ public protocol MessageBodies: Sendable {
     func test(at moment: Instant) -> [UInt8]
 }
 
-/// Serializes the bodies of the opt-in webhook types, each as `{type, timestamp, data}`.
+/// Serializes the bodies of the opt-in webhook types, each as `{type, timestamp, data}`. A webhook gets such a type
+/// only if it names it.
 package protocol OptInMessageBodies: Sendable {
     func donation(_ type: String, _ balance: DonationBalancePayload, at moment: Instant) -> [UInt8]
     func payout(_ type: String, _ payout: PayoutPayload, at moment: Instant) -> [UInt8]

@@ -28,7 +28,8 @@ public struct Donation: Record, Hashable {
     public let currency: Currency
     /// The share of each cause, in the order given by the donor.
     public internal(set) var legs: [Leg]
-    /// Whether the donor's identity is hidden from everyone else.
+    /// Whether the donor's identity is hidden from everyone else on this site. The payment gateway's dashboard can
+    /// still show who paid.
     public let isAnonymous: Bool
     /// The donor's message to the causes.
     public internal(set) var message: String?

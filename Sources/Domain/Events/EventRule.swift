@@ -2,7 +2,8 @@ import DomainAccounts
 import DomainCore
 import DomainLedger
 
-/// Checks that exactly the open events that are not hidden have open-cause markers, one in each of their homes.
+/// Checks that exactly the open events that are not hidden have open-cause markers, one in each of their homes. A draft
+/// counts as hidden.
 struct EventRule: VerificationRule {
     /// The events of the current bucket. The list of an event's homes follows the event in the same bucket.
     private var events: [EventID: Event] = [:]

@@ -88,9 +88,11 @@ package struct GuestVisits: Sendable {
 
     static let linkPurpose = "guest-link"
 
-    /// Returns the pass for the token of a link to one object, and the object to show. It changes nothing.
+    /// Returns the pass for the token of a link to one object, and the object to show. It changes nothing. The link
+    /// does not expire, and each use yields a new pass for a day.
     ///
-    /// - Returns: Nil if the token is not such a link, or its object is no longer the guest user's.
+    /// - Returns: Nil if the token is not such a link, its object is no longer the guest user's, or that user is
+    ///   blocked or erased.
     package func openLink(_ token: String) async throws -> (pass: GuestPass, shown: GuestObject)? {
         guard let numbers = tokens.verify(Self.linkPurpose, token), numbers.count == 3,
             let kind = GuestObject.Kind(rawValue: numbers[1])

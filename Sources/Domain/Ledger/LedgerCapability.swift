@@ -3,8 +3,9 @@ package import DomainCore
 /// The double-entry ledger of the money that passes through the site, and the queries for users' wallets. Offline gifts
 /// and offline ticket sales are not in the ledger.
 ///
-/// - A ``LedgerAccount`` belongs to a user, an event or the platform, and has one balance for each currency. A *wallet*
-///   is a user's account, and a *cause* is the account of an event's donations.
+/// - A ``LedgerAccount`` belongs to a user, an event or the platform, and has one balance for each currency. A user has
+///   a *wallet* and, as an associate, a separate account for earnings. An event has a *cause*, the account of its
+///   donations, and a separate account for ticket sales.
 /// - A ``Transfer`` moves one amount from a debit account to a credit account.
 /// - A ``LedgerEntry`` is one side of a transfer. It is stored in the account's history once the transfer is posted.
 ///   While the transfer is pending, the side is stored as a *hold*.

@@ -8,7 +8,7 @@ package enum MeetingCaller: Hashable, Sendable {
     case user(UserID, of: MeetingID)
     /// The holder of an invitation's link.
     case token(String)
-    /// An attendee whom the caller has identified by other means.
+    /// An attendee whom the calling code has already identified, as for an emailed reply. No credential is checked.
     case attendee(AttendeeID, of: MeetingID)
 }
 
@@ -47,7 +47,8 @@ package struct MeetingView: Sendable {
 }
 
 extension Meetings {
-    /// Returns a meeting to one of its readers.
+    /// Returns a meeting to one of its readers. While the meeting is hidden or its organization suspended, only the
+    /// organization's members can read it.
     ///
     /// - Throws: `not-found`, also if the caller may not read it.
     package func view(as caller: MeetingCaller) async throws -> MeetingView {

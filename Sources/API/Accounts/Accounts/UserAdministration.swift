@@ -3,7 +3,8 @@ import APISiteServices
 import HTTPTypes
 import KVStore
 
-/// `/v1/users` for admins: listing users, setting roles and revoking sessions.
+/// `/v1/users` for admins: listing users, setting roles and revoking sessions. Under strict staff logins, revoking a
+/// user's sessions also ends the organizations' API keys that the user has created.
 extension UserRoutes {
     private static let username = QueryParameter("username", .bytes(0...4_096), "Only the user with this name.")
 

@@ -3,7 +3,8 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// The console's pages for hiding an organization.
+/// The console's pages for hiding an organization. Its events follow shortly afterwards, and take money until then.
+/// Showing it again leaves hidden those events that were also hidden on their own.
 struct OrganizationModerationPages: Sendable {
     private static let path = "/console/moderation/organizations"
     private static let pageSize = 30

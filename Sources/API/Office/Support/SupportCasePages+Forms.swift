@@ -169,6 +169,7 @@ extension SupportCasePages {
         }
     }
 
+    /// Erases the case, and all cases that are merged with it.
     private func erase(_ reader: SupportCaseReader, _ call: PageCall) async throws {
         guard reader.role == .agent else { throw DomainError.forbidden }
         guard call.form.isTicked("confirmed") else {

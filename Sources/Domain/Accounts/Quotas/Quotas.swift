@@ -2,6 +2,7 @@ package import DomainCore
 package import KVStore
 
 /// The limits on the email that an account causes and the bytes that it stores, across all its organizations.
+/// ``MailCause`` decides which emails count. Receipts for card payments, for example, do not.
 ///
 /// Organizations, events and meetings cost nothing to create, so no quota is counted by them.
 package struct Quotas: Hashable, Sendable {
@@ -34,7 +35,7 @@ package struct Quotas: Hashable, Sendable {
     package var approved = Limits(mailsPerDay: 20_000, storageMiB: 10_240)
     /// The daily emails from an account that is not approved to one mailbox.
     @Adjustable package var mailsPerRecipient = 20
-    /// False on a site without a mail server, where every account counts as confirmed.
+    /// False on a site without a mail server, where every account counts as confirmed. Guests still do not.
     package var canConfirmAddresses = true
 
     package init() {}

@@ -10,6 +10,8 @@ extension FeatureLevel {
 }
 
 /// Issues and cancels documents within one transaction. All writes to an organization's register go through this type.
+///
+/// A document's *holders* are the donors to whom it was sent. To *recall* it is to tell them of its cancellation.
 struct RegisterWriter {
     /// Bounds the lists of a document's holders and of the predecessors that they hold.
     private static let maxHoldings = 50
@@ -19,7 +21,7 @@ struct RegisterWriter {
     private let organization: OrganizationID
     private let txn: Transaction
     private let now: Instant
-    /// The member of staff who makes the changes, and whose quota pays for the emails.
+    /// The member of staff who makes the changes, and whose quota pays for the emails. Nil for automatic changes.
     private let author: UserID?
     /// The documents that this writer has recalled, by their holder.
     private var recalled: [DonorID: [ReceiptNumber]] = [:]

@@ -13,7 +13,8 @@ package struct DispatchService: Record, Hashable {
     package internal(set) var details: Details
     package let createdAt: Instant
     package internal(set) var updatedAt: Instant
-    /// Set by an admin.
+    /// Set by an admin. A hidden service is not listed and takes no requests. Unlike a pause, hiding also ends its
+    /// orders and bookings, and showing it again does not restore them.
     package internal(set) var isHidden = false
     package var unknownFields = UnknownFields()
 
@@ -82,7 +83,7 @@ package struct ServiceZone: Record, Hashable {
     package let name: String
     package let center: GeoPoint
     package let radiusMeters: Int
-    /// Added to each bill, in minor units.
+    /// Added to each bill for work, but not to a cancellation fee. In minor units.
     package let surcharge: Int64
     package var unknownFields = UnknownFields()
 

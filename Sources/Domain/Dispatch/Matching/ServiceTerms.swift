@@ -5,23 +5,28 @@ package struct ServiceTerms: Record, Hashable {
     package var currency: Currency
     package var baseFee: Int64 = 0
     package var minuteFee: Int64 = 0
+    /// The whole price, before tax, of a late cancellation or a no-show. An order caps it at its estimate.
     package var cancelFee: Int64 = 0
+    /// The tax is added to the discounted price. Tips are not taxed.
     package var taxBasisPoints = 0
     /// At least this many minutes are billed.
     package var minimumMinutes = 0
     /// At most this many minutes are billed.
     package var maximumMinutes = 480
-    /// Associates who are farther from the place get no offer.
+    /// The search makes no offer to associates who are farther from the place. A manager can still assign them.
     package var searchMeters = 10_000
     /// How long a search for an associate lasts. A booking's search lasts at least until the booked start.
     package var searchSeconds = 600
     /// How long an associate has to answer an offer.
     package var offerSeconds = 45
-    /// How long after the acceptance the requester can cancel without a fee, unless the associate has arrived.
+    /// How long after ``Order/acceptedAt`` the requester can cancel without a fee, unless the associate has arrived.
+    /// Cancelling is also free if the associate is late.
     package var freeCancelSeconds = 120
-    /// How long an associate must wait at the place before reporting a no-show.
+    /// How long an associate must wait at the place before reporting a no-show. The wait counts from the booked start
+    /// if they arrive earlier.
     package var noShowSeconds = 300
-    /// How long the requester has to pay. See ``Order/paymentDueAt``.
+    /// How long the requester has to pay. Then the unpaid order releases its associate and blocks the requester's new
+    /// requests.
     package var paymentSeconds = 300
     package var unknownFields = UnknownFields()
 

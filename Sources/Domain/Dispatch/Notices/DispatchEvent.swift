@@ -39,7 +39,8 @@ struct DispatchEvent: Job {
 
         /// An entry of the order's history: see ``DispatchEvent/change``.
         case orderChanged = 32
-        /// Scheduled in advance, like `overrun` and `notStarted`. ``NoticeTable`` checks whether it still applies.
+        /// The associate has not arrived in time. Like `overrun` (the work goes on too long) and `notStarted`, this is
+        /// scheduled in advance, and ``NoticeTable`` checks whether it still applies.
         case late = 33
         case overrun = 34
         case cashContested = 35

@@ -16,7 +16,8 @@ package struct OrderView: Hashable, Sendable {
     /// The names of the steps that the order's status allows the user to take.
     package var possibleSteps: [String] { order.possibleSteps(for: role, isManager: isManager).map(\.rawValue) }
 
-    /// The order's code, for its requester. Managers see it if the order is for a caller, who has no account.
+    /// The code that the requester tells the associate to prove that they have met. Managers see it if the order is for
+    /// a *caller*: a client without an account, for whom a manager has made the request.
     package var code: String? { role == .requester || isManager && order.details.callerName != nil ? order.code : nil }
 
     fileprivate init(

@@ -5,7 +5,7 @@ import DomainPayments
 import KVStore
 
 /// Reports a refund or a chargeback of a donation to the listeners and webhooks, and releases its share of matching
-/// pledges.
+/// pledges. An open dispute releases nothing yet. The job also runs when a dispute is won or lost.
 struct DonationRevised: Job {
     static let kind = JobKind(152, "donation-revised")
     let donation: DonationID

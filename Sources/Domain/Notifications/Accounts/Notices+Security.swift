@@ -1,6 +1,6 @@
 import DomainAccounts
 
-/// The announcements of sensitive actions.
+/// The announcements of sensitive actions. Admins get those about the site, and owners those about their organization.
 extension Notices {
     static let siteSecurity = Notice(95, "site-security-change", .account, change("{change}", in: securityLog))
         .adding(variant: "user", change("{change} ({user})", in: securityLog))

@@ -41,7 +41,7 @@ struct SendingRate {
 
     /// Returns how many of the wanted emails may be sent now, and counts them.
     ///
-    /// - Parameter maxPerMinute: The operator's limit, or 0 for none.
+    /// - Parameter maxPerMinute: The operator's limit for this node, or 0 for none.
     mutating func admit(_ wanted: Int, _ priority: MailPriority, maxPerMinute: Int, at now: Instant) -> Int {
         if let limit = learned, now.duration(since: limit.decreasedAt) > Self.memory { learned = nil }
         let rate = min(learned?.perSecond ?? .infinity, maxPerMinute > 0 ? Double(maxPerMinute) / 60 : .infinity)

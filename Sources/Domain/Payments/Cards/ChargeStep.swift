@@ -68,8 +68,8 @@ package struct ChargeReport: Hashable {
 ///               └─ 30 min ─────────────────────▶ cancel ◀─ 30 min, or no return URL ◀─────────┘
 ///
 /// A declined intent is cancelled before the payment ends, because a confirmation still in flight could otherwise
-/// charge it. The intent of an abandoned payment is cancelled too, unless the gateway is processing it or has charged
-/// it.
+/// charge it. The intent of an *abandoned* payment, whose purchase is no longer wanted, is cancelled too, unless the
+/// gateway is processing it or has charged it.
 enum ChargeStep: Hashable {
     /// This attempt needs no further call to the gateway. The payment itself may still be processing.
     case end(ChargeReport)

@@ -13,7 +13,7 @@ struct Settlement {
     /// arrives too late: its transfer to `suspense`, its refund, and the refund's transfer.
     private let ids: [UInt64]
     private let now: Instant
-    /// Whether to notify the payer of a decline.
+    /// Whether to notify the payer of a decline. False if the response to their request reports it.
     private let isNotified: Bool
     private let storesCause: Bool
     private let method: GatewayMethod?

@@ -7,7 +7,8 @@ struct ExternalRefund: Record, Hashable {
     let id: String
     let payment: PaymentID
     let payer: UserID
-    /// The ``Refund``s for the part that the payment's recipients still held: at most one for each of its two purposes.
+    /// The ``Refund``s for the part that the payment's recipients still held. There are two only if one payment covered
+    /// both tickets and an added gift.
     let refunds: [RefundID]
     /// The remainder of the amount, which was withheld from the payer or is reclaimed from them. See ``Repayment``.
     let overlap: Int64

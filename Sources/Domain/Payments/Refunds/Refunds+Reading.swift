@@ -18,7 +18,8 @@ extension Refunds {
         }
     }
 
-    /// Returns a refund to its payer, to a user who manages the sale, or to an organizer of an event that funds it.
+    /// Returns a refund to its payer, to an organizer of an event that funds it or, for an associate's order, to a
+    /// manager of the order's organization.
     ///
     /// - Parameter isPrivileged: Whether the caller may see all refunds.
     /// - Throws: ``DomainError`` `not-found`, also if the user may not see the refund; or ``TransactionError``.

@@ -21,14 +21,18 @@ public import KVStore
 ///     gateway    makes the refund, once however often it is requested
 ///     commit 2   the transfers are posted; the refund has succeeded; the request is concluded
 ///
-/// The request waits a few seconds for the gateway's decision, and then ``RefundJob`` takes over. ``Withdrawal`` finds
-/// the money in the events' accounts before commit 1. An event that lacks the money refuses the refund, unless the
-/// payer has a right to it (``RefundOrder/isOwed``) or only the event's fees are missing. In those two cases, the event
-/// goes into debt.
+/// The request waits a few seconds for the gateway's decision, and then ``RefundJob`` takes over. If the card cannot
+/// take the money, it goes to the payer's wallet and not back to the events.
+///
+/// ``Withdrawal`` finds the money in the events' accounts before commit 1. An event that lacks the money refuses the
+/// refund, unless the payer has a right to it (``RefundOrder/isOwed``) or only the event's fees are missing. In those
+/// two cases, the event goes into debt. A voluntary refund to a card is also refused if it needs money that
+/// `flaggedMoney(of:)` holds back.
 ///
 /// A refund that staff make in the gateway's dashboard is an ``ExternalRefund``. A callback or ``Reconciliation`` books
 /// it afterwards.
 public struct Refunds: Sendable {
+    /// The attempts to commit the gateway's decision. This does not limit the requests to the gateway.
     package static let maxAttempts = 3
     /// The minimum delay before a job first polls a new refund.
     private static let minPollDelay = Duration.seconds(5)

@@ -3,7 +3,8 @@ package import DomainDonations
 import DomainPayments
 import KVStore
 
-/// Replacing the card of a recurring gift. The old card stays in use until the gateway has saved the new one.
+/// Replacing the card of a recurring gift. The old card stays in use until the gateway has saved the new one. A paused
+/// gift stays paused until the donor resumes it.
 extension RecurringGifts {
     /// How long a session is polled if the gateway never says how it ended.
     private static let cardChangeTimeout = Duration.days(3)
