@@ -46,6 +46,7 @@ package struct PartyCommitments: Record, Hashable {
     /// The applied gifts, in the order of arrival. A gift from before ``FeatureLevel/promiseBalances`` has no
     /// instalment.
     var instalments: [Instalment] = []
+    /// The instalments whose gifts are void. Each applies again if its gift is corrected.
     var suspended: [SuspendedInstalment] = []
     /// The user who has agreed to be named on the screen. It does not count once the person has another address.
     var namedWithConsentOf: UserID?

@@ -12,7 +12,8 @@ package enum ReportLimits {
     package static let pdfColumns = 16
     /// The number of an organization's waiting reports from which requests are refused.
     package static let waitingRequests = 100
-    /// The number of an organization's waiting reports from which slots are delayed. All missed slots fit below it.
+    /// The number of an organization's waiting reports from which slots, the times at which schedules are due, are
+    /// delayed. All missed slots fit below it.
     static let waitingSlots = 2_000
     package static let definitions = 200
     package static let schedules = 50

@@ -5,7 +5,9 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Downloading and erasing personal data: one's own, and for admins any user's.
+/// Downloading and erasing personal data: one's own, and for admins any user's. An erasure also erases the account's
+/// guest users. It is refused, even for an admin, if the user is the last owner of an organization or has, for example,
+/// a balance, a debt, an open payment or an open order.
 struct PersonalDataPages: PageGroup {
     private let requests: PersonalDataRequests
     private let accounts: Accounts

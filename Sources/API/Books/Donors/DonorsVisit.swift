@@ -2,7 +2,8 @@ import APIPageFramework
 import APISiteServices
 import KVStore
 
-/// A request for a page about an organization's gifts and donors, from a user who may see them.
+/// A request for a page about an organization's gifts and donors. Creating it throws unless the user is a manager or an
+/// owner. The admin role does not count.
 struct DonorsVisit: Sendable {
     let user: UserID
     let organization: OrganizationID

@@ -18,6 +18,7 @@ package enum GiftAidSchemas {
             .member("declaredDetails", TaxDetails.schema) { $0.declaredDetails },
             .member("madeOn", .date) { $0.madeOn },
             .time("recordedAt") { $0.recordedAt },
+            // Null if it covers only the gift that it was made with and, for a recurring gift, the later payments.
             .date("from", .orNull) { $0.from },
             .date("to", .orNull) { $0.to },
             .date("cancelledFrom", .orNull) { $0.cancelledFrom },

@@ -4,7 +4,8 @@ import APISiteServices
 import DomainDispatch
 import KVStore
 
-/// The console's pages for hiding services and waiving bills.
+/// The console's pages for hiding services and waiving bills. Hiding a service also ends its requests, bookings and
+/// ongoing orders, and showing it again does not restore them.
 struct DispatchModerationPages: DispatchPageGroup {
     static let servicesPath = "/console/dispatch/services"
     static let ordersPath = "/console/dispatch/orders"

@@ -46,6 +46,7 @@ struct PaymentRoutes: SimpleRouteGroup {
                 reply: .value(PaymentSchemas.payment)
             ) { call in
                 let user = try call.user()
+                // An admin may read any payment, except one for another user's anonymous donation.
                 let isPrivileged = call.context.isAdmin
                 let payment = try await payments.payment(call.id("payment"), for: user, isPrivileged: isPrivileged)
                 try await donations.requireVisible(payment, to: user)

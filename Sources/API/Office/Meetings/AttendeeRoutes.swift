@@ -4,7 +4,8 @@ import DomainMeetings
 import HTTPTypes
 import Hummingbird
 
-/// The routes for a meeting's invitations, answers, messages and feedback.
+/// The routes for a meeting's invitations, answers, messages and feedback. A meeting's organizers are the managers and
+/// owners of its organization.
 struct AttendeeRoutes: SimpleRouteGroup {
     static let title = "Meeting attendees"
     static let about = """

@@ -1,7 +1,8 @@
 import APIPageFramework
 import APISiteServices
 
-/// One currency's income in this year and the last, for the partial `year-by-month`.
+/// One currency's income in this year and the last, for the partial `year-by-month`. Income is gifts and tickets, less
+/// refunds and chargebacks.
 struct YearByMonth: Sendable {
     struct Row: Sendable {
         let month: String

@@ -3,7 +3,8 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// The page that an invitation's email links to. Opening it changes nothing, because mail scanners follow links.
+/// The page that an invitation's email links to. Opening it changes nothing, because mail scanners follow links. Any
+/// account that has the link can accept, whatever its email address.
 struct InvitationPages: PlatformPageGroup {
     private let platform: Platform
     private let operators: Operators

@@ -9,7 +9,8 @@ extension Sessions {
         let name: String
     }
 
-    /// Issues a new access token for a session key. Returns nil if the session has ended.
+    /// Issues a new access token for a session key, and extends the session at most once a day. Returns nil if the
+    /// session has ended.
     func resume(_ key: SessionKey) async throws -> Resumed? {
         guard let users else { return nil }
         let member: Accounts.SessionMember

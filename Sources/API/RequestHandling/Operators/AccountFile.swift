@@ -3,7 +3,8 @@ public import FoundationEssentials
 /// The operator accounts, from a file on every node: `{"accounts": [{"id", "username", "passwordHash", "role",
 /// "tokenEpoch"?}]}`.
 ///
-/// They are not in the store, because operators must be able to log in when it is unavailable.
+/// They are not in the store, because operators must be able to log in when it is unavailable. A running node reloads
+/// its own file when that changes.
 public struct AccountFile: Sendable {
     /// The file is invalid.
     public struct Unusable: Error, CustomStringConvertible {

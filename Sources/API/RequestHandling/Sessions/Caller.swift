@@ -69,7 +69,8 @@ extension APIContext {
 
     /// Returns the calling user and their session.
     ///
-    /// - Throws: 401 if unauthenticated, 409 for an operator account, which has no sessions.
+    /// - Throws: 401 if unauthenticated, 409 for an operator account, a guest user or an API key, which have no
+    /// session.
     package func sessionUser() throws(Problem) -> (user: UserID, session: SessionID) {
         guard let caller else { throw .unauthenticated }
         guard let session = caller.session, let user = caller.user else { throw .noSession }

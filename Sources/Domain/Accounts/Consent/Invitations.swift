@@ -1,7 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// A record that names a user who has not yet agreed to it.
+/// A record that names a user who has not yet agreed to it. Until they do, the organization does not see their personal
+/// details: see ``NamedUser``.
 package struct Invitation: Hashable, Sendable {
     package enum Kind: String, Hashable, Sendable, CaseIterable {
         case membership

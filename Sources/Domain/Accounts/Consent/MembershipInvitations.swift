@@ -13,7 +13,8 @@ extension AccountsCapability: InvitationProvider {
     }
 }
 
-/// Memberships that an owner or an admin has added. Declining one leaves the organization.
+/// Memberships that an owner or an admin has added. The role applies at once, and the member's first action for the
+/// organization also accepts it. Declining one leaves the organization.
 private struct MembershipInvitations: InvitationSource {
     let services: Services
 

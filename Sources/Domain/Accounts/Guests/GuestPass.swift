@@ -15,7 +15,8 @@ package struct GuestPass: Record, Hashable {
     package enum Scope: Hashable, Sendable {
         /// The holder has typed the address. They can give and reserve, and see what they have made that way.
         case visit
-        /// The holder has opened the link to one ``GuestOrigin/root``.
+        /// The holder has opened the link to one ``GuestOrigin/root``. The pass also opens what belongs to that record,
+        /// such as a reservation's tickets, payments and refunds.
         case object(GuestObject)
         /// The holder has used a sign-in link, or is the account that has confirmed the address.
         case address

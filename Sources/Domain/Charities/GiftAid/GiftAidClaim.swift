@@ -23,6 +23,7 @@ package struct GiftAidClaim: Hashable, Sendable {
     package let adjusted: Int64
     /// Whether gifts or adjustments were left for the next claim.
     package let hasMore: Bool
+    /// Whether staff have withdrawn the claim. Its lines then no longer count, so a later claim can have them again.
     package internal(set) var isWithdrawn = false
     /// The day on which HMRC's payment reached the bank, and its amount.
     package internal(set) var paidOn: CalendarDate?

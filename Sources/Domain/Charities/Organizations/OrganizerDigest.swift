@@ -29,7 +29,9 @@ struct PendingDigest: Record {
     }
 }
 
-/// Notifies the managers who chose one frequency of the gifts and ticket orders since their last notification.
+/// Notifies the managers who chose one frequency of the gifts and ticket orders since their last notification. Owners
+/// count as managers. One who has not chosen gets `often` if the organization has a profile, and otherwise nothing. The
+/// sums include no offline gifts, and refunds are not subtracted.
 struct OrganizerDigest: Job {
     static let kind = JobKind(139, "organizer-digest")
     let organization: OrganizationID

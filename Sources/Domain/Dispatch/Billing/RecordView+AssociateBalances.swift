@@ -2,7 +2,8 @@ package import DomainCore
 import DomainLedger
 package import KVStore
 
-/// An associate's balance is what the platform owes them. It is negative if they owe commission and tax for cash orders.
+/// An associate's balance is what the platform owes them, less their open payouts. It is negative if they owe money,
+/// such as commission and tax for cash orders, or a refund of earnings that were already paid out.
 extension RecordView {
     package func associateBalance(of user: UserID, in currency: Currency) async throws(TransactionError) -> Int64 {
         try await balance(of: .associate(user), currency)

@@ -5,7 +5,8 @@ import KVStore
 /// How much a reader of an order or its invoice learns about the client. An associate sees only what they still need.
 enum ClientDisclosure {
     case everything
-    /// The associate has been released from the order, so the place, address, recipient, skills and note are hidden.
+    /// The order has ended and the associate is free for other work, as after every paid or cancelled order. The place,
+    /// address, recipient, skills and note are hidden.
     case name
     /// The order has ended, and the associate no longer works for the organization.
     case nothing

@@ -31,6 +31,7 @@ package struct CSVRows {
     /// Whether the last bytes of the file have been appended.
     private(set) var isComplete = false
 
+    /// - Parameter encoding: Applies only to cells that are not valid UTF-8.
     package init(delimiter: UInt8, encoding: LegacyEncoding? = nil, at position: Position = Position()) {
         self.encoding = encoding ?? .western
         self.delimiter = delimiter

@@ -4,8 +4,8 @@ import DomainDonors
 /// What one row has changed in the records of earlier imports, or what one batch has changed in known donors. An undo
 /// reverses these changes, last first.
 ///
-/// A gift that the import adds needs no change record, because the gift names its import. An import that is not planned
-/// stores no such records, so its changes outlast its undo.
+/// A gift that the import adds needs no change record, because the gift names its import. An import that was uploaded
+/// below ``FeatureLevel/importPlans`` stores no such records, so its changes outlast its undo.
 struct ImportChange: Record, Hashable {
     /// A change to an ``ImportedRow``. The count is stored as a difference, because later imports also change it.
     struct Row: Record, Hashable {
@@ -45,6 +45,7 @@ struct ImportChange: Record, Hashable {
     var gift: OfflineGiftID?
     var oldRow: DonorDigest?
     var addedRefunds: [OfflineRefund] = []
+    /// Whether this change voided the gift.
     var isVoided = false
     var replacement: OfflineGiftID?
     /// The refunded amount of the replacement, or else of the gift, after the change.

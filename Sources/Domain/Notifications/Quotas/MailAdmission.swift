@@ -2,7 +2,7 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-/// Holds an email until the quotas have room for it.
+/// Holds an email until the quotas have room for it. The email is given up after a week.
 ///
 ///     any home                  the payer's home                the email's home
 ///     Notifier ──▶ MailAdmission ──▶ counts it ──▶ DeliveryJob or AddressMailJob
@@ -15,6 +15,7 @@ struct MailAdmission: Job {
     let id: DeliveryID
     let createdAt: Instant
     let payer: MailPayer
+    /// Whether the email withdraws an earlier one. The first few cancellations of an email that went out need no quota.
     let isCancellation: Bool
     /// Nil for an email to a user, which is the ``Delivery`` with this id.
     let mail: AddressMail?

@@ -3,7 +3,7 @@ package import DomainCore
 import DomainQueries
 package import KVStore
 
-/// Saves, changes and deletes an organization's named queries. Every method requires an organizer.
+/// Saves, changes and deletes an organization's named queries. Every method requires a manager or an owner.
 package struct ReportDefinitions: Sendable {
     let access: ReportAccess
 
@@ -75,7 +75,8 @@ package struct ReportDefinitions: Sendable {
 
     /// Makes a new version, unless nothing changes. Nil leaves a member as it is.
     ///
-    /// - Throws: `QueryError`; ``DomainError`` `not-found`, `precondition-failed` or `invalid`; or ``TransactionError``.
+    /// - Throws: `QueryError`; ``DomainError`` `not-found`, `precondition-failed` or `invalid`; or
+    ///   ``TransactionError``.
     package func change(
         _ id: ReportDefinitionID,
         name: String?,

@@ -147,7 +147,7 @@ public struct Doors: Sendable {
 
     /// Returns an event's scans, newest first.
     ///
-    /// - Parameter isFlagged: Whether to return only the scans that need review.
+    /// - Parameter isFlagged: Whether to return only the offline scans whose tickets proved to be used or invalid.
     /// - Throws: ``DomainError`` `not-found`, also if the user is not staff; or ``TransactionError``.
     public func checkIns(
         at event: EventID,

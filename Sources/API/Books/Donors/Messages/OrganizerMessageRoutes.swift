@@ -2,6 +2,8 @@ package import APIRequestHandling
 package import APISiteServices
 import KVStore
 
+/// Routes for an organization's managers and owners. Stopping a message also drops its emails that the mail server has
+/// not accepted, but does nothing once all of them are queued.
 struct OrganizerMessageRoutes: SimpleRouteGroup {
     static let title = "Messages from organizers"
     static let about = """

@@ -3,7 +3,7 @@ import APISiteServices
 
 /// What sponsors have matched and still match, for the template `matching`.
 struct MatchingView: Sendable {
-    /// What sponsors still have to pay, or nil. Their payments are part of the total.
+    /// What sponsors have matched but not paid yet, or nil. The cause's total includes it only once they pay.
     let matched: String?
     let offer: Offer?
 
