@@ -10,8 +10,8 @@ import KVStore
 /// - ``EventFigures`` are an event's current totals of gifts, sales and tickets. An ``OrganizationDashboard`` has them
 ///   for an organization's events.
 /// - ``EventActivity`` is an event's history by day, in its time zone.
-/// - An ``AgeCensus`` counts an event's donors and ticket holders by ``AgeGroup``. It is never stored, and organizers
-///   do not see a group that is smaller than `analytics.minimumGroup`.
+/// - An ``AgeCensus`` counts an event's donors and ticket holders by ``AgeGroup``. It is never stored. Groups smaller
+///   than `analytics.minimumGroup` are combined as `other`, and all counts are rounded down to a multiple of 5.
 ///
 /// This capability has no jobs, and a donation writes nothing for it. The history of money is counted from the ledger
 /// when it is read. A reader may store its sums as a checkpoint for later readers (``AccountHistory``), but the result

@@ -7,6 +7,7 @@ import KVStore
 
 /// Emails a promiser the link to pay, or a reminder. The job is in the event's home, and exists while an email is
 /// planned. The emails stop if the event accepts no donations, its organization is suspended or the person is blocked.
+/// They do not resume on their own when that ends: see ``Commitments/sendLinks(of:by:)``.
 struct CommitmentMail: Job {
     static let kind = JobKind(12, "commitment-mail")
     /// The maximum number of emails in one series: the link and two reminders.

@@ -21,7 +21,8 @@ struct RaiseLevels: Record {
 extension Commitments {
     package static let presetLevelsLimit = 12
 
-    /// Returns the levels that clerks choose from, highest first. For clerks.
+    /// Returns the levels that clerks choose from, highest first. For clerks, who are all members of the event's
+    /// organization. A clerk can also enter any other amount.
     package func levels(of id: EventID, for user: UserID) async throws -> [Int64] {
         let snapshot = try await services.database.snapshot()
         _ = try await event(id, for: user, as: .clerk, in: snapshot)

@@ -25,6 +25,7 @@ extension Commitments {
         package var address: String?
         package var isCompany = false
         package var terms = TaxTerms.plain
+        /// Whether a receipt is emailed. Without ``donor``, it goes to the person who promised, whoever has paid.
         package var sendsReceipt = false
 
         package init(for commitments: [CommitmentID], method: OfflineGift.Method, date: CalendarDate) {

@@ -7,7 +7,8 @@ public import DomainCore
 ///
 /// - Its ``status`` is open, closed or cancelled, and never returns to an earlier value. See ``Status``.
 /// - It is hidden (``isHidden``) while it is a draft, or while an admin has hidden it or its organization. Only its
-///   organizers and admins then see it. Hiding does not change the status, and can be undone.
+///   organizers and admins then see its pages, but issued tickets stay valid. Hiding does not change the status. An
+///   admin can undo it, whereas a published event cannot become a draft again.
 ///
 /// The event accepts donations while it is open and not hidden. Organizers edit its ``details``, but its ``currency``
 /// is fixed. An event with a start time has its page under `/events`, and any other under `/causes`.
@@ -16,7 +17,7 @@ public import DomainCore
 /// record's version, and does not conflict with an organizer's edit.
 public struct Event: Record, Hashable {
     public let id: EventID
-    /// The user who created the event.
+    /// The user who created the event. That gives them no rights in an organization's event.
     public let owner: UserID
     /// The owning organization. For a personal event it is nil or the owner's personal organization.
     public internal(set) var organization: OrganizationID?
@@ -36,7 +37,8 @@ public struct Event: Record, Hashable {
     package internal(set) var picture: EventPicture?
     /// Every slug that the event has had.
     var slugs: [String] = []
-    /// The latest ``EventDetails/statedDate`` that was made earlier or removed after tickets had been sold.
+    /// The latest ``EventDetails/statedDate`` that was made earlier or removed after tickets had been sold. Until that
+    /// date, a payout of ticket sales counts as a risk.
     package internal(set) var withdrawnDate: Instant?
     public var unknownFields = UnknownFields()
 
@@ -47,7 +49,7 @@ public struct Event: Record, Hashable {
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
         /// The event accepts donations, unless it is hidden.
         case open = 1
-        /// The event accepts no more donations, and keeps those it has received.
+        /// The event accepts no more donations or reservations, and keeps its money. Staff can still issue tickets.
         case closed = 2
         /// The event will not take place. Its tickets are refunded, but it keeps its donations.
         case cancelled = 3

@@ -31,11 +31,15 @@ package struct MeetingDetails: Hashable, Sendable {
     package var durationMinutes = 60
     package var recurrence: RecurrenceRule?
     package var location: String?
+    /// The URL for joining online.
     package var link: String?
     package var agenda: String?
+    /// The written record of the meeting, not a duration. Only organizers and attendees see it and the attachments.
     package var minutes: String?
     package var attachments: [AttachmentID] = []
+    /// The most attendees who can accept, or nil for no limit.
     package var capacity: Int?
+    /// How long before each start the reminder is sent, or nil for no reminder.
     package var reminderMinutes: Int? = 1_440
 
     package init(name: String, start: LocalDateTime, timeZone: String) {

@@ -1,7 +1,8 @@
 package import DomainAccounts
 package import DomainCore
 
-/// The notification settings from the configuration. They must be the same on every node.
+/// The notification settings from the configuration. They must be the same on every node, except that a node may have
+/// no mail server.
 public struct NotificationSettings: Hashable, Sendable {
     /// The sender of outgoing email.
     public struct Sender: Hashable, Sendable {
@@ -48,7 +49,7 @@ public struct NotificationSettings: Hashable, Sendable {
     package var firstRetry: Adjustable<Int>
     /// Whether webhooks may use private and loopback addresses, and `http:`.
     public var allowsPrivateAddresses: Bool
-    /// A copy of the security policy's daily limit for unconfirmed addresses.
+    /// A copy of the security policy's daily limit of messages to one unconfirmed address or number.
     @Adjustable package var unconfirmedPerDay = 10
     package var quotas = Quotas()
     /// The limit on each node's emails, or 0 for none.

@@ -12,7 +12,7 @@ public struct TicketSettings: Hashable, Sendable {
         get { hold.wrappedValue }
         set { hold.wrappedValue = newValue }
     }
-    /// The extension of a hold while its card payment is processing, in seconds.
+    /// The extension of a hold while its card payment is processing, in seconds from the hold's original end.
     public var paymentSeconds: Int {
         get { payment.wrappedValue }
         set { payment.wrappedValue = newValue }

@@ -2,6 +2,8 @@ import APIGiving
 package import APIRequestHandling
 import APISiteServices
 
+/// A charity's declarations for its managers, and a donor's own. Cancelling also ends the donor's other declarations to
+/// that charity, but an account that cancels an unverified one ends only its own. Voiding affects one declaration.
 package struct GiftAidDeclarationRoutes: PlatformRouteGroup {
     static let title = "Gift Aid declarations"
     static let about = """

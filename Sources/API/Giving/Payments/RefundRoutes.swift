@@ -2,7 +2,8 @@ package import APIRequestHandling
 import APISiteServices
 import HTTPTypes
 
-/// Donation refunds and event balances.
+/// Donation refunds and event balances. Admins may use these routes like organizers. A refund's recipient is the donor.
+/// A guest has no wallet, so money that their card cannot take stays owed to them.
 package struct RefundRoutes: PlatformRouteGroup {
     static let title = "Refunds"
     static let about = """

@@ -3,9 +3,11 @@ import DomainCore
 
 /// Drives a feed whose every event is a complete state, so that a client needs no cursor to resume.
 ///
-/// A dashboard depends on about twenty key ranges for each event. Reading their counters costs less than following them.
+/// A dashboard depends on about twenty key ranges for each event. Reading their counters costs less than following
+/// them.
 package enum PollingFeed {
-    /// The maximum duration of a feed. The client then reconnects, which revalidates its token.
+    /// The maximum duration of a feed. The client then reconnects, which revalidates its token. A revoked session ends
+    /// the feed earlier.
     private static let maxDuration = Duration.minutes(15)
 
     /// Calls `poll` until it throws, the task is cancelled, or the maximum duration has passed.

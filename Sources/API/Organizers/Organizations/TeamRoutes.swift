@@ -4,7 +4,7 @@ package import APISiteServices
 import HTTPTypes
 
 /// Invitations to an organization's team, its second-factor requirement, its activity log, and its managers'
-/// notifications.
+/// notifications. Any account that has an invitation's token can accept it, whatever its email address.
 package struct TeamRoutes: PlatformRouteGroup {
     package static let title = "Teams"
     package static let about = """

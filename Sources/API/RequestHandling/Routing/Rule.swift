@@ -52,7 +52,7 @@ package struct TextRule: Rule {
 }
 
 extension Rule where Self == TextRule {
-    /// Text without leading or trailing whitespace, whose length is within `characters`.
+    /// Text without leading or trailing whitespace, whose length is within `characters`. Nothing is trimmed.
     ///
     /// - Parameters:
     ///   - lines: Whether line breaks are allowed.

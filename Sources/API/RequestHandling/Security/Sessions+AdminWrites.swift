@@ -7,7 +7,8 @@ import KVStore
 
 extension Sessions {
     /// Runs a route or a form. If staff logins are strict, a write by an admin or by a key of the cluster or a
-    /// namespace runs under an `AdminWrite`.
+    /// namespace runs under an `AdminWrite`, which logs it and checks the login if the request uses the admin role.
+    /// ``AdminWriteException`` lists the routes that differ.
     package func guardingAdminWrite<Value>(
         _ request: Request,
         _ context: APIContext,

@@ -76,7 +76,8 @@ extension RecordView {
     }
 
     /// Applies every rule that limits an assigned role. A blocked user has no role. A manager or an owner who lacks the
-    /// second factor that the organization requires has only the role `member`.
+    /// second factor that the organization requires has only the role `member`. Each ``RoleUse`` but `access` waives
+    /// one of these rules. A membership gives its role even before it is accepted.
     private func effectiveRoles(
         from assigned: [EffectiveRole],
         for use: RoleUse

@@ -167,7 +167,7 @@ public struct Accounts: Sendable {
 
     // MARK: Updates
 
-    /// Updates a user's profile.
+    /// Updates a user's profile. It checks no permission.
     ///
     /// - Parameter version: The version that the caller last read.
     /// - Throws: ``DomainError`` (`invalid`, `precondition-failed`, `not-found`), or a store error.

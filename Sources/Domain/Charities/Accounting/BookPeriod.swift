@@ -77,8 +77,10 @@ package struct BookPeriod: Sendable {
     /// Whether the period's last day is closed, and with it the whole period.
     package var isClosed: Bool { calendar.closing(of: days.upperBound) != nil }
 
+    /// Whether exports tell refunds of tickets from those of gifts. A closed month keeps its format.
     package var separatesRefunds: Bool { calendar.closing(of: days.upperBound)?.separatesRefunds ?? true }
 
+    /// Whether bounces are shown apart from the payments that they reverse.
     var separatesReversals: Bool { calendar.closing(of: days.upperBound)?.separatesReversals ?? true }
 
     package func code(of account: BookAccount, on day: CalendarDate) -> String? {

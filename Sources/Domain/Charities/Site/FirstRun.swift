@@ -91,8 +91,8 @@ package struct FirstRun: Sendable {
 
     // MARK: Claiming the site
 
-    /// Creates a charity with the caller as its owner, and makes it the site's charity. Repeating the call changes
-    /// nothing.
+    /// Creates a charity with the caller as its owner, and makes it the site's charity. It is refused while another
+    /// organizer has an open event, money or a payment in progress. Repeating the call changes nothing.
     ///
     /// - Returns: The first cause, which is listed.
     /// - Throws: ``DomainError`` (`setup-link-invalid`, `invalid`, `other-organizers`), or ``TransactionError``.

@@ -34,7 +34,8 @@ package struct StartPage: Record, Hashable {
 
     package internal(set) var headline: String?
     package internal(set) var text: String?
-    /// The cause that the Give button leads to, as long as the cause is open and public.
+    /// The cause that the Give button leads to, as long as the cause is open and public. Otherwise, or if this is nil,
+    /// the button leads to the oldest open, listed cause.
     package internal(set) var cause: EventID?
     package internal(set) var picture: EventPicture?
     package internal(set) var sponsors: [Sponsor] = []

@@ -4,9 +4,9 @@ import KVStore
 
 /// Maps each event of dispatch to its recipients and their notices.
 ///
-/// Each ending and each movement of money reaches every party who did not cause it. A caller has no account, so the
-/// managers are told when a caller's order ends. Payments sends the notices that all sales share: the payer's about a
-/// refund or a declined card, and those about payouts and settled debts.
+/// Each ending and each movement of money reaches every party who did not cause it. A caller, for whom staff made the
+/// request, has no account, so the managers are told when a caller's order ends. Payments sends the notices that all
+/// sales share: the payer's about a refund or a declined card, and those about payouts and settled debts.
 enum NoticeTable {
     private typealias Row = NoticeRow
 
@@ -16,6 +16,7 @@ enum NoticeTable {
         let request = context.request
         let order = context.order
         let isUnpaid = order?.status.isFinal == false
+        // `isBarred` means that moderation has stopped the requester, the service or the organization.
         let needsManagers = request?.status != .cancelled && !context.isBarred
         let isForCaller = (order?.details ?? request?.details)?.isForCaller == true
         return switch context.event.kind {

@@ -44,7 +44,8 @@ package struct PromoTerms: Record, Hashable {
     }
 }
 
-/// A promo code for orders, which the platform pays for from a budget.
+/// A promo code for orders, which the platform pays for from a budget. A request reserves the whole `maxDiscount`, and
+/// is refused if less than that remains. The code's dates matter only for new requests.
 ///
 /// **Invariant.** `reserved` and `used` are the sums of the code's ``PromoUse`` records, and together at most `budget`.
 package struct DispatchPromo: Record, Hashable {

@@ -17,7 +17,8 @@ extension FeatureLevel {
 extension GiftImports {
     /// Confirms a statement and stores its lines. A very long statement is still running when this returns. Idempotent.
     ///
-    /// - Parameter certifiedElsewhere: Nil repeats the answer that was given for the previous statement.
+    /// - Parameter certifiedElsewhere: Whether its gifts got tax receipts or Gift Aid elsewhere, and so get none here.
+    ///   Nil repeats the answer of the latest finished statement, and means no if there is none.
     package func reconcile(_ id: GiftImportID, certifiedElsewhere: Bool?, by user: UserID) async throws {
         let upload = try await giftImport(id, for: user).record
         guard upload.isReconciled else { throw upload.illegalTransition }

@@ -28,7 +28,8 @@ struct RememberedAnswer: Record, Hashable {
 
 extension Snapshot {
     /// Returns what staff have asked to remember with each line. While the line keeps that decision, the donor and the
-    /// cause are read from its gift, so they follow the gift's corrections.
+    /// cause are read from its gift, so they follow the gift's corrections. If the line has been decided again, the
+    /// remembered answer is its `formerAnswer`.
     func rememberedAnswers(
         of lines: [LineDecision],
         _ organization: OrganizationID

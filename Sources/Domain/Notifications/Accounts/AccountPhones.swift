@@ -2,7 +2,8 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// Confirms users' phone numbers with a code sent by text message. A number is confirmed for one user at a time.
+/// Confirms users' phone numbers with a code sent by text message. A number is confirmed for one user at a time. An
+/// unconfirmed number gets notifications too, but within lower daily limits.
 package struct AccountPhones: Sendable {
     package static let noPhone = DomainError(
         .conflict,

@@ -2,8 +2,9 @@ import DomainCore
 
 /// An email with plain text and HTML versions of one text (RFC 5322, RFC 2045 to 2047).
 ///
-/// Every attempt has the same `Message-ID` and `Date`, but renders the text and the ``MailContent`` anew. Values are
-/// encoded, so they cannot inject a header or a tag.
+/// Every attempt has the same `Message-ID` and `Date`, but renders the text and the ``MailContent`` anew. The subject,
+/// the names and the text are encoded, so they cannot inject a header or a tag. Addresses and additional header fields
+/// are written as they are, and must have no line break.
 struct Mail: Sendable {
     let id: DeliveryID
     let from: NotificationSettings.Sender

@@ -109,7 +109,7 @@ extension Transaction {
     }
 
     /// Publishes an opt-in event after the commit, in order with others about its subject. It costs one read, and
-    /// writes nothing unless a webhook is subscribed.
+    /// writes nothing unless a webhook is subscribed. A webhook gets an opt-in event only if it names that type.
     package func publish(
         _ type: WebhookEventType,
         _ payload: some WebhookPayload,

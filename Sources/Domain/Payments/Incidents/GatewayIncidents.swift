@@ -1,7 +1,8 @@
 package import DomainCore
 
-/// The incidents that concern the payment gateway. If a job raises an incident, the incident's lifetime is longer than
-/// the pause between the job's attempts.
+/// The incidents that concern the payment gateway. An incident stays open for its lifetime after it was last raised, by
+/// default a day. If a job raises an incident, the incident's lifetime is longer than the pause between the job's
+/// attempts.
 extension Incident.Kind {
     package static let gatewayKey = Self(
         "gateway-key",

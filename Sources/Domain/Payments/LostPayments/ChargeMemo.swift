@@ -2,8 +2,8 @@ package import DomainCore
 
 /// The data that the gateway stores with a charge, so that Gala can rebuild the payment if the store loses it.
 ///
-/// The memo holds ids and amounts, and no name, address or message. Staff can edit it in the gateway's dashboard, so
-/// code that decodes ``details`` must validate them.
+/// The memo holds ids and amounts, and no name, address or message. Anybody with access to the gateway's dashboard can
+/// edit it, so code that decodes ``details`` must validate them.
 package struct ChargeMemo: Record, Hashable {
     /// The length of one metadata value. Stripe allows 50 values of 500 characters. A gift to 100 causes needs eight.
     private static let partLength = 500

@@ -4,7 +4,8 @@ package import DomainCore
 import DomainNotifications
 package import KVStore
 
-/// A case as one caller may read it, at one snapshot.
+/// A case as one caller may read it, at one snapshot. An organization's case has all its managers and owners as
+/// requesters. An agent reads their own case only as a requester, without the internal messages.
 package struct SupportCaseReader: Sendable {
     package let stored: Stored<SupportCase>
     package let role: SupportRole

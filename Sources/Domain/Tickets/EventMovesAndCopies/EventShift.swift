@@ -8,7 +8,7 @@ import DomainEvents
 /// | --- | --- |
 /// | before the event's first day | as many days before the new first day, at the same time on the local clock |
 /// | from that day on | as long before or after the new start |
-/// | from the event's end on | as long after the new end |
+/// | from the event's end on, if both versions have an end | as long after the new end |
 ///
 /// A deadline at 23:59 therefore stays at 23:59 across a change of daylight saving time, and also if the event begins
 /// half an hour later.
