@@ -125,7 +125,7 @@ struct DocumentationPage {
         let isRequired: Bool
     }
 
-    /// Returns a row for each member of a schema, including those of nested objects.
+    /// Returns a row for each member of a schema, including those of nested objects, to a depth of four.
     private static func rows(_ schema: Schema, under path: String = "", depth: Int = 0) -> [Row] {
         guard depth < 4 else { return [] }
         return schema.membersWithin.flatMap { member in

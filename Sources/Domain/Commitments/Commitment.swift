@@ -14,7 +14,7 @@ package struct Commitment: Record, Hashable {
     /// The raw values are persisted.
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
         case open = 1
-        /// The commitment was entered by mistake.
+        /// The commitment was entered by mistake. This cannot be reversed, unlike a write-off.
         case undone = 2
         case writtenOff = 3
         case paid = 4
@@ -45,7 +45,7 @@ package struct Commitment: Record, Hashable {
     }
 
     package let id: CommitmentID
-    /// The level, in minor units.
+    /// The promised amount, in minor units.
     package let amount: Int64
     /// The number of the paddle that was raised.
     package internal(set) var paddle: Int64
@@ -54,7 +54,8 @@ package struct Commitment: Record, Hashable {
     var decision = Status.open
     /// The gifts that were applied to the commitment, in the order of arrival. See ``PartyCommitments/shares``.
     package internal(set) var gifts: [GiftReference] = []
-    /// The amount that no gift has covered or settled. A refund does not raise it, so the donor is not asked again.
+    /// The amount that no gift has covered or settled. A refund or a chargeback does not raise it, so the donor is not
+    /// asked again. An offline gift that bounces or is removed does.
     var uncovered: Int64
     package var unknownFields = UnknownFields()
 

@@ -15,8 +15,9 @@ public import KVStore
 /// available balance, and its floor accounts for pending transfers. Additions commute, so transfers to one cause do not
 /// conflict, and `post` needs no read.
 ///
-/// **A debt is a balance below zero.** Only a transfer that may overdraw can cause a debt. The floor then refuses every
-/// other debit, and credits repay the debt first, without a read.
+/// **A debt is a balance below zero.** Only a transfer that may overdraw can put a wallet or an event into debt. The
+/// floor then refuses every other debit, and credits repay the debt first, without a read. Associates' and the
+/// platform's accounts have no floor at zero, so a caller that must not overdraw them checks the balance itself.
 package enum Ledger {
     /// Posts a transfer immediately.
     ///

@@ -2,6 +2,7 @@ package import DomainAccounts
 package import DomainCore
 
 extension NotificationsCapability: RightsProvider {
+    /// A webhook depends on the rights of its ``Webhook/author``, the manager who last chose its URL or enabled it.
     package static let grants = [
         Grant("webhooks", endsWith: [.block, .removal], jobs: [WebhookLane.kind]),
         Grant("owner-notices", endsWith: [.block, .removal], jobs: [OwnersFanOut.kind]),

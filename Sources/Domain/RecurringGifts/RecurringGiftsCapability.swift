@@ -13,8 +13,9 @@ package import KVStore
 /// - A ``CardChange`` replaces the card on the gateway's hosted page. The old card is used until the new one is saved.
 ///
 /// The first donation is made at once. Each later date is charged at most once, because the commit that begins its
-/// donation also advances the date. After an outage, only the latest missed date is charged. A restored cluster may
-/// have lost such a commit, so a card's renewal first asks the gateway for charges that the store does not know.
+/// donation also advances the date. Only a failed payment is tried again. After an outage, only the latest missed date
+/// is charged. A restored cluster may have lost such a commit, so a card's renewal first asks the gateway for charges
+/// that the store does not know.
 ///
 /// A wallet's renewal is one commit. A card's renewal commits a payment, and the transaction that records the gateway's
 /// decision also updates the recurring gift. When an event closes, a ``GiftOfClosedCause`` job pauses each recurring

@@ -3,7 +3,8 @@ import APISiteServices
 import HTTPTypes
 import KVStore
 
-/// `/v1/organizations`: organizations and their members.
+/// `/v1/organizations`: organizations and their members. The site's admins can also rename any organization, and list
+/// and manage its members. An added member has their role at once, before they accept it.
 package struct OrganizationRoutes: RouteGroup {
     static let title = "Organizations"
     static let about = """

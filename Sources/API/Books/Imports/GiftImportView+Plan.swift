@@ -34,7 +34,7 @@ extension GiftImportView {
         var openLines: [Line] = []
         /// The first day of the books, if some rows are older.
         var firstDay: String?
-        /// The last day of the closed books, or nil if this import cannot book gifts on or before that day.
+        /// The last day of the closed books, or nil if the file's dates do not reach into a closed month.
         var closedThrough: String?
         var earliest = ""
 

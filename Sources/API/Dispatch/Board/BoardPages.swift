@@ -4,7 +4,8 @@ import APISiteServices
 import DomainDispatch
 import KVStore
 
-/// A manager's live board of requests and orders. Its filters lead to the finished ones.
+/// A manager's live board of requests and orders. Its filters lead to the finished ones. Pausing a service here refuses
+/// its new requests, and leaves existing ones running.
 struct BoardPages: DispatchPageGroup {
     private static let pageSize = 50
     private static let lists = [

@@ -118,7 +118,8 @@ extension RecurringGift {
         }
     }
 
-    /// The available action. There is none if a cause has closed or is over, or if the card must be changed first.
+    /// The available action. A paused gift has none if it was paused because a cause has closed or is over, or if the
+    /// card must be changed first.
     fileprivate var button: RecurringRow.Button? {
         switch status {
         case .active: RecurringRow.Button(step: RecurringPages.Step.pause.rawValue, text: tr("Pause"))

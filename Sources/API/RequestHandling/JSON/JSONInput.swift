@@ -50,7 +50,8 @@ package enum JSONInput: Hashable, Sendable {
 
     /// Appends the canonical form: members sorted by the bytes of their names, and no whitespace.
     ///
-    /// Two values have the same canonical form if and only if they are equivalent.
+    /// Two values have the same canonical form if and only if they differ at most in the order of their members. `1.5`
+    /// and `1.50` are different values.
     func writeCanonically(into buffer: inout ByteBuffer) {
         switch self {
         case .null: buffer.writeStaticString("null")

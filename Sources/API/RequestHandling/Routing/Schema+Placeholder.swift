@@ -1,5 +1,6 @@
 extension Schema {
-    /// The smallest value that fits a response's schema. It has only the required members, and contains no data.
+    /// The smallest value that fits a response's schema. It has only the required members, and contains no data. It
+    /// replaces the body of a stored response that its caller may no longer read.
     package var placeholder: JSON { Self.placeholder(for: json, Dictionary(definitions) { first, _ in first }) }
 
     private static func placeholder(for schema: JSON, _ definitions: [String: JSON]) -> JSON {

@@ -1,7 +1,9 @@
 package import DomainAccounts
 
 /// The guests' tokens that a route accepts. A route that needs a caller and declares none answers them with 403, and a
-/// public route treats them like no token.
+/// public route treats them like no token. A guest gets the token of a *visit* by typing an email address, which proves
+/// nothing. It opens only what that visit has made. The token of an emailed link opens one object with what belongs to
+/// it, and that of a sign-in link opens all records of the address.
 package enum GuestAccess: Hashable, Sendable {
     /// Creates a gift or a reservation. For the token of a visit.
     case creating

@@ -4,7 +4,8 @@ import HTTPTypes
 import KVService
 
 /// `/v1/api-keys`: creates, lists and revokes API keys. The routes admit any user, and ``APIKeys`` decides who may
-/// manage a key: an admin, or a manager of the key's organization.
+/// manage a key: an admin, or a manager of the key's organization. An organization's key stops working while its
+/// creator is blocked, and for good once they leave. Other keys outlive their creator.
 package struct APIKeyRoutes: CoreRouteGroup {
     package static let title = "API keys"
     package static let about = """

@@ -140,8 +140,8 @@ extension Accounts {
         return revocation
     }
 
-    /// Ends all sessions of a user and revokes their access tokens. Under strict staff logins, it also ends the
-    /// organizations' API keys that they have created. Requires an admin. Safe to repeat.
+    /// Ends all sessions of a user and revokes their access tokens. Under ``SecurityPolicy/hasStrictStaffLogins``, it
+    /// also ends, for good, the organizations' API keys that they have created. Requires an admin. Safe to repeat.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: `forbidden`, `not-found` if there is no such user, or a store error.
@@ -178,7 +178,8 @@ extension Accounts {
         return revocation
     }
 
-    /// Changes a user's password and ends all their sessions except `session`.
+    /// Changes a user's password and ends all their sessions except `session`. Unlike a password reset, it never ends
+    /// their API keys.
     ///
     /// - Parameter candidate: The credentials that the old password was verified against.
     /// - Returns: The revocation, which the node should apply immediately.

@@ -1,7 +1,7 @@
 import DomainAccounts
 package import DomainCore
 
-/// Reserves `/o/{slug}` for an organization.
+/// Reserves `/o/{slug}` for an organization. The organization's latest former slugs stay reserved for it too.
 struct OrganizationSlug: Record {
     let organization: OrganizationID
     var unknownFields = UnknownFields()

@@ -59,7 +59,8 @@ package struct Receipt: Record, Hashable {
     /// The donor that the document names, if that is not its ``payer`` or ``donor``. It is set when staff have moved an
     /// online gift and corrected its receipt, or when an offline gift's donor record was merged into another donor.
     var addressee: DonorID?
-    /// True for an imported gift, until staff state that its earlier platform has not certified it.
+    /// True for an imported gift, until staff state that its earlier platform has not certified it. While it is true,
+    /// the document is not a tax receipt.
     package internal(set) var mayBeCertifiedElsewhere = false
     /// The timestamp at which the document's gifts were last read. A draft from an earlier snapshot cannot replace the
     /// document.

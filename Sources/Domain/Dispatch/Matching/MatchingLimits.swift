@@ -14,12 +14,14 @@ package enum MatchingLimits {
     /// For `freeCancelSeconds`, `noShowSeconds` and `paymentSeconds`.
     package static let graceSeconds = 0...Int.secondsPerDay
     package static let daysAhead = 366
-    /// The most scheduled and searching requests of one user. Concurrent requests may exceed it slightly.
+    /// The most scheduled and searching requests of one user, including those that a manager has entered for callers.
+    /// Concurrent requests may exceed it slightly.
     package static let openRequests = 200
 
     /// A scheduled request begins its search this long before the work should start.
     package static let searchLead = Duration.minutes(30)
-    /// The time that an associate has to answer an assignment.
+    /// An associate must answer an assignment by the time the search would begin, but gets at least and at most this
+    /// long.
     static let answerTime = Duration.minutes(10)...Duration.days(1)
     /// How long after the start an accepted assignment waits for an associate who is on another order.
     static let busyTimeout = Duration.minutes(30)

@@ -3,11 +3,12 @@ import DomainCore
 import DomainDonors
 
 /// Counts how often imports have booked a row. The key is a digest of the event and the row's transaction id or, if
-/// there is no id, of the event and the row's donor, day, amount and reference. A planned import usually omits the
-/// event for a gateway's id.
+/// there is no id, of the event and the row's donor, day, amount and reference. A planned import
+/// (``ImportRules/isPlanned``) usually omits the event for a gateway's id.
 ///
 /// A file books its n-th copy of a row only if fewer than n are booked. So two equal gifts in one file are two gifts,
-/// while a file that was corrected, extended or saved in another way adds only what is new.
+/// while a file that was corrected, extended or saved in another way adds only what is new. An undo that deletes a gift
+/// lowers the count, so that its row can be booked again.
 struct ImportedRow: Record, Hashable {
     /// What the last file said about a transaction. The gift cannot serve for this, as staff may have changed its
     /// donor.

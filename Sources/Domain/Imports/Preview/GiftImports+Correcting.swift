@@ -34,12 +34,12 @@ extension GiftImports {
 
         package init() {}
 
-        /// The JSON pointer of the first given member that requires an import with decisions.
+        /// The JSON pointer of the first given member that requires ``ImportRules/keepsDecisions``.
         fileprivate var decisionMember: String? {
             isBank != nil ? "/bank" : acceptsProposals ? "/acceptProposals" : donors.isEmpty ? nil : "/donors"
         }
 
-        /// The JSON pointer of the first given member that requires a planned import.
+        /// The JSON pointer of the first given member that requires ``ImportRules/isPlanned``.
         fileprivate var plannedMember: String? {
             let members = [
                 ("/answers", !answers.isEmpty), ("/otherAnswers", !otherAnswers.isEmpty), ("/funds", !funds.isEmpty),

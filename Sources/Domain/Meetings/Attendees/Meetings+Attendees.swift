@@ -37,7 +37,8 @@ extension Meetings {
 
     // MARK: Inviting
 
-    /// Invites users and guests. Those who are invited already stay as they are.
+    /// Invites users and guests. Those who are invited already stay as they are. The scope `series` adds the later
+    /// parts of a split series.
     ///
     /// Everything that can be checked is checked before the first commit. If a later commit fails, the outcome is
     /// reported as unknown, and repeating the request invites the rest.
@@ -256,7 +257,8 @@ extension Meetings {
         try await services.database.snapshot().mailStatuses(attendees.map(\.mailTracking))
     }
 
-    /// Removes an attendee and frees their place. Idempotent.
+    /// Removes an attendee and frees their place. The scope `series` also removes them from the earlier and later
+    /// parts, but leaves users in archived ones. Idempotent.
     ///
     /// A guest without an account is erased eight days later, so they can also be removed from an archived meeting.
     ///

@@ -4,7 +4,7 @@ struct ContentLine {
     private(set) var parameters: [String: String] = [:]
     let value: String
 
-    /// Accepts LF as well as CRLF, and skips lines without a value.
+    /// Accepts LF as well as CRLF, and skips lines without a colon.
     static func lines(of text: String) -> [ContentLine] {
         var unfolded: [[UInt8]] = []
         let bytes = text.unicodeScalars.first == "\u{FEFF}" ? text.utf8.dropFirst(3) : text.utf8[...]

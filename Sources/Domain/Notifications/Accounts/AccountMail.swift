@@ -4,7 +4,8 @@ import KVStore
 
 /// Adds links and codes to a notification when it is sent. They are not stored with it, so the inbox cannot show them.
 extension DeliveryService {
-    /// Renders a notification for a delivery. Returns nil if its code is no longer valid.
+    /// Renders a notification for a delivery. Returns nil for a phone code whose record has been deleted. It does not
+    /// check whether the code has expired.
     func text(
         of notification: Notification,
         _ notice: Notice,

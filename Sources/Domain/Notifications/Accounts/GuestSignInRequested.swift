@@ -2,7 +2,8 @@ package import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// Emails a sign-in link to an address, if it has a guest user.
+/// Emails a sign-in link to an address, if it has a guest user. It sends nothing while that user has too many unused
+/// links.
 package struct GuestSignInRequested: Job {
     package static let kind = JobKind(97, "guest-sign-in")
 

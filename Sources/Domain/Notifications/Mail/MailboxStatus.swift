@@ -5,8 +5,10 @@ import KVStore
 /// The opt-outs and the bounce of an address. Users' opt-outs from one sender are stored here too. The key holds only a
 /// fingerprint of the address.
 ///
-/// An opt-out is stored for the address without its `+tag`, so that a sender cannot evade it. A bounce is stored for
-/// the exact address, so that a sender cannot silence a mailbox by way of a tag that its server rejects.
+/// An opt-out is stored for the address without its `+tag`, so that a sender cannot evade it. It never expires, and
+/// stops only optional email. A bounce is stored for the exact address, so that a sender cannot silence a mailbox by
+/// way of a tag that its server rejects. A spam complaint about an ``AddressMail`` opts the exact address out of all
+/// optional topics.
 struct MailboxStatus: Record, Hashable {
     /// The raw values of the topics that the recipient has opted out of. A value with the highest bit set names a
     /// sender.

@@ -69,16 +69,16 @@ public struct Notice: Sendable {
         return notice
     }
 
-    /// Returns the template marked as urgent. Its messages wake a phone, and are not sent after the instant in
-    /// `argument`.
+    /// Returns the template marked as urgent. Its messages wake a phone. No message, not even an email, is sent after
+    /// the instant in `argument`.
     package func urgent(until argument: String) -> Notice {
         var notice = self
         notice.lifetime = .untilArgument(argument)
         return notice
     }
 
-    /// Returns the template marked as urgent. Its messages wake a phone, and are not sent later than `duration` after
-    /// the notification.
+    /// Returns the template marked as urgent. Its messages wake a phone. No message, not even an email, is sent later
+    /// than `duration` after the notification.
     package func urgent(for duration: Duration) -> Notice {
         var notice = self
         notice.lifetime = .duration(duration)

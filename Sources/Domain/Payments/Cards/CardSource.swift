@@ -2,7 +2,8 @@ package import DomainCore
 
 /// How a payer provides their card.
 package enum CardSource: Hashable, Sendable {
-    /// A token that the client obtained from the gateway. Without a URL, the payer cannot be sent to their bank.
+    /// A token that the client obtained from the gateway. Without a URL, the payment is declined if the bank asks the
+    /// payer to confirm it.
     case token(String, returnURL: String?)
     /// The payer enters the card on the gateway's page, which then redirects to the URL.
     case checkout(returnURL: String)

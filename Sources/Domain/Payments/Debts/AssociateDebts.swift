@@ -29,7 +29,7 @@ extension Transaction {
 
     /// Moves money that has just returned to an associate on to `dispute-loss`, up to the amount that was written off.
     ///
-    /// - Parameter since: When the money was taken.
+    /// - Parameter since: When the money was taken. Earlier write-offs are not reversed.
     package func reverseWriteOffs(
         ofAssociate user: UserID,
         returned: Money,

@@ -5,7 +5,8 @@ package import DomainCore
 import DomainNotifications
 package import KVStore
 
-/// How a caller relates to a case. A requester who is also an agent is only a requester of that case.
+/// How a caller relates to a case. A requester who is also an agent is only a requester of that case. The requesters of
+/// an organization's case are its current managers and owners, whoever raised it. Admins count as agents.
 package enum SupportRole: Hashable, Sendable {
     case requester
     case agent
@@ -34,6 +35,7 @@ package final class SupportCases: Sendable {
         package var subject: String
         package var text: String
         package var category: String?
+        /// If set, the case belongs to this organization, and all its managers and owners can read it.
         package var organization: OrganizationID?
         package var attachments: [AttachmentID]
 

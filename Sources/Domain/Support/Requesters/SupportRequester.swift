@@ -59,7 +59,8 @@ package struct SupportContact: Sendable {
 }
 
 extension SupportCaseEditor {
-    /// Gives the case, and those merged into it, to another requester. The caller records the event.
+    /// Gives the case, and those merged into it, to another requester. The caller checks the case's own
+    /// ``SupportCase/canChangeRequester``, and records the event.
     mutating func pass(to requester: SupportRequester, in txn: Transaction) async throws {
         current.pass(to: requester)
         for id in current.sources {

@@ -38,7 +38,8 @@ public struct Reservations: Sendable {
     /// Holds all requested places or none, optionally for a guest or as a replacement of an earlier hold.
     ///
     /// - Parameters:
-    ///   - guest: The caller's visit, if they are a guest.
+    ///   - guest: The caller's visit, if they are a guest. Free places are then only held until the guest has confirmed
+    ///     their address, and the request can also be refused with `too-many-unconfirmed`.
     ///   - replaced: A hold of the caller at the same event. The same commit releases it, so a refusal leaves it
     ///     unchanged. The new hold ends no later than the replaced one, so that changing a hold does not extend it.
     package func reserve(

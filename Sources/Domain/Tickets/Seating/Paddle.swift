@@ -17,7 +17,8 @@ package struct Paddle: Record, Hashable {
     package let number: Int64
     /// The party that the paddle was first given to.
     package let party: ReservationID
-    /// Whether everybody who had this paddle has given it up or got another number.
+    /// Whether everybody who had this paddle has given it up or got another number. From
+    /// ``FeatureLevel/promiseBalances``, the number can then be given out again, unless the paddle is used.
     package internal(set) var isReplaced = false
     /// Whether the paddle belongs to individual guests. It is false for the paddle of a whole party.
     var isForGuests = false
@@ -132,7 +133,7 @@ extension Snapshot {
         return tickets.map { $0.paddle == Ticket.noPaddle ? nil : $0.paddle ?? shared[$0.reservation] }
     }
 
-    /// Returns the tickets of all guests who have a paddle number, oldest first.
+    /// Returns the tickets of all guests who have a paddle number, oldest first and whatever their status.
     package func tickets(withPaddle number: Int64, at event: EventID) async throws -> [Ticket] {
         guard let paddle = try await paddle(number, at: event), !paddle.isReplaced else { return [] }
         let party = try await paddle.isForGuests ? [] : sale(paddle.party, of: event).tickets

@@ -1,6 +1,7 @@
 import DomainCore
 
-/// An event's tables and its expected guests, from one snapshot.
+/// An event's tables and guests, from one snapshot. Guests whose payment is disputed are included, and those with
+/// cancelled or refunded tickets are not.
 package struct SeatingChart: Sendable {
     package struct SeatedTable: Sendable {
         package let table: DiningTable

@@ -20,6 +20,7 @@ extension GiftAidChoice {
         details?.giftAid = choice
     }
 
+    /// For a guest who has not confirmed their address, `all` is accepted, but the declaration covers only this gift.
     @Sendable private static func members(_ body: inout Body) -> Self {
         Self(
             event: body.required("eventId", .id(EventID.self), "The declaration is for its organization."),

@@ -2,10 +2,12 @@ import DomainCore
 import DomainNotifications
 
 /// The notifications about an order. They name no person and no place, so an erasure need not find them.
+/// `NoticeTable.swift` decides who gets each: for example, `cancelled` goes to the associate and `withdrawn` to the
+/// requester.
 enum OrderNotices {
     static let all = [accepted, arrived, started, cancelled, withdrawn, cash, cashDisputed, bill, closed]
 
-    /// After this time, a notice that asks for action on the spot is no longer sent to a phone.
+    /// After this time, a notice that asks for action on the spot is no longer sent, neither to a phone nor by email.
     private static let urgency = Duration.minutes(30)
 
     static let accepted = Notice(
