@@ -8,10 +8,10 @@ import KVStore
 /// ``APIKeyScope`` of a key allows a set of routes. The ``APIKeySecret`` is returned once, when the key is created, and
 /// the store keeps only its digest. Revoking a key deletes its record and writes a `Revocation` for all nodes.
 ///
-/// An organization's key acts for its creator, with their current role. It stops working if the creator is blocked or
-/// erased, or leaves the organization. Under strict staff logins, it also ends when the account counts as taken over:
-/// its password is reset, a change of its address is undone, or an admin ends its sessions. The other keys belong to
-/// their programs, and outlive their creators' rights.
+/// An organization's key acts for its creator, with their current role. It is suspended while the creator is blocked,
+/// and ends for good if they are erased, or leave the organization, even if they join again. Under strict staff logins,
+/// it also ends when the account counts as taken over: its password is reset, a change of its address is undone, or an
+/// admin ends its sessions. The other keys belong to their programs, and outlive their creators' rights.
 ///
 /// Keys are checked before any route runs, so the web layer creates ``APIKeys`` itself and nothing is registered here.
 package enum APIKeysCapability: Capability {

@@ -144,7 +144,8 @@ package struct ClusterRestore: Sendable {
     }
 
     /// Returns whether a key is loaded. Sessions and password resets are left out, because they may have been ended or
-    /// used after the backup. So are the old cluster's ``RestoreState`` and ``LatestBackup``.
+    /// used after the backup. So are the old cluster's ``RestoreState`` and ``LatestBackup``. API keys and passwords
+    /// are loaded, so those that were revoked or changed after the backup work again.
     private static func isRestored(_ key: [UInt8]) -> Bool {
         guard key.first == DomainKey.space, let table = (try? KeyReader(key))?.table else { return true }
         if table == .settings { return key != RestoreState.key.bytes && key != LatestBackup.key.bytes }

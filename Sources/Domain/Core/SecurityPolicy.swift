@@ -1,8 +1,8 @@
 /// The operator's settings for protection against abuse. The defaults keep the behavior of earlier releases.
 package struct SecurityPolicy: Hashable, Sendable {
-    /// Declined cards per user in ten minutes, or nil for the default, which is off in test mode.
+    /// Declined cards per user in ten minutes, or nil for the default: 10, and no limit in test mode.
     @Adjustable package var declinesPerUser: Int?
-    /// Declined cards per client address in ten minutes, or nil for the default, which is off in test mode.
+    /// Declined cards per client address in ten minutes, or nil for the default: 50, and no limit in test mode.
     @Adjustable package var declinesPerAddress: Int?
     /// Whether `http.trustedProxies` is set, even to an empty list. Until then, all clients may share the address of a
     /// proxy, and a limit on declines per address could block every payer.
@@ -13,7 +13,7 @@ package struct SecurityPolicy: Hashable, Sendable {
     /// Whether the API refuses common passwords. The pages always do.
     @Adjustable package var refusesCommonPasswords = false
     /// Whether a session has the admin role only if it has passed a second factor. An admin without one can still sign
-    /// in, without that role.
+    /// in, without that role. Operator accounts have no second factor, and keep the role.
     package var requiresAdminSecondFactor = false
     /// Whether sensitive actions need a recent login, a new second factor or role waits a day before it can redirect
     /// money, and sessions of staff end after a day. See `StaffLogins`.

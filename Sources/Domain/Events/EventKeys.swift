@@ -6,8 +6,9 @@ package import DomainCore
 /// ``CauseHomes``.
 ///
 /// A donation does not read the event. It only checks that the marker exists, and that one blind check covers an
-/// unknown event, a closed or hidden event and a wrong currency. The check is shared and a donation's commit does not
-/// write the key, so concurrent donations do not conflict.
+/// unknown event, a draft, a closed, cancelled or hidden event and a wrong currency. An event whose end has passed
+/// keeps its marker until it is closed. The check is shared and a donation's commit does not write the key, so
+/// concurrent donations do not conflict.
 package enum EventKeys {
     package static func event(_ id: EventID) -> DomainKey { DomainKey(.events, in: Bucket(of: id)).appending(id) }
 

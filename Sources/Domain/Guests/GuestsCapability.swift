@@ -19,7 +19,8 @@ package import KVStore
 /// Typing an address proves nothing, so a visit must not reveal whether the address has been used before. An account
 /// that confirms the address gets access to the guest user's records.
 ///
-/// A pass is not stored, and lasts for a day. The links are added to an email when it is sent. An ``UnusedGuestCheck``
+/// A pass is not stored, and lasts for a day. The links are added to an email when it is sent. A sign-in link works
+/// once, within an hour. A link to one record does not expire, and issues a new pass each time. An ``UnusedGuestCheck``
 /// job deletes a guest user who still has no records a week after the address was last typed.
 package enum GuestsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {

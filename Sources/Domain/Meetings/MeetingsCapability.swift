@@ -11,7 +11,8 @@ package import KVStore
 /// - A ``MeetingAttendee`` is the invitation of a user, or of a *guest*, who has only an email address. It holds a
 ///   ``MeetingAnswer`` for the whole meeting, and any different answers for single occurrences.
 /// - A ``MeetingView`` is a meeting as one reader may see it.
-/// - A ``MeetingFeedback`` rates one occurrence, and does not name its author.
+/// - A ``MeetingFeedback`` rates one occurrence, and does not name its author. A separate ``MeetingFeedbackLink`` leads
+///   from the author to it.
 /// - ``MeetingCalendars`` serves iCalendar files and feeds. ``MeetingReplies`` reads the replies that calendars email.
 ///
 /// A change that people must learn of commits a ``MeetingFact``. Its job notifies the attendees, a page at a time
@@ -74,6 +75,7 @@ extension MeetingsCapability: AttachmentOwnerProvider {
     /// The files belong to the meeting's organization. Erasure deletes those of personal meetings.
     package static let keepsFilesOfErasedUsers = true
 
+    /// Organizers and attendees may read a meeting's files. Other members of the organization may not.
     package static func mayReadAttachments(
         of owner: AttachmentOwner,
         _ actor: Actor,

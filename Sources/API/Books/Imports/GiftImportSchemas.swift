@@ -55,6 +55,7 @@ package enum GiftImportSchemas {
 
     @Sendable private static func donor(_ body: inout Body) -> (line: Int, donor: DonorChoice) {
         let line = body.required("line", IntegerRule.integer(1...Int64(GiftImport.maxBytes)))
+        // An entry that names no donor is refused later, when the choice is resolved.
         return (Int(line), LineDecisionSchemas.donorChoice(&body) ?? DonorChoice(id: nil))
     }
 

@@ -13,7 +13,8 @@ struct OrderWhereabouts: Sendable {
     let other: String?
     let map: OrderMap
 
-    /// Returns nil unless the reader is a party and the order has not ended. Nobody else sees positions.
+    /// Returns nil unless the reader is a party and the order has not ended. Nobody else sees positions. The
+    /// requester's position is shown only while they are at the order's place.
     init?(_ view: OrderView, _ positions: Positions) {
         let order = view.order
         guard view.role != .manager, order.endedAt == nil, let place = order.details.place else { return nil }

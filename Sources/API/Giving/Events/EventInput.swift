@@ -33,6 +33,7 @@ struct EventInput: Sendable {
         InputField("story", \.details.story, .text(EventDetails.storyCharacters, lines: true), aboutStory)
         InputField("slug", \.details.slug, .text(EventSlug.length), aboutSlug).normalized(EventSlug.normalized)
         InputField("suggestedAmounts", \.suggestedAmounts, amounts, "The amounts that the donation form offers.")
+        // The text is not secret: the API returns it to everybody who can read the event.
         InputField("thankYou", \.details.thankYou, thanks, "Shown to donors after their gift.")
     }
 

@@ -21,6 +21,7 @@ struct SupportVisitorPages: PlatformPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(Self.path, show: show, send: ask),
+            // Whoever has the link can open the file, until the case is erased or gets another requester.
             PageRoute("/support/files/{token}") { call in
                 let download = try await platform.registry[SupportFileLinks.self].open(call.part("token"))
                 return .other(try download.response(to: call.request, in: budget))

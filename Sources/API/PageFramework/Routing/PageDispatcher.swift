@@ -16,6 +16,7 @@ import NIOCore
 /// renders content inside the ``PageFrame``, and adds the security headers and the session's cookie.
 ///
 /// - A visitor who has to sign in is redirected to the sign-in page, which leads back to this page.
+/// - Only the forms of a signed-in visitor need a CSRF token. For other visitors, the check of the origin suffices.
 /// - If an action needs a recent login, ``LoginConfirmation`` asks for the password.
 /// - If a form is refused (``FormRejection``), `show` renders the page again with the visitor's entries and the errors.
 /// - Any other error is rendered as a problem page, which shows nothing that the handler has read.

@@ -2,7 +2,7 @@ package import DomainCore
 package import HTTPTypes
 package import Hummingbird
 
-/// Limits each user's request rate and reports the remaining quota in every response
+/// Limits each user's request rate on this node, and reports the remaining quota in every response
 /// (draft-ietf-httpapi-ratelimit-headers). Inner middleware must already have converted errors to responses.
 /// Unauthenticated requests pass through.
 package struct UserRateLimit: RouterMiddleware {
@@ -11,7 +11,8 @@ package struct UserRateLimit: RouterMiddleware {
     private static let configurationPaths = ["/v1/config", "/console/settings"]
 
     package let limiter: RateLimiter
-    /// Lets administrators who have used up their quota change the configuration, and thus undo a limit that is too low.
+    /// Lets administrators who have used up their quota change the configuration, and thus undo a limit that is too
+    /// low.
     private let reserve: RateLimiter
     /// For the keys of namespaces, which have their own admission control.
     private let applications: RateLimiter

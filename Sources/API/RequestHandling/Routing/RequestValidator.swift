@@ -65,6 +65,7 @@ struct RequestValidator: Sendable {
         // For `admins`, the middleware `RequiredRole` has checked the role.
         case .nobody, .optional, .admins: return
         case .sessions: _ = try context.sessionUser()
+        // A namespace's key has no user. Authentication has checked that the route accepts its scopes.
         case .users where context.caller?.key?.namespace != nil: return
         case .users(let role, _):
             let actor = try context.actor()

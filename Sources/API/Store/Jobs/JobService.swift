@@ -6,6 +6,7 @@ public import ServiceLifecycle
 public struct JobService: Service {
     let workers: JobWorkers
 
+    /// - Parameter holdsEffects: Whether to set the cluster's switch for outbound calls to `hold` at startup.
     package init(_ services: Services, _ handlers: JobHandlers, _ effects: Effects, holdsEffects: Bool) {
         workers = JobWorkers(
             services,

@@ -16,7 +16,8 @@ package enum RightsHolder: Hashable, Sendable {
 /// Brings a capability's records in line with a holder's rights, one page for each commit.
 ///
 /// The sweeps of two changes can overlap. A step is therefore not told what changed: it reads the present right in its
-/// transaction.
+/// transaction. A restored right does not undo every step: hidden events are shown again, but withdrawn orders stay
+/// withdrawn.
 package struct RightsSweep: Sendable {
     /// Plans one page. The cursor is nil for the first page, and `next` is nil for the last. Returns nil if there is no
     /// work.
@@ -26,7 +27,8 @@ package struct RightsSweep: Sendable {
     /// Stored in jobs, so it is unique and never changes.
     package let name: String
     let step: Step
-    /// A handover runs only for an ended role. Other sweeps run only for the other kinds of ``RightsHolder``.
+    /// A handover passes on the unfinished work of an ended role, and runs only for that. Other sweeps run only for the
+    /// other kinds of ``RightsHolder``.
     var isHandover = false
 
     package init(_ name: String, step: @escaping Step) {

@@ -1,7 +1,8 @@
 public import DomainCore
 import KVStore
 
-/// Password reset through a link sent by email.
+/// Password reset through a link sent by email, which is valid for 30 minutes. After a change of address without the
+/// password, the link goes to the former address for as long as the change can be undone.
 extension Accounts {
     /// The reset link has expired, was used, or was superseded by a newer link or a change of password or address.
     public static let resetExpired = DomainError(

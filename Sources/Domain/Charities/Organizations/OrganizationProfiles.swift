@@ -197,7 +197,8 @@ package struct OrganizationProfiles: Sendable {
     }
 
     /// Saves or removes the bank account. All owners are notified of a new account, because payout requests default to
-    /// it.
+    /// it. Under strict staff logins, a user needs a recent login, and a second factor and an owner's role that are a
+    /// day old.
     package func setBankAccount(_ account: String?, of id: OrganizationID, _ actor: Actor) async throws {
         var faults = ValidationErrorCollector()
         if let account { faults.check("/bankAccount", account, characters: 1...100) }

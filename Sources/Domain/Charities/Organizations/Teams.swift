@@ -123,7 +123,8 @@ package struct Teams: Sendable {
         return try await valid(token, at: snapshot.timestamp.instant, operators, snapshot)
     }
 
-    /// Gives the caller the invitation's role, and ends the invitation. A member keeps a higher role.
+    /// Gives the caller the invitation's role, and ends the invitation. A member keeps a higher role. Any account that
+    /// has the token can accept, whatever its email address.
     ///
     /// - Throws: `invitation-ended`, `too-many-members`, `forbidden` for an operator account or a guest, or a store
     ///   error.
@@ -160,6 +161,8 @@ package struct Teams: Sendable {
             let found = try await view.record(TeamInvitation.self, at: key)?.record,
             now < found.expiresAt, try await !view.isHidden(found.organization)
         else { throw DomainError.invitationEnded }
+        // The holder is the inviter, or the other owner or admin who listed this copy of the token. It is not the
+        // invitee.
         let holder = found.holder(ofToken: token)
         let copy = found.copy(for: holder, secrets)
         guard copy.hasToken(token), try await isAuthorized(found.inviter, found, operators, view),

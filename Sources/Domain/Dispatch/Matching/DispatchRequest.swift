@@ -16,7 +16,7 @@ package struct DispatchRequestID: HomedIdentifier {
 /// A request for a later time is `scheduled` until ``searchFrom``. While it is `searching`, it waits for a free
 /// associate, has one ``openOffer``, or has a manager's ``assignment``. An offer that is declined or expires returns
 /// the request to waiting. If nobody has accepted by ``searchUntil``, the search ends as `no-associate`, which only a
-/// manager's assignment reopens.
+/// manager's assignment reopens, within a day. Reopening reserves the promo code again, and drops the cancellation fee.
 ///
 /// The transaction that accepts an offer also creates the ``Order``. If that associate cancels or loses the order, for
 /// example to a reassignment, the request searches again without them, so one request can have several orders in turn.
@@ -45,7 +45,8 @@ package struct DispatchRequest: Record, Hashable {
     /// The associates in ``asked`` whose latest offer expired, oldest first. They are asked again if nobody else is
     /// available.
     var missed: [UserID] = []
-    /// The associates who accepted, and then cancelled or lost the order. No later search asks them.
+    /// The associates who accepted, and then cancelled or lost the order. No later search asks them, but a manager can
+    /// still assign them.
     var excluded: [UserID] = []
     /// The associates whom this search skips, because of a complaint about an earlier order of the requester.
     var avoided: [UserID] = []
@@ -181,7 +182,7 @@ package struct DispatchRequest: Record, Hashable {
 
 /// The requester's description of the work.
 package struct RequestDetails: Record, Hashable {
-    /// Nil once the requester is erased.
+    /// Nil once the requester or the caller is erased, and in copies for readers who may not see it.
     package var place: GeoPoint?
     package var address: String?
     package var startsAt: Instant?

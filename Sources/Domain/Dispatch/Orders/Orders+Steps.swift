@@ -4,10 +4,12 @@ import DomainPositions
 import KVStore
 
 extension Orders {
-    /// Takes a step. Repeating the last one changes nothing.
+    /// Takes a step. Repeating the last one changes nothing. The associate arrives, starts, cancels and reports a
+    /// no-show; for a caller's order, a manager may record the arrival and the start too. Either party or a manager
+    /// stops the work. A manager waives, reassigns and corrects.
     ///
-    /// - Parameter tappedAt: The time of a stop according to the actor's device. A requester's is ignored, because they
-    ///   could shorten their own bill with it.
+    /// - Parameter tappedAt: The time of a stop according to the actor's device, which can only lower the bill. A
+    ///   requester's is ignored, because they could shorten their own bill with it.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `wrong-code`, `too-far`,
     ///   `too-early`, `associate-unavailable`, `upgrade-not-finished`), ``TooManyOrderCodes``, or a store error.
     package func take(

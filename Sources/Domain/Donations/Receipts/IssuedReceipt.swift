@@ -3,11 +3,11 @@ package import DomainCore
 import DomainEvents
 package import KVStore
 
-/// The names on a donation's receipt, as at its settlement. The date and the amounts are in the ``Donation``, where they
-/// never change.
+/// The names on a donation's receipt, as at its settlement. The date and the amounts are in the ``Donation``, where
+/// they never change.
 package struct IssuedReceipt: Record, Hashable {
     package let donation: DonationID
-    /// The donor's name, or nil for an operator account.
+    /// The donor's name, or nil for an operator account. It stays after the donor's erasure.
     package let donor: String?
     /// One for each leg of the donation, in the same order.
     package let shares: [Share]

@@ -5,8 +5,8 @@ import KVStore
 
 /// Drafts, short URLs and pictures.
 extension Events {
-    /// Makes a draft public and opens it for donations, unless an admin has hidden it. It gets a slug if it has none.
-    /// Publishing again changes nothing.
+    /// Makes a draft public and opens it for donations. A draft that an admin has hidden is published, but stays
+    /// hidden. It gets a slug if it has none. Publishing again changes nothing.
     ///
     /// - Parameter answer: Builds the response to record.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `illegal-transition`), or ``TransactionError``.

@@ -29,11 +29,12 @@ extension GiftImports {
     /// in its currency has a more recent statement.
     private static let maxDaysWithoutStatement = 366
 
-    /// Compares the statements with the books.
+    /// Compares the statements with the books. Requires a manager.
     ///
     /// - Parameters:
-    ///   - period: The days to compare, or nil for the days from the first statement to the last. If the period begins
-    ///     in 1970, no statement is expected before the first statement, except in the period's last month.
+    ///   - period: The days to compare, or nil for the days from the first statement to the last, but at most the last
+    ///     two years. If the period begins in 1970, no statement is expected before the first statement, except in the
+    ///     period's last month.
     ///   - lastClosing: The time at which the days before the period were closed. The possible refunds go back to the
     ///     earliest line that has been decided since, because that closing could not list them.
     package func remainders(

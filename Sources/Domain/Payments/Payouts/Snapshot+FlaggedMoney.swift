@@ -4,9 +4,9 @@ import KVStore
 extension Snapshot {
     /// Returns the part of an event's balance that must not be refunded to a card.
     ///
-    /// *Flagged* money is wallet money that no card money backs; see ``RefundTrace``. Once a card's money has been paid
-    /// out, refunding that card with flagged money is a payout without a review. The result is therefore 0 for an event
-    /// without an open or paid payout.
+    /// *Flagged* money is wallet money that no card money backs: a card payment that was taken back, or a refund that
+    /// overdrew an event. See ``RefundTrace``. Once a card's money has been paid out, refunding that card with flagged
+    /// money is a payout without a review. The result is therefore 0 for an event without an open or paid payout.
     func flaggedMoney(of event: EventID) async throws(TransactionError) -> Int64 {
         let paidOut = try await counters(Fund.allCases.map { EventFunds.spent(.paidOut, from: $0, of: event) })
         guard paidOut.contains(where: { $0 > 0 }) else { return 0 }

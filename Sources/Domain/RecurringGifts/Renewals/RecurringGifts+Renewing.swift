@@ -123,7 +123,8 @@ extension RecurringGifts {
         return (order, try await order.payments.prepare(order.order))
     }
 
-    /// Lets a date pass without a donation.
+    /// Lets a date pass without a donation, because the donor is blocked or one of the events is hidden. The gift stays
+    /// active, and the date is not charged later.
     private func skip(_ job: Renewal<some RenewalPayer>, _ txn: Transaction) async throws {
         guard let old = try await job.begin(in: txn) else { return }
         var gift = old
@@ -236,7 +237,8 @@ extension Transaction {
 extension Renewal {
     /// Returns the recurring gift if this job is its current timer and is due.
     ///
-    /// An operator can replay a job that is still waiting. That must not charge the donor early, so the timer is set again.
+    /// An operator can replay a job that is still waiting. That must not charge the donor early, so the timer is set
+    /// again.
     fileprivate func begin(in txn: Transaction) async throws(TransactionError) -> RecurringGift? {
         guard let old = try await due(in: txn) else { return nil }
         if try await old.nextTry <= txn.now() { return old }

@@ -59,6 +59,7 @@ struct ReportSlotTimer: Job {
                     // Workers do not look for new jobs that were due long ago.
                     schedule.nextAt = min(job.due, max(slot.instant, try await txn.now()))
                 } else if try await txn.isHidden(schedule.organization) {
+                    // Showing the organization again does not resume the schedule.
                     schedule.pause(.hidden)
                 } else if try await reports.access.organizers.upholdsGrants(
                     of: schedule.owner,
@@ -67,7 +68,8 @@ struct ReportSlotTimer: Job {
                 ) {
                     try await job.run(&schedule, as: id, reports, in: txn)
                 } else {
-                    // A block starts no handover, because it may be lifted before the next slot.
+                    // The owner is blocked or no longer a manager, so their schedules are paused and passed on. A block
+                    // alone does not do that earlier, because it may be lifted before the next slot.
                     let handover = ScheduleHandover(access: reports.access)
                     return try await handover.run(from: old.owner, of: old.organization, in: txn)
                 }

@@ -7,7 +7,8 @@ package import DomainPayments
 import KVStore
 
 /// Card payments for reservations. While the gateway's decision is unknown, the hold is extended by
-/// ``TicketSettings/paymentSeconds``. After that the places are released and the payment is abandoned.
+/// ``TicketSettings/paymentSeconds``. After that the places are released and the payment is abandoned. If its money
+/// still arrives, it buys the places if they are free, and is otherwise refunded.
 extension Reservations {
     /// Pays for held places by card.
     ///

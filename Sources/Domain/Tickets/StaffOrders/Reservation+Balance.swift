@@ -20,7 +20,7 @@ extension Reservation {
         return Money(max(0, min(priceOfRemainingPlaces, reduced)), currency)
     }
 
-    /// The money that has arrived beyond the whole price, minus the refunds that are due again.
+    /// The money that has arrived beyond the whole price, minus the refunds that the buyer must pay again.
     package var overpaid: Int64 { max(0, (staffOrder?.credited ?? 0) - price.amount) }
 
     var offlinePaymentIDs: [ReservationID] { paidOffline == nil ? [] : [id] + (staffOrder?.laterPayments ?? []) }

@@ -16,6 +16,7 @@ struct ScanResultView: Sendable {
     var next: String
     /// The text for each cancellation reason, for results that `door.js` renders itself.
     var reasons: [Reason] = []
+    /// Shown with an admission before the event's first day, so that staff do not use up tickets in a test.
     var warning: String?
     var undo: Undo?
 
