@@ -1,6 +1,6 @@
 /// A set of routes that an API key may call. The raw values are stored, and are the names in the API.
 package enum APIKeyScope: String, CaseIterable, Sendable {
-    /// `read` and `write` apply to a namespace of the key-value service.
+    /// `read` and `write` apply to a namespace of the key-value service. `write` does not imply `read`.
     case read
     case write
     case readGifts = "gifts:read"

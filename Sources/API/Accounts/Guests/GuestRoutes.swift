@@ -6,6 +6,9 @@ import HTTPTypes
 import Hummingbird
 
 /// Tokens for guests, who give and buy without an account, and the export and erasure of their data.
+///
+/// Every token lasts a day. Unlike a sign-in link, the emailed link to an object has no expiry and can be used
+/// repeatedly.
 package struct GuestRoutes: PlatformRouteGroup {
     package static let title = "Guests"
     package static let about = """

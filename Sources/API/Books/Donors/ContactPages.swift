@@ -3,7 +3,8 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// Adds and deletes contacts (the donors whom staff have entered), and corrects the details of any donor.
+/// Adds and deletes contacts (the donors whom staff have entered), and corrects the details of any donor. The offline
+/// gifts of a deleted contact stay, without a donor.
 struct ContactPages: SimplePageGroup {
     private static let path = "/organizations/{organization}/contacts"
 

@@ -7,7 +7,8 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// An organization's lists of gifts and donors, their exports, and the page of one donor.
+/// An organization's lists of gifts and donors, their exports, and the page of one donor. They are for its managers and
+/// owners. The admin role gives no access.
 struct DonorListPages: PlatformPageGroup {
     private static let path = "/organizations/{organization}"
     private static let pageSize = 50

@@ -4,7 +4,8 @@ import DomainDispatch
 import HTTPTypes
 import KVStore
 
-/// The admins' routes that list, create and end promo codes for orders.
+/// The admins' routes that list, create and end promo codes for orders. Only the budget limits how often a code is
+/// used, even by one requester.
 struct DispatchPromoRoutes: SimpleRouteGroup {
     static let title = "Promo codes for orders"
     static let about = """

@@ -4,6 +4,9 @@ import HTTPTypes
 import KVStore
 
 /// Hiding events and organizations, approving organizers and blocking users.
+///
+/// Whatever `events.listing` says, an organization needs an approval to email many people at once. Showing and
+/// unblocking do not restore the dispatch orders that were withdrawn in between.
 struct ModerationRoutes: PlatformRouteGroup {
     static let title = "Moderation"
     static let about = """

@@ -12,15 +12,16 @@ package protocol SharedState: AnyObject, Sendable {
     var readAt: ContinuousClock.Instant { get }
 }
 
-/// Keeps the state of each busy event once on this node, with the pages rendered from it. A quiet event is read for each
-/// request, unless a read is already in flight. The cause's page and the event's page each have one instance.
+/// Keeps the state of each busy event once on this node, with the pages rendered from it. A quiet event is read for
+/// each request, unless a read is already in flight. The cause's page and the event's page each have one instance.
 ///
 ///     a cause's feed, after a change ───┐           ┌─▶ the page, and its renderings for each audience
 ///     a visitor's own, newer change ────┼─▶ state ──┼─▶ the gift form's total, a feed's first update
 ///     a request, late in the lifetime ──┘           └─▶ the thanks, if the state has the donor's gift
 ///
-/// A watch on the event's own record drops the state when the event is edited or hidden. No state is used after its
-/// lifetime, which bounds every other change, such as a donor's erasure.
+/// A watch on the event's own record drops the state when the event is edited or hidden. No state is shared after its
+/// lifetime, which bounds every other change, such as a donor's erasure. Only ``current(_:)`` returns an older state,
+/// while the store is unavailable or too slow.
 package final class SharedStates<State: SharedState>: Sendable {
     /// The lifetime of a state that was read quickly.
     static var maxAge: Duration { .seconds(2) }

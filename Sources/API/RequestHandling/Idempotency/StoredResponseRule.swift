@@ -8,6 +8,8 @@ package protocol StoredResponseProvider: Capability {
 /// Names the resource that a caller must be able to read in order to get a stored response of one schema.
 ///
 /// A schema has several rules if its readers come by different routes. The first rule that admits the caller applies.
+/// If none does, the caller gets the stored status and `Location` without the stored body. A schema without rules uses
+/// ``Resource/usual``.
 package struct StoredResponseRule: Sendable {
     package enum Resource: Sendable {
         /// The response's `Location`, or else the nearest resource at or above the request's path.

@@ -35,7 +35,8 @@ extension Authentication {
     }
 
     /// Returns the account acting as one of its guest users if the request addresses a record of that guest user, and
-    /// otherwise the account itself.
+    /// otherwise the account itself. An account's guest users are that of its confirmed address and those that it has
+    /// claimed before.
     func owner(for account: Caller, _ request: Request, _ context: APIContext) async throws -> Caller {
         guard account.session != nil, let user = account.user, let database,
             let access = guestAccess(request, context), access != .creating, access != .address,

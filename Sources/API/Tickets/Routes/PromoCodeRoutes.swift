@@ -3,7 +3,7 @@ package import APIRequestHandling
 package import APISiteServices
 import HTTPTypes
 
-/// Discount codes for tickets.
+/// Discount codes for tickets. A code's usage includes held places. Neither a refund nor new terms lower it.
 package struct PromoCodeRoutes: PlatformRouteGroup {
     package static let title = "Promo codes"
     package static let about = """

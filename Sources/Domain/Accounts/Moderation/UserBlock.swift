@@ -2,7 +2,8 @@ package import DomainCore
 package import KVStore
 
 /// An admin's decision that a user may not sign in. While it lasts, the user has no effective role, and a blocked guest
-/// user's passes are invalid.
+/// user's passes are invalid. The API keys that the user created for the cluster or a namespace keep working.
+/// Unblocking restores the roles, but not the sessions and dispatch orders that the block has ended.
 ///
 /// It is stored twice: with the user's credentials, where a login reads it, and in the admins' list.
 package struct UserBlock: Record, Hashable {

@@ -1,7 +1,8 @@
 package import DomainCore
 import KVStore
 
-/// An entry of the security log. It names people only by id, and holds no body or query of a request.
+/// An entry of the security log, which admins read. It names people only by id, and holds no body or query of a
+/// request.
 package struct SecurityEntry: Record, Hashable {
     /// Anybody can cause refusals, so they have their own list and cannot bury the actions.
     package enum List: UInt64, Sendable, CaseIterable {

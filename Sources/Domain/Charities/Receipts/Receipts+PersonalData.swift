@@ -5,7 +5,8 @@ import DomainTickets
 import KVStore
 
 extension PersonalDataPart {
-    /// The register keeps its documents after an erasure.
+    /// The receipts of the user's online donations that are not anonymous. The register keeps its documents after an
+    /// erasure.
     static let issuedReceipts = export("issuedReceipts") { context in
         let page = try await context.snapshot.donations(of: context.user, context.page)
         let legs = page.items.filter { !$0.record.isAnonymous }.flatMap(\.record.legs)
@@ -18,6 +19,7 @@ extension PersonalDataPart {
         return (try await context.snapshot.exportedReceipts(of: sales), page.next)
     }
 
+    /// The receipts of anonymous donations. They are in no register, and an erasure deletes them.
     static let privateReceipts = export("privateReceipts", under: Table.privateReceipts.rows(of:)) {
         (stored: PrivateReceipt) in stored.receipt.exported
     }

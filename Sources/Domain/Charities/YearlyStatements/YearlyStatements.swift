@@ -44,7 +44,8 @@ package struct YearlyStatements: Sendable {
         )
     }
 
-    /// Starts a mailing. Requires a manager or an admin, and an organization that is approved and not hidden.
+    /// Starts a mailing. Requires a manager or an admin, and an organization that is approved and not hidden. An
+    /// earlier mailing of the year must have finished, and have started at least a day ago.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-hidden`, `organization-not-approved`,
     ///   `no-mail-server`, `mailed-recently`, `upgrade-not-finished`, or a store error.

@@ -4,7 +4,7 @@ import KVStore
 ///
 /// Each row has the version of the row that it comes from, because some records take their creation time from it.
 package struct CarriedRows {
-    /// An Ed25519 key pair.
+    /// An Ed25519 key pair, which replaces the key that has signed an event's test tickets.
     package typealias SigningKey = (secret: [UInt8], publicKey: [UInt8])
 
     package let newSigningKey: () -> SigningKey

@@ -132,7 +132,8 @@ package struct Invoice: Record, Hashable {
     }
 }
 
-/// A position in an organization's one sequence of invoices and credit notes, which begins anew each year (UTC).
+/// A position in an organization's sequence of invoices and credit notes for orders, which begins anew each year (UTC).
+/// Ticket invoices are numbered separately.
 ///
 /// The latest number of each year is also stored by itself. Every issuing transaction reads and rewrites it, so they
 /// commit one after the other, and one that aborts leaves no gap. After a restore or a recovery, ``NumberSeries`` skips

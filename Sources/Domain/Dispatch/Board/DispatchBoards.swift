@@ -28,7 +28,8 @@ package struct DispatchBoards: Sendable {
         )
     }
 
-    /// Returns once an organization has a new request, or one of its orders has begun or finished, or after `wait`.
+    /// Returns once an organization has a new request, or one of its orders has begun or finished, or after `wait`. It
+    /// checks no access.
     package func waitForChange(in organization: OrganizationID, wait: Duration) async throws {
         let database = context.services.database
         let lists = [MatchingKeys.requests(to: organization), OrderKeys.index(.open, of: .organization(organization))]

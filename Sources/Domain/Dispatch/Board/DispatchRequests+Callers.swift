@@ -3,7 +3,8 @@ import KVStore
 
 extension DispatchRequests {
     /// Removes a caller's personal data from their request and its orders, as a user's erasure would. A caller has no
-    /// account to delete, so they ask a manager. Invoices keep the name. Repeating it changes nothing.
+    /// account to delete, so they ask a manager. A request that is still open is cancelled. Invoices keep the name.
+    /// Repeating it changes nothing.
     ///
     /// - Throws: ``DomainError`` (`not-found`, also for a user's request; `open-orders`), or a store error.
     package func eraseCaller(of id: DispatchRequestID, by manager: UserID) async throws {

@@ -12,7 +12,7 @@ extension Refunds {
     ///
     /// - Parameters:
     ///   - parts: The amount that each event refunds, or nil for everything not yet refunded.
-    ///   - isPrivileged: Whether the caller may refund on behalf of any event.
+    ///   - isPrivileged: Whether the caller is an admin, who may refund on behalf of any event.
     /// - Returns: The outcome. Refusals: `refund-too-large`, `insufficient-funds`, `not-paid`, `disputed`.
     /// - Throws: ``DomainError``: `not-found`, also if the caller organizes none of the events; `forbidden` if they are
     ///   the donor or an organizer, but do not organize all affected events; `invalid`; or ``TransactionError``.

@@ -64,7 +64,8 @@ package struct GatewayError: Error, Hashable, Sendable {
         return !message.contains("PaymentMethod")
     }
 
-    /// Whether a refund was refused because the payer already has all or part of the money, by a refund or a chargeback.
+    /// Whether a refund was refused because the payer already has all or part of the money, by a refund or a
+    /// chargeback.
     package var isAlreadyRepaid: Bool { kind == .amountTooLarge || Self.meansAlreadyRepaid(code) }
 
     static func meansAlreadyRepaid(_ code: String?) -> Bool {
@@ -132,8 +133,8 @@ package struct CardDecline: Hashable, Sendable {
 }
 
 extension GatewayResult {
-    /// Converts a response, and drops the class of its error. An error that a retry or the operator can fix becomes
-    /// `unknown`.
+    /// Converts a response, and drops the class of its error. A refused key or account, a rate limit and an unknown
+    /// outcome become `unknown`. Every other error becomes `refused`, including a wrong mode and a lack of funds.
     package init(_ response: GatewayResponse<Value>) {
         switch response {
         case .success(let value): self = .done(value)

@@ -5,7 +5,7 @@ package import KVStore
 /// that month. A seller is an organization whose associates perform the ordered services. Tickets are not included.
 package struct CollectedTax: Hashable, Sendable {
     package let seller: OrganizationID
-    /// The first day of the month.
+    /// The first day of the month, in the seller's time zone.
     package let month: CalendarDate
     package let money: Money
 
@@ -45,7 +45,7 @@ package struct CollectedTax: Hashable, Sendable {
 }
 
 extension Snapshot {
-    /// Returns a page of a year's tax, by seller, month and currency.
+    /// Returns a page of a year's tax, by seller, month and currency. It checks no permission.
     ///
     /// - Parameter seller: Nil for all sellers.
     /// - Throws: `upgrade-not-finished` until earlier orders are counted.

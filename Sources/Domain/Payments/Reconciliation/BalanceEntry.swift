@@ -11,11 +11,12 @@ package struct BalanceEntry: Record, Hashable {
     package internal(set) var outcome = Outcome.waiting
     /// When the transaction was made, by the gateway's clock.
     let created: Instant
-    /// The gross amount in the settlement currency, negative for a debit.
+    /// The gross amount in the settlement currency, negative for a debit. Nil if it cannot be represented as ``Money``,
+    /// or if the transaction changes a separate balance.
     let settled: Money?
     /// The gateway's fee, in minor units of the settlement currency.
     let fee: Int64
-    /// The gross amount in the payment's currency.
+    /// The gross amount in the payment's currency. Nil unless the source is a charge, a refund or a dispute.
     let money: Money?
     /// The gateway's id of the charge, refund, dispute or payout. Entries of earlier releases name no charge.
     let source: String?

@@ -1,6 +1,7 @@
 public import DomainCore
 
-/// The gateway that charges top-ups if no ``PaymentGateway`` is configured. It is used for no other payment.
+/// The gateway that charges top-ups if no ``PaymentGateway`` is configured. It is used for no other payment. The server
+/// always uses ``SandboxGateway``, so nobody pays for those top-ups.
 ///
 /// Responses may be late, duplicated or lost, and the gateway may have taken the money without responding. A missing
 /// response is therefore never treated as a decline.

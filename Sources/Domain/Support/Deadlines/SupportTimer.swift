@@ -2,7 +2,8 @@ import DomainConfiguration
 import DomainCore
 import KVStore
 
-/// Records missed targets, closes a case that has been pending for too long, and archives a closed one.
+/// Records missed targets, closes a case that has been pending for too long, and archives a closed one. A pending case
+/// waits for its requester. An archived case cannot be reopened.
 enum SupportTimer {
     static func handler(_ settings: ClusterSettings) -> JobHandler {
         SupportCase.timer.handler(

@@ -17,7 +17,7 @@ public struct Availability: Hashable, Sendable {
         public let size: Int64?
         /// Places taken by tickets.
         public let sold: Int64
-        /// Places held by unpaid reservations.
+        /// Places held by reservations that have no tickets yet. A staff order with an unpaid invoice counts as sold.
         public let held: Int64
         /// Places that organizers have withheld from sale.
         public let blocked: Int64
