@@ -1,10 +1,11 @@
 package import DomainCore
 package import KVStore
 
-/// An event's memo account: the gifts that its organizers received outside the platform, less the voided ones.
+/// An event's memo account: the gifts that its organizers received outside the platform, less the voided ones and the
+/// refunds that staff have recorded.
 ///
-/// It is not part of the ledger, because the platform never holds this money. Nothing can be refunded, matched or paid
-/// out from it.
+/// It is not part of the ledger, because the platform never holds this money. The platform cannot refund, match or pay
+/// out anything from it.
 package struct OfflineTotal: Hashable, Sendable {
     /// The sum, in minor units of the event's currency.
     package let amount: Int64

@@ -8,8 +8,8 @@ import KVStore
 /// removes only the reasons of refunds, and the bank account of a personal event's or an associate's payout that has
 /// ended unpaid. An open or paid payout keeps the user name of its erased requester.
 ///
-/// Each `begin` part runs before an erasure, and refuses it by throwing: while a payment or a refund is unfinished,
-/// while a personal event has money or a debt, or while ticket buyers still depend on the user.
+/// Each `begin` part runs before an erasure, and refuses it by throwing: while a payment or a refund is unfinished or
+/// its money is withheld, while a personal event has money or a debt, or while ticket buyers still depend on the user.
 extension PaymentsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = payments + refunds + debts + payouts
 
@@ -128,8 +128,9 @@ extension PaymentsCapability: PersonalDataProvider {
 
     private static let erasedBankAccount = "[deleted]"
 
-    /// Throws if an event is not over and has ticket income that was not refunded or charged back, even if it was paid
-    /// out. Its buyers need an organizer who either holds the event, or cancels it and is responsible for the refunds.
+    /// Throws if an event has a date, is not over, and has ticket income that was not refunded or charged back, even if
+    /// it was paid out. Its buyers need an organizer who either holds the event, or cancels it and is responsible for
+    /// the refunds.
     private static func requireFulfilledSales(_ event: Event, _ snapshot: Snapshot) async throws {
         guard let end = [event.details.overAt, event.withdrawnDate].compactMap(\.self).max(),
             end > snapshot.timestamp.instant

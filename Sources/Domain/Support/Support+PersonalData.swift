@@ -5,7 +5,8 @@ import KVStore
 
 /// A user's data are the cases of their account and of their confirmed address, with all messages in them, and what
 /// they wrote as a requester or correspondent of other cases. What an agent writes in others' cases belongs to those
-/// cases. Internal messages are erased with a case, but never exported.
+/// cases. Internal messages are erased with a case, but never exported. If another organizer has written in an
+/// organization's case, the case stays, and loses only the user's own words.
 extension SupportCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("supportCases", exportCases),

@@ -14,7 +14,7 @@ enum PlaceCount: UInt8 {
     case returned = 3
 }
 
-/// The usage counters of a promo code. They include unpaid holds. A refund does not lower them.
+/// The usage counters of a promo code. They include unpaid holds until those end. A refund does not lower them.
 enum PromoCount: UInt8 {
     /// The sum of discounts, in minor units.
     case discount = 1

@@ -201,6 +201,7 @@ struct MeetingRoutes: SimpleRouteGroup {
         body.optional("reason", .text(MeetingLimits.reasonCharacters), "Shown to the attendees.")
     }
 
+    /// The organization's members can still read a hidden meeting. Showing it again does not send the dropped emails.
     private func moderation(_ step: String, _ summary: String) -> Route {
         Route(
             .post("/v1/meetings/{meeting}/" + step),

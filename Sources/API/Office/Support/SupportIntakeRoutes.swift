@@ -5,7 +5,7 @@ import DomainSupport
 import HTTPTypes
 
 /// The routes that open a case for somebody who is not signed in: a visitor's question, a telephone call, or a held
-/// email.
+/// email. An admin counts as an agent.
 struct SupportIntakeRoutes: PlatformRouteGroup {
     static let title = "Support intake"
     static let about = "Questions of visitors, telephone calls, and inbound mail that waits for an agent's decision."

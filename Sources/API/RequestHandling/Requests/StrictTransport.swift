@@ -1,7 +1,8 @@
 import HTTPTypes
 package import Hummingbird
 
-/// Has browsers use only HTTPS for this host for a year (RFC 6797). Its subdomains may belong to other services.
+/// Has browsers use only HTTPS for this host for a year (RFC 6797). Its subdomains may belong to other services. It is
+/// installed only if the node has TLS or the site's URL is `https`.
 package struct StrictTransport: RouterMiddleware {
     package typealias Context = APIContext
 

@@ -5,7 +5,8 @@ import NIOCore
 
 /// A PDF file and its download name.
 package struct PDFFile: Sendable {
-    /// Only letters, digits and hyphens, so that it is safe in a header and as a file name on any system.
+    /// The name without `.pdf`. It goes into a header unescaped, so the caller must use only letters, digits and
+    /// hyphens.
     package let name: String
     package let bytes: [UInt8]
 

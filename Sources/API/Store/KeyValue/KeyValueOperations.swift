@@ -5,7 +5,8 @@ import KVService
 import KVStore
 
 /// Documents ``KeyValueRoutes`` and ``TransactionRoutes``, which are added to the router separately.
-/// ``NamespaceRoutes`` builds its own operations from the static functions.
+/// ``NamespaceRoutes`` builds its own operations from the static functions. Every admin may call these routes, not only
+/// an operator account.
 package struct KeyValueOperations: CoreRouteGroup {
     static let title = "Keys"
     static let about = """

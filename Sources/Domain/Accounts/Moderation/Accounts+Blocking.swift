@@ -4,6 +4,9 @@ import KVStore
 extension Accounts {
     /// Blocks a user and ends their sessions in the same commit. Requires an admin. Idempotent.
     ///
+    /// Each ``Grant`` that ends with a block stops too, such as the user's webhooks and recurring gifts. Their events
+    /// stay public and still take money, and their API keys for a namespace or the cluster keep working.
+    ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `own-role`, `upgrade-not-finished`), or a store error.
     package func block(_ user: UserID, _ actor: Actor) async throws -> Revocation {
@@ -24,7 +27,8 @@ extension Accounts {
         }.value
     }
 
-    /// Lets a user sign in again. Requires an admin. Idempotent.
+    /// Lets a user sign in again. Requires an admin. Idempotent. It does not bring back the sessions, orders and
+    /// mailings that the block has ended, or the work that was handed over.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`), or a store error.
     package func unblock(_ user: UserID, _ actor: Actor) async throws {

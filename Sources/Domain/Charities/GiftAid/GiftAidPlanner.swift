@@ -6,7 +6,8 @@ import KVStore
 
 /// Computes the next claim from one snapshot. For each gift, it takes the amount that qualifies now, less the amount
 /// that has been claimed. A gift qualifies if it is in pounds, is not anonymous, void or excluded, and a declaration
-/// covers it. Its refunds and chargebacks are deducted.
+/// covers it. Its refunds and chargebacks are deducted. No declaration covers a company's gift, or one with something
+/// in return.
 ///
 /// A positive difference is a row of the schedule, and a negative one is an adjustment. Refunds, disputes, merges and
 /// cancellations therefore need no observer, and none of them can be missed or counted twice.

@@ -19,7 +19,8 @@ extension DispatchServices {
         return found
     }
 
-    /// Lists an organization's services without the hidden ones. A suspended organization has none.
+    /// Lists an organization's services without the hidden ones. An organization has none while it is *suspended*: it
+    /// is hidden, or all of its managers and owners are blocked.
     package func publicServices(
         of organization: OrganizationID,
         _ page: PageRequest
@@ -49,8 +50,8 @@ extension DispatchServices {
         return Page(items: first.map(\.0), places: first.map(\.1), next: found.next)
     }
 
-    /// Hides a service, or shows it again. After hiding, a rights sweep ends its orders and bookings. Repeating it
-    /// changes nothing.
+    /// Hides a service, or shows it again. After hiding, a rights sweep ends its orders and bookings, and bills any
+    /// work that has started. Showing the service does not restore them. Repeating it changes nothing.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or a store error.
     package func setHidden(_ isHidden: Bool, _ id: DispatchServiceID, by actor: Actor) async throws -> DispatchService {

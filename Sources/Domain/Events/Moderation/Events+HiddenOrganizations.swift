@@ -8,7 +8,8 @@ extension Events {
     private static let sweepPageSize = 5
 
     /// Hides an organization, or a user's personal one, or shows it again. Notifies its owners. Requires an admin. Its
-    /// events follow shortly afterwards, in ``hidingSweep``, and take money until then.
+    /// events follow shortly afterwards, in ``hidingSweep``, and take money until then. Showing the organization leaves
+    /// an event hidden if it was hidden separately, or if it is open and the site now belongs to another charity.
     ///
     /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or ``TransactionError``.
     package func setHidden(_ isHidden: Bool, organization id: OrganizationID, _ actor: Actor) async throws {

@@ -12,6 +12,7 @@ struct MeetingMail {
     private let mail: MailContext
     private let meeting: Meeting
     private let attendee: MeetingAttendee
+    /// Whether an admin has hidden the meeting or its organization, or has blocked all who run the organization.
     private let isWithheld: Bool
     private let timetable: MeetingTimetable
     /// The occurrence that the email is about, or else the next one.

@@ -3,7 +3,7 @@ public import KVStore
 
 /// The writes that a capability makes when one of its payments is decided. To add a new kind of payment:
 ///
-/// 1. Implement a ``PaymentPurpose`` and add it to the list passed to ``Payments``.
+/// 1. Implement a ``PaymentPurpose`` and return it from the capability's ``PaymentPurposeProvider``.
 /// 2. Begin payments with ``Payments/take(_:once:begin:explaining:answer:)``:
 ///
 ///        try await payments.take(

@@ -50,7 +50,8 @@ extension SupportCase {
     }
 
     /// The events that change the status. An event without a transition leaves the status as it is. So do an edit that
-    /// assigns nobody, an automatic reply, and an answer that was not sent to a user's blocked address.
+    /// assigns nobody, an automatic reply, and `undelivered` if a bounce had already blocked the address of a requester
+    /// who has an account.
     static let lifeCycle = LifeCycle<Status, Event>([
         .init(.new, .claimed, .open), .init(.new, .edited, .open), .init(.new, .answered, .open),
         .init(.open, .waiting, .pending),

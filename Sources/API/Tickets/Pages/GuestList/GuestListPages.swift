@@ -5,8 +5,9 @@ import APISiteServices
 import HTTPTypes
 import Hummingbird
 
-/// An event's guest list, in the office and at the door. It is one form: every button first saves the edited rows.
-/// The office's list and the CSV file are for organizers, and the door's list is for all of the event's staff.
+/// An event's guest list, in the office and at the door. It is one form: every button first saves the edited rows. The
+/// office's list and the CSV file are for organizers, and the door's list is for all of the event's staff. Door staff
+/// can admit guests, undo an admission and change names. Only organizers can change other details or email tickets.
 struct GuestListPages: PageGroup {
     /// The query parameters that keep the search, the filters and the door's name across requests.
     private static let kept = ["q", "arrival", "table", "gate"]
