@@ -4,7 +4,7 @@ package import KVStore
 /// A node's part in backups: it reads all keys at one timestamp, a page at a time, and records the latest backup.
 ///
 /// `galactl` requests the pages and writes the files. A node keeps no state between pages, so each page can come from
-/// another node. Each page *pins* the timestamp, so that the store keeps its versions until the backup is complete. The
+/// another node. Each page *pins* the timestamp for ten more minutes, so that the store keeps its versions. The
 /// continuous backup (`galactl backup follow`) also requests the ``BackupChanges`` between two checkpoints.
 ///
 /// The other types of this module are:

@@ -1,7 +1,8 @@
 import DomainAccounts
 package import DomainCore
 
-/// A 128-bit digest that replaces a text or a file in a key, so that keys are short and contain no names.
+/// A 128-bit digest that replaces a text or a file in a key, so that keys are short and contain no names. It uses no
+/// secret unless `earlier` is one, so a guessed text can be tested against it.
 package struct DonorDigest: Hashable, Sendable {
     package let bytes: [UInt8]
 

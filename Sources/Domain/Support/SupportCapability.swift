@@ -9,6 +9,7 @@ package import KVStore
 ///
 /// - A ``SupportCase`` is a request for help. Its *requester* is a ``SupportParty``: a user, an email address or a chat
 ///   handle. An *agent* is a user with the site role `agent` or `admin`, and a ``SupportTeam`` is a group of agents.
+///   An organization's case belongs to its current managers and owners, whoever raised it.
 /// - A ``SupportMessage`` is from a requester, from an agent to the requester, or *internal*, for agents only.
 /// - ``SupportCases`` has the operations of users. ``SupportInbound`` adds emails and chat messages from outside.
 /// - A ``HeldMail`` is an email that Gala cannot apply without a guess. An agent releases or discards it.

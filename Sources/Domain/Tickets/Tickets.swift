@@ -16,7 +16,7 @@ public struct Tickets: Sendable {
     public let doors: Doors
     package let attendees: TicketAttendees
     package let guests: GuestList
-    /// The handlers for this capability's jobs.
+    /// The handlers for the jobs of these services. ``TicketsCapability`` registers further ones.
     public let handlers: [JobHandler]
 
     /// Creates the services.

@@ -22,7 +22,7 @@ package struct PersonalDataRequests: Sendable {
 
     // MARK: Export
 
-    /// Returns a download that is read one page at a time.
+    /// Returns a download that is read one page at a time. The caller must check that `reader` is the user or an admin.
     package func export(of user: UserID, for reader: UserID) async throws -> Response {
         let allowance = exports.take(reader.description)
         guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
@@ -81,7 +81,7 @@ package struct PersonalDataRequests: Sendable {
         return await finish(user, try await data.beginErasure(of: user, by: user, passwordHash: hash))
     }
 
-    /// Erases a guest user who has proved their address.
+    /// Erases a guest user. The caller must check that they have proved their address.
     package func erase(guest: UserID) async throws -> Bool {
         await finish(guest, try await data.beginErasure(of: guest, by: guest))
     }

@@ -10,7 +10,8 @@ struct OutcomeLookup {
         case refused(DomainError)
         /// The request is still in progress.
         case processing
-        /// The request has had no effect so far. A retry with the same key takes effect once.
+        /// The request has had no effect so far, and a retry with the same key takes effect once. A finished request is
+        /// also absent once its record has expired, after at least 48 hours.
         case absent
     }
 

@@ -22,7 +22,7 @@ struct SupportListPages: SimplePageGroup {
     // MARK: Lists
 
     /// The tabs of the queue. `mine` has the cases assigned to the agent, and `own` those of which the viewer is a
-    /// requester.
+    /// requester, including the cases of the organizations that they manage.
     private enum Tab: String, CaseIterable {
         case open, mine, unassigned, closed, own
 

@@ -4,7 +4,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// Creates an organization, and edits its profile.
+/// Creates an organization, and lets its owners and the site's admins edit its profile.
 struct OrganizationProfilePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

@@ -8,7 +8,8 @@ import Synchronization
 ///
 /// A key of a namespace or the cluster is trusted while the revocation log is fresh and does not name it, so it costs
 /// no digest, and only one read every five minutes. An organization's key depends on its creator's rights, which are
-/// read for each request. Unknown secrets cost a read each, so they are limited for each client address.
+/// read for each request. Such a key works again once a block of its creator is lifted, but not if they leave and
+/// rejoin. Unknown secrets cost a read each, so they are limited for each client address.
 final class APIKeyVerifier: Sendable {
     /// The interval at which a key's record is read again. It is much shorter than the time for which the revocation
     /// log keeps an entry.

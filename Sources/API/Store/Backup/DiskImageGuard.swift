@@ -7,8 +7,9 @@ import ServiceLifecycle
 /// delays the jobs' outbound calls until the backup has reported, for about a minute at most.
 ///
 /// A cluster that was started from an old disk image would send its emails again. Only a continuous backup can tell
-/// such an image from a machine that was off: its history is ahead of the image, and its first report then holds the
-/// effects. The delay is limited, because a failed backup must not stop the site's mail.
+/// such an image from a machine that was off: its history is ahead of the image, and its first report then holds all
+/// outbound calls until an admin or an operator releases them (see `Effects`). The delay is limited, because a failed
+/// backup must not stop the site's mail.
 package struct DiskImageGuard: Service {
     /// If the newest checkpoint is older than this at startup, the data may be an image. An ordinary restart takes
     /// less.

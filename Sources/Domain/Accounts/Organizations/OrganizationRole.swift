@@ -2,9 +2,9 @@
 public enum OrganizationRole: UInt64, Hashable, Comparable, Sendable, CaseIterable {
     /// Can check tickets at the door, and view data that is restricted to members. Pages call this role "door staff".
     case member = 1
-    /// Can manage the organization's events, meetings and reports.
+    /// Can manage the organization's events, donors, books, meetings and reports.
     case manager = 2
-    /// Can also manage its members.
+    /// Can also manage its members, and change its profile, saved bank account and receipt settings.
     case owner = 3
 
     /// Looks up a role by name. Returns nil if the name is unknown.

@@ -2,8 +2,9 @@ package import DomainCore
 
 /// A capability's part in ending rights. Every capability conforms, in a file of its own.
 ///
-/// A request is authorized when it arrives. Whatever outlives the request is a ``Grant``, and is authorized again at each
-/// use. Every job kind belongs to a grant or to ``unconditionalJobs``.
+/// A request is authorized when it arrives. Whatever outlives the request is a ``Grant``, and is authorized again at
+/// each use. Every job kind belongs to a grant or to ``unconditionalJobs``. These two lists enforce nothing. Only tests
+/// read them, and the code that uses a grant must check the right itself.
 package protocol RightsProvider: Capability {
     static var grants: [Grant] { get }
 

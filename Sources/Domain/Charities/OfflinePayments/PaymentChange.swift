@@ -47,8 +47,9 @@ package enum PaymentChange: Sendable {
         let date: CalendarDate
         /// Whether the cheque or cash itself was handed back, instead of money from the bank account.
         let isFromHand: Bool
-        /// Whether the buyer owes the refunded amount again. If it is nil, a corrected refund keeps its value, and a
-        /// new refund is due again if the order is unpaid.
+        /// Whether the buyer owes the refunded amount again. If false, the refund lowers the order's price, unless it
+        /// returns an overpayment. If nil, a corrected refund keeps its value, and a new refund is due again if the
+        /// order is unpaid.
         fileprivate(set) var isDueAgain: Bool?
 
         package init(_ amount: Int64, on date: CalendarDate, isFromHand: Bool = false, isDueAgain: Bool? = nil) {

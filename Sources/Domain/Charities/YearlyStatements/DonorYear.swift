@@ -141,7 +141,8 @@ struct DonorYear {
 }
 
 extension Receipts {
-    /// Returns a donor's statement and tax receipts for a year. It first issues any of them that can now be issued.
+    /// Returns a donor's statement and tax receipts for a year. It first issues any of them that can now be issued. It
+    /// checks no permission.
     ///
     /// - Throws: `not-found`, `too-many-gifts`, `upgrade-not-finished`.
     package func documents(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> [Receipt]

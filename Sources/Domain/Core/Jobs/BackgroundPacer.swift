@@ -1,7 +1,8 @@
 package import KVStore
 
-/// Slows a node's background work while its requests queue. The work calls ``pause()`` after each step: an email other
-/// than an account email, a batch of an import or a report, or a page of a backfill.
+/// Slows a node's background work while its requests queue. The work calls ``pause()`` after each step: an email
+/// (except those about a user's account, such as a password reset), a batch of an import or a report, or a page of a
+/// backfill.
 ///
 /// The pacer concludes that requests queue if some of them are slow and its probe is slow too. The probe fetches a
 /// timestamp, which passes through the same task pool and main loops. Neither sign is enough by itself: a request may

@@ -21,7 +21,8 @@ extension Snapshot {
 }
 
 extension Transaction {
-    /// Notifies the managers, and keeps later searches from matching the two parties.
+    /// Notifies the managers, and keeps later searches from matching the two parties, whichever of them complained and
+    /// at every organization. A requester's list keeps the latest 100 such associates.
     func fileComplaint(_ feedback: OrderFeedback, on order: Order) async throws {
         guard level >= .dispatchEvents else { return }
         var event = DispatchEvent(.complaint, order, by: feedback.author)

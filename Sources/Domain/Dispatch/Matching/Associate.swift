@@ -71,7 +71,7 @@ package struct Engagement: Record, Hashable {
     package let zones: [String]?
     package let createdAt: Instant
     /// Whether the user has consented to the engagement. A user who is only invited still gets automatic offers, but no
-    /// assignments.
+    /// assignments. Accepting an offer counts as consent.
     var isAccepted = false
     /// The manager whose email quota is charged until the user accepts. Nil for an engagement from below level 4.
     var invitedBy: UserID?

@@ -4,7 +4,8 @@ package import DomainCore
 package import DomainPositions
 package import KVStore
 
-/// The services of organizations. Managers write them, and anyone may read those that are not hidden.
+/// The services of organizations. Managers write them, and anyone may read those that an admin has not hidden, unless
+/// their organization is suspended.
 package struct DispatchServices: Sendable {
     private let matcher: Matcher
     var services: Services { matcher.services }
@@ -81,6 +82,7 @@ package struct DispatchServices: Sendable {
 
     // MARK: Reading
 
+    /// Returns a service, even a hidden one. Checks no access.
     package func service(
         _ id: DispatchServiceID,
         in organization: OrganizationID

@@ -134,7 +134,8 @@ extension Order {
         return min(stopAt, startedAt.advanced(by: .minutes(minutes)))
     }
 
-    /// From this time on, an unpaid order holds its associate no longer, and blocks its requester's new requests.
+    /// From this time on, an unpaid order holds its associate no longer, and blocks its requester's new requests at
+    /// every organization. An order that ``awaitsMinutes`` blocks none.
     package var paymentDueAt: Instant? { (billedAt ?? endedAt)?.advanced(by: .seconds(terms.rules.paymentSeconds)) }
 
     /// Returns the fee that the requester would owe for a cancellation, if any. None is due if the associate is late.
@@ -149,6 +150,7 @@ extension Order {
     /// between the release of its associate and its payment, and once it is archived. The reminder of a debt is
     /// separate: see ``remindAt``.
     var timer: (event: Event, due: Instant)? {
+        // The first three timers below therefore apply only to orders from below feature level 8.
         if endsOnlyByHand, endedAt == nil { return nil }
         let next: (event: Event, due: Instant?) =
             switch status {

@@ -3,13 +3,15 @@ import DomainCore
 import KVStore
 
 extension Order {
-    /// A client who does not answer the door may need help, so the order stays on the board until a manager has seen it.
+    /// A client who does not answer the door may need help, so the order stays on the board until a manager has seen
+    /// it.
     package enum UnansweredDoor: UInt64, Hashable, Sendable {
         case unseen = 1
         case seen = 2
     }
 
-    /// Whether managers may have to call the client after the order has ended. A caller gets no notifications.
+    /// Whether managers may have to call the client after the order has ended. A *caller*, for whom a manager entered
+    /// the request, gets no notifications.
     var keepsContactForManagers: Bool { details.isForCaller || unansweredDoor != nil }
 }
 

@@ -4,7 +4,8 @@ package import KVStore
 /// The cluster's record of one OAuth grant for the mail server: its latest refresh token, and a lease on it.
 ///
 /// A provider may accept each refresh token only once, and end the grant if it sees one again. So a node takes the
-/// lease, exchanges the token, and stores its successor as it releases the lease. The caller encrypts the token.
+/// lease, exchanges the token, and stores its successor as it releases the lease. The caller encrypts the token. It
+/// also derives the record's `id` from the configured token, so a newly configured token starts a new record.
 package struct MailGrant: Record {
     /// Longer than a request to the provider.
     package static let leaseTime = Duration.seconds(OutboundLimits.callSeconds + 15)

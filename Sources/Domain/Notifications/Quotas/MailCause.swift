@@ -5,7 +5,8 @@ package import DomainCore
 /// A cause that names no user is an exemption from the sender's quota, and its template must declare it.
 package enum MailCause: Hashable, Sendable {
     /// A user caused the email, and its recipient did not ask for it. Beyond the user's quota, the email is delayed,
-    /// and given up after a week.
+    /// and given up after a week. The quota is the user's even if they acted for an organization, whose approval only
+    /// raises it.
     case account(UserID, for: OrganizationID? = nil)
     /// A user withdraws an earlier email with the same ``MailTracking``. The first ``MailStatus/cancellationsPerMail``
     /// cancellations of an email that has gone out are free.

@@ -1,6 +1,7 @@
 public import DomainCore
 
-/// The interface to a payment gateway. Each call is one request; the request or its response may be lost.
+/// The interface to a payment gateway. Each call is one request; the request or its response may be lost. `patience` is
+/// the call's timeout.
 ///
 /// A charge is an *intent*, which is created first and takes no money until it is confirmed. The gateway charges an
 /// intent once, however often it is confirmed.
@@ -68,7 +69,7 @@ public struct CardCharge: Hashable, Sendable {
     public var keepsCard = false
     /// The previously saved card to charge, if any.
     public var keptCard: KeptCard?
-    /// The ledger id, which the gateway stores with the intent.
+    /// The ledger id, which the gateway stores with the intent. It tells apart sites that share a gateway account.
     package var ledger: String?
     /// A text by which staff find the payment in the gateway's dashboard.
     package var description: String?
@@ -225,7 +226,7 @@ public struct GatewayDispute: Hashable, Sendable {
     public var payment: PaymentID?
     /// The changes of the gateway's balance, oldest first. Their ids are stable.
     public var movements: [Movement]
-    /// Whether the bank has decided to keep the money.
+    /// Whether the bank has decided for the payer, so that the chargeback is final.
     public var isLost: Bool
     /// Whether the bank has decided for the platform.
     package var isWon = false

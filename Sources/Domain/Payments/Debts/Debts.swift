@@ -131,7 +131,7 @@ extension DebtSettlement {
         let author: UserID
 
         /// - Parameters:
-        ///   - kind: A write-off or a repayment.
+        ///   - kind: A write-off, or a repayment that the debtor has made into the platform's bank account.
         ///   - currency: Required for a user's debt.
         ///   - amount: Minor units, or nil for the whole debt.
         package init(_ kind: Kind, currency: Currency? = nil, amount: Int64? = nil, reason: String, by author: UserID) {

@@ -11,7 +11,8 @@ import KVStore
 struct PayoutAssessor: Sendable {
     private let snapshot: Snapshot
     private let organizers: any Organizers
-    /// Whether a bank account other than the saved one is a risk, and not only a warning.
+    /// Whether a bank account other than the saved one is a risk, and not only a warning. It is set if
+    /// `security.staffLogins` is strict.
     private let isStrict: Bool
     private let shortfalls: [EventShortfall]
     private let trace: RefundTrace
@@ -55,8 +56,8 @@ struct PayoutAssessor: Sendable {
     }
 
     /// Returns a risk if the payout does not go to the organization's saved bank account. Any manager can name an
-    /// account in a request, but only an owner can save one. A personal event has no such risk, and an organization
-    /// without a saved account has it only in strict mode.
+    /// account in a request, but only an owner or an admin can save one. A personal event has no such risk, and an
+    /// organization without a saved account has it only in strict mode.
     func otherBankAccount(of payout: Payout, _ event: Event) async throws(TransactionError) -> PayoutRisk? {
         guard let id = event.namedOrganization else { return nil }
         guard let saved = try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record else {
