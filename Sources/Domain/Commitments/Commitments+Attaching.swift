@@ -52,7 +52,7 @@ extension Commitments {
         }
     }
 
-    /// Makes an attached gift an ordinary one again. Idempotent.
+    /// Makes an attached gift an ordinary one again, so that what only it has covered is due again. Idempotent.
     ///
     /// - Parameter giftID: The id of a donation or an offline gift.
     package func detach(_ giftID: UInt64, from id: PromiserID, at eventID: EventID, by user: UserID) async throws {

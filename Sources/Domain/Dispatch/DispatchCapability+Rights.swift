@@ -2,7 +2,8 @@ package import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// Ends the orders, bookings and assignments of a blocked user, a hidden service or a suspended organization.
+/// Ends the orders, bookings and assignments of a blocked user, a hidden service or a suspended organization. Work that
+/// has started is stopped and billed. Unblocking or unhiding restores nothing.
 extension DispatchCapability: RightsProvider {
     package static let grants = [
         Grant("dispatch-services", endsWith: [.block, .hiding]),

@@ -14,7 +14,8 @@ package struct MeetingID: Identifier {
 ///                 └─▶ cancelled ─┘
 ///
 /// A meeting ends after its last occurrence. An edit that makes it unfinished again returns it from `ended` to
-/// `scheduled`. Times are local times in ``timeZone``, so a series keeps its time of day when the clocks change.
+/// `scheduled`. A timer archives an ended or cancelled meeting after `meetings.archiveDays`, unless staff do so first.
+/// Times are local times in ``timeZone``, so a series keeps its time of day when the clocks change.
 ///
 /// A series can be edited in three ways:
 ///
@@ -69,7 +70,7 @@ package struct Meeting: Record, Hashable {
     /// The written record of the meeting, not a duration.
     package var minutes: String?
     package var attachments: [AttachmentID] = []
-    /// The most attendees who can accept, or nil for no limit. A series has none.
+    /// The most attendees who can accept, or nil for no limit. A series has no limit.
     package var capacity: Int?
     /// How long before each start the reminder is sent, or nil for no reminder.
     package var reminderMinutes: Int? = 1_440

@@ -13,9 +13,10 @@ package import KVStore
 /// ``recipients(_:_:_:of:_:)``, so that a batch shares those reads.
 ///
 /// Any user can enter a stranger's address or number. Until it is confirmed, it gets only a few messages a day.
-/// Confirmations, password resets and receipts for money paid are exempt from that limit, and so is a guest's email
-/// with the cause ``MailCause/recipient``. The inbox still lists the messages that were not sent. An email that its
-/// recipient did not ask for also counts against its sender's quota: see ``MailCause``.
+/// Confirmations, password resets and receipts for card payments are exempt from that limit. A receipt for a wallet
+/// payment counts against its payer's own quota instead. Also exempt is a guest's email with the cause
+/// ``MailCause/recipient``. The inbox still lists the messages that were not sent. An email that its recipient did not
+/// ask for also counts against its sender's quota: see ``MailCause``.
 package final class Notifier: Sendable {
     package let settings: NotificationSettings
 

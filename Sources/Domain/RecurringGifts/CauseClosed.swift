@@ -3,7 +3,8 @@ import DomainDonations
 import DomainEvents
 import KVStore
 
-/// Pauses the recurring gifts to an event that was closed or cancelled. Hiding an event pauses none.
+/// Pauses the recurring gifts to an event that was closed or cancelled. Hiding an event pauses none. A gift to several
+/// events is paused as a whole, and only its donor can resume it.
 typealias CauseClosed = FanOut<GiftOfClosedCause>
 
 /// Pauses one recurring gift to a closed event. The job is stored in the donor's home.

@@ -6,7 +6,7 @@ import KVStore
 
 extension Snapshot {
     /// Returns whether moderation suspends a recurring gift: one of its events is hidden, or its donor is blocked and
-    /// so could not end it.
+    /// so could not end it. A suspended gift stays active. Its dates are skipped, and are not charged later.
     func isSuspended(_ gift: Gift) async throws(TransactionError) -> Bool {
         let events = gift.allocations.map { EventKeys.event($0.event) }
         let found = try await entries(at: events + [UserBlock.key(gift.donor)])

@@ -3,7 +3,8 @@ package import DomainCore
 
 /// Declares what stops when a user is blocked or removed from the team, or an admin hides the event. This file only
 /// lists the grants: the sales and the jobs make the checks. The unconditional jobs run in any case. Holds and waitlist
-/// entries that have begun can still finish.
+/// entries that have begun can still finish. `order-payment-links` is an organizer's email with a payment link that has
+/// not been sent yet.
 extension TicketsCapability: RightsProvider {
     package static let grants = [
         Grant("ticket-sales", endsWith: [.hiding]),

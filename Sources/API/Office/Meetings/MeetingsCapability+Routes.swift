@@ -9,6 +9,8 @@ extension MeetingsCapability: RouteProvider {
 }
 
 extension MeetingsCapability: StoredResponseProvider {
+    /// What a caller must still be able to read to get the stored response of an idempotent request again. It is enough
+    /// that one rule admits the caller.
     package static let storedResponseRules = [
         // Other staff can read a meeting too, but without its minutes and files. Only organizers list its attendees.
         StoredResponseRule(MeetingSchemas.meeting.schema) { meeting in

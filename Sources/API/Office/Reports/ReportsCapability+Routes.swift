@@ -9,6 +9,7 @@ extension ReportsCapability: RouteProvider {
 }
 
 extension ReportsCapability: StoredResponseProvider {
+    /// What a caller must still be able to read to get the stored response of an idempotent request again.
     package static let storedResponseRules = [
         // A report may be deleted within the life of its response. Whoever may order one can list the schedules.
         StoredResponseRule(ReportSchemas.report.schema) { report in

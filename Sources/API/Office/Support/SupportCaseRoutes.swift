@@ -5,6 +5,9 @@ import HTTPTypes
 import KVStore
 
 /// The routes of support cases and their messages, for requesters and agents.
+///
+/// An agent never acts as the agent of a case of which they are a requester. A case from an email does not become
+/// theirs through their confirmed address, so they can handle the emails that they forward.
 struct SupportCaseRoutes: PlatformRouteGroup {
     static let title = "Support cases"
     static let about = """

@@ -7,7 +7,8 @@ import Hummingbird
 import KVStore
 import NIOCore
 
-/// `/o/{slug}`: an organization's causes and events, and its legal texts. The id works in place of the slug.
+/// `/o/{slug}`: an organization's causes and events, and its legal texts. The id works in place of the slug, and the
+/// logo and the pictures accept only the id.
 ///
 /// The legal pages of the site itself are those of its owner.
 struct PublicOrganizationPages: PlatformPageGroup {

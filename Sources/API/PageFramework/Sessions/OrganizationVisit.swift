@@ -9,7 +9,8 @@ package struct OrganizationVisit: Sendable {
     /// Nil for the caller's personal organization.
     package let identity: OrganizationIdentity?
 
-    /// - Throws: 404 if the organization does not exist, 403 if the caller has no role or a lower one than `least`.
+    /// - Throws: 404 if the organization does not exist or is another user's personal one, even for an admin. 403 if
+    ///   the caller has no role or a lower one than `least`.
     package init(_ call: PageCall, as least: OrganizationRole, _ platform: Platform) async throws {
         id = try call.id("organization")
         actor = try call.actor()

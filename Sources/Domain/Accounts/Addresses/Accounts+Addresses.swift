@@ -28,7 +28,8 @@ extension Accounts {
         }
     }
 
-    /// Returns the former address that gets a user's password resets, if any.
+    /// Returns the former address that gets a user's password resets, if any. After a change without the password, the
+    /// replaced address gets them instead of the new one for seven days, in which the change can be undone.
     package func resetEntry(of user: UserID) async throws -> FormerAddresses.Entry? {
         try await FormerAddresses.read(of: user, services.database.snapshot()).resetEntry(at: services.now)
     }
@@ -117,7 +118,8 @@ extension Accounts {
     }
 
     /// Restores the address that a change replaced, and ends the user's sessions and reset links. Under strict staff
-    /// logins, it also ends the organizations' API keys that the user has created. The password stays.
+    /// logins, it also ends the organizations' API keys that the user has created. The password stays, and the undo
+    /// links of later changes stop working.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: ``linkExpired``, or a store error.

@@ -6,6 +6,9 @@ public import DomainCore
 ///
 /// All tokens of a session share the family secret, so presenting it proves possession of one of them. The secret
 /// changes with each use. The store keeps only hashes of the two secrets.
+///
+/// A use that is repeated within seconds gets the same new token, because its response may have been lost. Any later
+/// reuse ends the session.
 public struct RefreshToken: Hashable, Sendable {
     public let user: UserID
     public let session: SessionID

@@ -48,13 +48,14 @@ package struct GiftAidDeclaration: Hashable, Sendable {
     package let from: CalendarDate?
     /// The last day whose gifts the declaration covers, or nil if it has no end.
     package let to: CalendarDate?
-    /// When the written confirmation of an oral declaration was sent.
+    /// When the written confirmation of an oral declaration was sent. Every oral declaration has it, and no other.
     package internal(set) var confirmedOn: CalendarDate?
     /// A note of where the original declaration is kept.
     package internal(set) var reference: String?
     /// The amendments, oldest first.
     package internal(set) var history: [GiftAidAmendment] = []
-    /// The ids of the donor records and gifts that staff have taken from the declaration's donor, oldest first.
+    /// The ids of the donor records and gifts that staff have taken from the declaration's donor, oldest first. They
+    /// count only after an erasure, which would otherwise leave the claims for those gifts valid.
     var reassigned: [UInt64] = []
     package var unknownFields = UnknownFields()
 

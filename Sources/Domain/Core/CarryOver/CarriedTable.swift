@@ -1,4 +1,6 @@
 /// Declares, for each table that is not an index, whether it is carried from a rehearsal into the live cluster.
+///
+/// A *rehearsal* is a cluster in test mode.
 package protocol CarryOverProvider: Capability {
     static var carriedTables: [CarriedTable] { get }
     /// Tables with people's work that cannot be carried, each with a description. The operator is told of their rows.
@@ -29,7 +31,7 @@ package struct CarriedTable: Sendable {
         names.map { Self($0) { row, live in try live.keep(row) } }
     }
 
-    /// Keeps the rows whose key begins with a user who is kept.
+    /// Keeps the rows whose key begins with a user who is kept: anybody but a guest user or an erased user.
     package static func ofUsers(_ names: String...) -> [Self] {
         names.map { Self($0) { row, live in if live.keeps(UserID(try row.number(at: 0))) { try live.keep(row) } } }
     }

@@ -4,8 +4,8 @@ extension FeatureLevel {
     package static let postmarks: FeatureLevel = 6
 }
 
-/// The rules for the day on which a payment was mailed. Tax documents show that day, and the books show the day of its
-/// arrival.
+/// The rules for the day on which a payment was mailed. Receipts and statements show that day. The books and Gift Aid
+/// claims use the day of its arrival.
 package enum Postmark {
     package static let maxDaysInPost = 31
 

@@ -49,7 +49,7 @@ extension DispatchCapability: InvitationProvider {
     }
 }
 
-/// Declining an engagement leaves the organization, which then cannot engage the user again.
+/// Declining an engagement leaves the organization, which then cannot engage the user again until they allow it.
 private struct EngagementInvitations: InvitationSource {
     let database: Database
     let associates: Associates

@@ -2,7 +2,7 @@ public import DomainCore
 package import KVStore
 
 /// Per-user limits on top-ups. A user's other card payments count towards the unsettled limit too, while they are
-/// processing. Guest users are counted, but have no limit.
+/// processing, and are refused beyond it. Guest users are counted, but have no limit.
 ///
 /// All users of a home share its clearing account. Without limits, one user could fill it with top-ups that never
 /// settle or with a low-value currency, and everyone else's top-ups would be refused.

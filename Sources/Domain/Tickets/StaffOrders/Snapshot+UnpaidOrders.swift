@@ -2,7 +2,8 @@ package import DomainCore
 package import KVStore
 
 extension Snapshot {
-    /// Returns up to `limit` unpaid orders, in the order of their events. It checks no permission.
+    /// Returns up to `limit` unpaid orders, in the order of their events. It checks no permission. An *unpaid* order
+    /// has issued tickets and an amount due. An order that only holds places is not one.
     package func unpaidOrders(at events: [EventID], limit: Int) async throws -> [Reservation] {
         var orders: [Reservation] = []
         for list in try await nonEmptyLists(events.map { Table.unpaidOrders.rows(ownedBy: $0) })

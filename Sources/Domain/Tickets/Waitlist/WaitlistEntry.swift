@@ -7,7 +7,8 @@ public struct WaitlistEntry: Record, Hashable {
     public let user: UserID
     public let event: EventID
     public let type: TicketTypeID
-    /// The number of places wanted, or of tables if the type admits several guests. No partial offers are made.
+    /// The number of places wanted, or of tables if the type admits several guests. No partial offers are made. An
+    /// entry that does not fit keeps its position while later, smaller entries are served.
     public let quantity: Int64
     /// The time of joining.
     public let made: Instant
@@ -18,7 +19,8 @@ public struct WaitlistEntry: Record, Hashable {
     /// The guest's visit and name, if the user is a guest user. Once the entry has left the queue, only the visit is
     /// kept. Belongs to feature level 8.
     package internal(set) var guest: GuestMark?
-    /// A digest of an unconfirmed guest's network, while the entry waits. See ``ClientShare``. Belongs to feature level 8.
+    /// A digest of an unconfirmed guest's network, while the entry waits. See ``ClientShare``. Belongs to feature level
+    /// 8.
     var client: UInt64?
     public var unknownFields = UnknownFields()
 
