@@ -10,7 +10,7 @@ import DomainTickets
 import KVStore
 
 /// Dashboards and the statistics of events, for the managers and owners of their organization, or the owner of a
-/// personal event.
+/// personal event. The admin role gives no access.
 ///
 /// Every method that takes a user throws ``DomainError`` `not-found` or `forbidden`, or ``TransactionError``.
 package final class Analytics: Sendable {

@@ -123,7 +123,7 @@ extension Snapshot {
 extension Commitments {
     /// Undoes a write-off. A refunded amount stays written off. For organizers. Idempotent.
     ///
-    /// - Throws: ``DomainError`` `not-found`, `upgrade-not-finished`, or `illegal-transition` if it is undone.
+    /// - Throws: ``DomainError`` `not-found`, `upgrade-not-finished`, or `illegal-transition` for an undone commitment.
     package func reopen(_ id: CommitmentID, at eventID: EventID, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
             let event = try await self.event(eventID, for: user, as: .organizer, in: txn)

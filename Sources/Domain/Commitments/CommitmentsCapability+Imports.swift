@@ -31,6 +31,7 @@ extension CommitmentsCapability: PromiseProvider {
         )
     }
 
+    /// Returns the gifts that pay a promise, which undoing their import must keep.
     package static func reliance(
         on gifts: [OfflineGift],
         of organization: OrganizationID,

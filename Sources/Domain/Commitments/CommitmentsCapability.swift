@@ -11,8 +11,8 @@ package import KVStore
 ///
 /// - A ``Commitment`` is one promise: one person's amount at one level. ``RaiseLevels`` lists the auctioneer's levels.
 /// - A `Promiser` is that person. ``PartyCommitments`` is the one record with all of their commitments.
-/// - A *clerk* is a member of the organization who enters raised paddles. ``Commitments`` has the operations and the
-///   life cycle.
+/// - A *clerk* enters raised paddles, which any member of the organization may do. ``Commitments`` has the operations
+///   and the life cycle.
 ///
 /// A promise moves no money, and is in no ledger and on no receipt. It is paid, at once or in parts, by ordinary card
 /// donations or offline gifts. The record stores only what is due, and a ``CommitmentBalance`` reads what has been paid
@@ -21,7 +21,8 @@ package import KVStore
 ///
 /// A gift is applied to its commitments in the transaction that settles the card donation or records the offline gift.
 /// Entries, payments and reminders all write the person's one record, so they take effect one after the other. A
-/// ``CommitmentMail`` job emails the link for paying, and up to two reminders.
+/// ``CommitmentMail`` job emails the link for paying an hour after the person's last entry, and then up to two
+/// reminders.
 package enum CommitmentsCapability: NotificationProvider {
     package static let tables: [any DeclaredTables] = [
         PartyCommitments.table,

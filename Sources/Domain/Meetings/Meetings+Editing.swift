@@ -8,7 +8,8 @@ extension Meetings {
     private static let yearCorrectionDays = 300
 
     /// Gives a meeting new details, and returns the change to announce to its attendees, if any. Once the meeting has
-    /// begun, its start, time zone and rhythm are fixed, unless the edit corrects a mistyped start.
+    /// begun, its start, time zone and rhythm (its *slots*) are fixed, unless the edit corrects a mistyped start. Its
+    /// *entry* is what attendees' calendars show: its times, name, location and link.
     func apply(
         _ details: MeetingDetails,
         to meeting: inout Meeting,

@@ -3,7 +3,8 @@ public import DomainDonations
 import DomainEvents
 package import DomainPayments
 
-/// A donation that repeats until the donor, or the organization that receives it, ends it.
+/// A donation that repeats until the donor, or the organization that receives it, ends it. An organization ends only
+/// its own shares. The others continue, unless they are too small for a card payment.
 ///
 ///     processing ── first donation paid ──▶ active ◀──▶ paused
 ///         └── first donation declined ──▶ declined                  any status ──▶ ended
@@ -41,7 +42,8 @@ public struct RecurringGift: Record, Hashable {
     var day: Int
     /// The revision of the current timer. A job with any other revision is stale.
     var revision: UInt64 = 0
-    /// The number of consecutive failed attempts.
+    /// The number of consecutive failed attempts, even across dates. A payment, resuming or choosing a new date resets
+    /// it.
     var failures: UInt64 = 0
     /// The donation awaiting the gateway's decision, if any.
     var undecided: Undecided?
@@ -68,7 +70,7 @@ public struct RecurringGift: Record, Hashable {
         case processing = 1
         /// Donations are made on schedule.
         case active = 2
-        /// No donations are made until the donor resumes.
+        /// No donations are made until the donor resumes, and the dates that pass are not charged later.
         case paused = 3
         /// The first donation was declined, so no others were made.
         case declined = 4

@@ -2,7 +2,7 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The gifts that staff keep out of Gift Aid claims.
+/// The gifts that staff keep out of Gift Aid claims. If such a gift was claimed already, the next claim repays it.
 struct GiftAidExclusionPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

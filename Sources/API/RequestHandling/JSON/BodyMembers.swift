@@ -2,7 +2,7 @@ import HTTPTypes
 package import Hummingbird
 import NIOCore
 
-/// The members of a JSON object. The reader takes the ones it knows, and any that remain are rejected.
+/// The members of a JSON object. The reader takes the ones it knows, and must call ``end()`` to reject the rest.
 ///
 /// Unknown members are rejected rather than ignored: `"anonimous": true` must not produce a donation that names its
 /// donor. `null` counts as absent, except in `required`, `take` and `contains`.

@@ -8,7 +8,7 @@ import ServiceLifecycle
 ///
 ///     Route(.get("/v1/events/{event}/feed"), "Streams gifts.", for: .optional, reply: .events(Self.gift)) {
 ///         call in
-///         let reader = try await gifts.reader(of: call.id("event"), after: call.lastEventID)   // may still throw a 404
+///         let reader = try await gifts.reader(of: call.id("event"), after: call.lastEventID)  // may still throw a 404
 ///         return Feed { client in
 ///             for try await gift in reader { try client.send(gift, as: Self.gift, id: gift.cursor, event: "gift") }
 ///         }
@@ -28,6 +28,7 @@ package struct Feed: Sendable {
     package init(_ follow: @escaping @Sendable (FeedClient) async throws -> Void) { self.follow = follow }
 
     /// Returns a feed that ends with the caller's session, and sends nothing once this node knows of the revocation.
+    /// Losing a role in an organization does not end a session, so the feed's closure must check roles itself.
     package func ending(with caller: Caller?, _ authentication: Authentication) -> Feed {
         guard let caller else { return self }
         var feed = self
@@ -139,7 +140,7 @@ package final class FeedClient: Sendable {
     }
 
     /// Waits until the next update may be sent. Call it before waiting for a change: the read that follows then has
-    /// everything that happened meanwhile. What was sent before the first call is the initial state, and delays nothing.
+    /// everything that happened meanwhile. What was sent before the first call is the initial state, and adds no wait.
     package func pace(
         sleep: (ContinuousClock.Instant) async throws -> Void = { try await Task.sleep(until: $0) }
     ) async throws {

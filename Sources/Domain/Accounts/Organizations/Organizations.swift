@@ -1,7 +1,8 @@
 public import DomainCore
 public import KVStore
 
-/// Manages organizations and their members.
+/// Manages organizations and their members. An *owner* has that role in the organization, and an *admin* is an admin of
+/// the site, who need not be a member.
 public struct Organizations: Sendable {
     private let services: Services
     private let requests: Requests
@@ -16,8 +17,9 @@ public struct Organizations: Sendable {
 
     // MARK: Authorization
 
-    /// Returns a user's effective role in an organization, or nil for a non-member and a blocked user. If `view` is a
-    /// transaction, it commits only if the role is unchanged.
+    /// Returns a user's effective role in an organization, or nil for a non-member and a blocked user. A manager or an
+    /// owner who lacks a required second factor gets `member`. If `view` is a transaction, it commits only if the role
+    /// is unchanged.
     public func role(
         of user: UserID,
         in organization: OrganizationID,

@@ -63,7 +63,8 @@ package final class ActingLogin: Sendable {
     }
 
     /// Checks that the caller's login provides the proof that a sensitive action needs. On a site that is not strict,
-    /// it checks only the second factor that the organization requires.
+    /// it checks only the second factor that the organization requires. The proof `password` means that the request
+    /// itself carries the password, which the service checks.
     ///
     /// - Throws: `recent-login-needed`, `second-factor-needed`, `waiting-period`, or a store error.
     func require(_ proof: SensitiveAction.Proof, for organization: OrganizationID?, _ txn: Transaction) async throws {

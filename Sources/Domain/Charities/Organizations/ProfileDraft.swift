@@ -3,7 +3,8 @@ import DomainCalendar
 package import DomainCore
 package import DomainNotifications
 
-/// The parts of a profile that its owners type.
+/// The parts of a profile that its owners type. Saving a draft replaces all of them, so nil removes any value but the
+/// slug.
 package struct OrganizationProfileDraft: Hashable, Sendable {
     /// Nil keeps the current slug, or derives the first one from the name.
     package var slug: String?
@@ -11,6 +12,7 @@ package struct OrganizationProfileDraft: Hashable, Sendable {
     package var address: String?
     package var registrationNumber: String?
     package var contactEmail: String?
+    /// The zone that dates receipts and statements. Nil means UTC.
     package var timeZone: String?
     package var taxYearStart = TaxYearStart.january
     /// Plain text, or one `https` URL.
@@ -21,6 +23,7 @@ package struct OrganizationProfileDraft: Hashable, Sendable {
     package var refundPolicy: String?
     package var color: BrandColor?
     package var country: String?
+    /// The currency that is proposed for new events.
     package var currency: Currency?
     package var language: Language?
 

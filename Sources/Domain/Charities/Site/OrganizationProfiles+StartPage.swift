@@ -6,6 +6,9 @@ import KVStore
 /// Changes to an organization's ``StartPage``. Each change requires an owner or an admin, and is idempotent. Pictures
 /// must have been encoded by the platform itself, because they are served as they are.
 extension OrganizationProfiles {
+    /// Replaces all three values, so nil removes one.
+    ///
+    /// - Parameter cause: The cause that the Give button leads to. Nil means the oldest open, listed cause.
     /// - Throws: `invalid`, `not-found`, `forbidden`, `upgrade-not-finished`, or a store error.
     package func setStartPage(
         headline: String?,

@@ -1,4 +1,5 @@
 /// The record of a request that took effect or was permanently rejected. It is committed atomically with the effect.
+/// ``RequestGarbageCollector`` deletes it later, after which its key counts as new.
 package struct RequestRecord: Record, Hashable {
     /// A digest of the request body.
     let fingerprint: [UInt8]
@@ -98,7 +99,7 @@ extension DomainError {
         "The idempotency key was used before, with another body."
     )
 
-    /// Another copy of the request is in progress, and its outcome is not known yet.
+    /// Another copy of the request is in progress, and its outcome is not known yet. This conflict is not recorded.
     static let requestInFlight = DomainError(
         .conflict,
         "request-in-flight",

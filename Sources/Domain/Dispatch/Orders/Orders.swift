@@ -3,7 +3,8 @@ package import DomainCore
 import DomainPositions
 import KVStore
 
-/// Reads orders and takes their steps, for the two parties and the organization's managers.
+/// Reads orders and takes their steps, for the two parties (the requester and the associate) and the organization's
+/// managers. A timer archives an order some time after it has ended, but not while it is unpaid.
 package struct Orders: Sendable {
     let context: DispatchContext
     let positions: Positions

@@ -66,6 +66,7 @@ package struct OfflineGift: Record, Hashable {
     package internal(set) var historyBefore: CalendarDate?
     package var unknownFields = UnknownFields()
 
+    /// If true, the gift gets a tax receipt or a Gift Aid claim only at the request of staff.
     package var mayBeCertifiedElsewhere: Bool { importID != nil && certifiedElsewhere != false }
     package var isVoid: Bool { voidedAt != nil }
     package var isHistory: Bool { historyBefore != nil }

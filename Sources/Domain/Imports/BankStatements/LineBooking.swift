@@ -6,7 +6,7 @@ import DomainNotifications
 import KVStore
 
 extension GiftImports {
-    /// Books each line in its own commit, with all of its parts or none. Idempotent.
+    /// Books each line in its own commit, with all of its parts or none. For managers and owners. Idempotent.
     ///
     /// A refused line does not affect the others. Each line is refused while an import of the organization is running
     /// or being undone. A line that already has the same answer counts as booked.
@@ -92,7 +92,7 @@ private struct LineBooking {
         guard keys.count == entries.count, !entries.contains(where: { deposits.contains($0.item.id) }) else {
             throw Self.refusal("You have chosen the same money twice.")
         }
-        // Each bounce or refund opens the donor book, which a transaction may do only once.
+        // A gift's bounce or refund saves its own donor book, and a second book would not see the first one's writes.
         guard entries.count(where: { $0.action == .bounce || $0.action == .refund }) <= 1 else {
             throw Self.refusal(
                 "A line can record one bounce or refund. Record the others on their payments' pages first."

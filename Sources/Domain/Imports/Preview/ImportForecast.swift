@@ -46,6 +46,7 @@ package struct ImportForecast: Record, Hashable {
     package internal(set) var probablyKnown = 0
     package internal(set) var replacing = 0
     package internal(set) var known = 0
+    /// The rows for payments that this site has charged itself.
     package internal(set) var ownCharges = 0
     /// The known rows that add a refund to their gift.
     package internal(set) var refunding = 0

@@ -13,7 +13,7 @@ struct ImportLinks: Record, Hashable {
         personalData: .erased("an organization's; deleted with the import's file"),
         references: { ImportKeys.giftImport(GiftImportID(try $0.number(at: 0))) }
     )
-    /// This limit keeps the links within one stored value.
+    /// This limit keeps the links within one stored value. A file with more is refused.
     static let maxCount = 16_000
 
     /// A row that refunds a gift.

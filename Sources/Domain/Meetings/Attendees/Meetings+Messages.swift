@@ -5,7 +5,8 @@ extension Meetings {
     /// How long an identical message counts as a repetition. Mail servers retry for about this long.
     private static let repeatWindow = Duration.days(5)
 
-    /// Stores a message and notifies an organizer, unless it repeats a recent one.
+    /// Stores a message and notifies the meeting's host, unless it repeats a recent one. If the host is no longer an
+    /// organizer, an owner or a manager is notified instead.
     ///
     /// - Throws: `invalid` if the attendee has written too many; `upgrade-not-finished`.
     func add(_ message: AttendeeMessage, to meeting: Meeting, in txn: Transaction) async throws {

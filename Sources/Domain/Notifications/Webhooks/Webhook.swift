@@ -28,7 +28,8 @@ public struct Webhook: Record, Hashable {
     /// Whether a webhook receives requests.
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
         case active = 1
-        /// The webhook was disabled by a manager, after failures, or because its author is no longer a manager.
+        /// The webhook was disabled by a manager, after failures, or because its author is no longer a manager. It
+        /// stays so until a manager enables it, and what happens meanwhile is not sent later.
         case disabled = 2
 
         /// The name used in the API.

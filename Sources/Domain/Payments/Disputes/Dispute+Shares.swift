@@ -5,9 +5,10 @@ import DomainCore
 ///     taken from     withheld refunds, the recipients (largest remainder), the payer, the platform
 ///     returned to    the platform, the payer, the recipients (largest remainder)
 ///
-/// The payer bears the amount that was refunded to them before, and the whole of a top-up. The platform's own share is
-/// the amount that exceeds the payment, which an exchange rate can cause. ``PaymentBooking`` also writes off the part
-/// of a guest's share that is not owed to that guest.
+/// *Withheld* refunds have left the events, but have not reached the payer. The payer bears the amount that was
+/// refunded to them before, and the whole of a top-up. The platform's own share is the amount that exceeds the payment,
+/// which an exchange rate can cause. ``PaymentBooking`` also writes off the part of a guest's share that is not owed to
+/// that guest.
 extension Dispute {
     /// The amount currently charged back.
     var amount: Int64 { shares.reduce(0) { $0 + $1.amount } }

@@ -4,6 +4,9 @@ import DomainEvents
 import KVStore
 
 /// Lists and transfers users' tickets.
+///
+/// A transfer takes effect at once, without the receiver's consent. To read or transfer a ticket of an account's guest
+/// user, pass that guest user as the caller.
 public struct TicketHolders: Sendable {
     let context: TicketContext
     private let requests: Requests

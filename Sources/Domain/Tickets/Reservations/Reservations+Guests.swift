@@ -1,7 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// The rules for reservations by guests, who have no account. Anybody can type a guest's email address.
+/// The rules for reservations by guests, who have no account. Anybody can type a guest's email address. A guest user
+/// therefore stands for a mailbox, and a *visit* for one caller who has typed its address.
 ///
 /// - **Free places** are only held, and not issued, until the address's owner opens the link that is emailed to them.
 /// - **The limit per user** counts the places of one visit. For a caller who has confirmed the address, it also counts

@@ -5,6 +5,9 @@ package import KVStore
 
 /// A reservation with all of its money, whether it is paid online or offline. Pages, reports and receipts take their
 /// figures from here.
+///
+/// A reservation is *sold* once its tickets are issued, even if they are unpaid or have ended since. Its `total` is the
+/// price to pay by card or wallet.
 package struct Sale: Sendable {
     package let reservation: Reservation
     /// The offline payments, oldest first, including void and returned ones.

@@ -66,6 +66,9 @@ extension StaffOrders {
     /// Records a payment of an order, even if the order was cancelled meanwhile. This method issues no tickets. It
     /// refuses the payment while a card payment for the order is undecided.
     ///
+    /// If the entry is *final*, it settles the order whatever its amount, and the price changes to match. If it *allows
+    /// excess*, staff must give back what exceeds the amount due.
+    ///
     /// - Parameter newID: The id of the payment, unless it is the order's first.
     @discardableResult
     package func addPayment(
