@@ -1,6 +1,7 @@
 package import DomainCore
 
-/// Carries accounts and organizations from a rehearsal into the live cluster. Sessions, links and logs are dropped.
+/// Carries accounts and organizations from a rehearsal into the live cluster. Guests, erased users, sessions, links and
+/// logs are dropped.
 extension AccountsCapability: CarryOverProvider {
     package static var carriedTables: [CarriedTable] {
         let users = CarriedTable("users") { row, live in

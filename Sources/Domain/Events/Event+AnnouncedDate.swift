@@ -7,7 +7,8 @@ extension EventDetails {
     var statedDate: Instant? { ends ?? starts }
 }
 
-/// Keeps the latest date that ticket buyers were given, because organizers can later edit an event's dates.
+/// Keeps the latest date that ticket buyers were given, because organizers can later edit an event's dates. A payout of
+/// sales before that date needs an administrator's override.
 extension Event {
     /// The later of the event's current date and its ``withdrawnDate``.
     package var announcedDate: Instant? { [details.statedDate, withdrawnDate].compactMap(\.self).max() }

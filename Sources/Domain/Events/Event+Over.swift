@@ -1,7 +1,8 @@
 package import DomainCore
 
 /// The one rule for when an event is over. Ticket sales, waitlists, recurring gifts, payouts of sales and the pages'
-/// lists and labels all follow it. One-time gifts do not: they are accepted until an organizer closes the event.
+/// lists and labels follow it. However, a ticket type can set its own end of sale, and closing an event allows payouts
+/// of its sales earlier. One-time gifts do not follow it: they are accepted until an organizer closes the event.
 extension EventDetails {
     /// The length of an event that has a start and no end.
     package static let assumedLength = Duration.hours(24)

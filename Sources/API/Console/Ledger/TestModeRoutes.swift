@@ -4,7 +4,8 @@ import HTTPTypes
 import KVStore
 
 /// The routes for the ledger's mode (test or live), and for accepting or writing off test money in a live ledger. That
-/// money consists of the top-ups that the built-in gateway made, for which no card was charged.
+/// money consists of the top-ups that the built-in gateway made, for which no card was charged. The decision cannot be
+/// changed afterwards.
 package struct TestModeRoutes: PlatformRouteGroup {
     package static let title = "Test mode"
     package static let about = """

@@ -59,7 +59,8 @@ import KVStore
 ///
 /// Errors thrown by a route become problems: a `DomainError` according to its kind, and a `TransactionError` usually as
 /// 503 (no effect) or 504 (unknown outcome). Path parameters are IDs unless `texts` describes them, and a malformed ID
-/// gives 404. All methods of a resource must be in the same list, and other methods give 405.
+/// gives 404. All methods of a resource must be in the same list, and other methods give 405. The status in `foreign:`
+/// is only for tests: the service must itself refuse a request for another user's resource.
 package struct Route: Sendable {
     package internal(set) var operation: Operation
     /// Nil for a route that is only documented here.

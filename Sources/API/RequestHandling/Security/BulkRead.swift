@@ -3,8 +3,9 @@ import DomainCore
 
 /// A sensitive action that only reads, and that programs or pages repeat often.
 ///
-/// It needs the same login as the download of a report. Unlike a `SensitiveAction`, it waits for no commit, so it works
-/// on full disks, and ``SecurityMonitor`` logs its repetitions at most once an hour.
+/// Under strict staff logins, it needs a recent login, like the download of a report. API keys are exempt. Unlike a
+/// `SensitiveAction`, it waits for no commit, so it works on full disks, and ``SecurityMonitor`` logs its repetitions
+/// at most once an hour.
 package enum BulkRead: Sendable {
     case query
     case namespaceExport

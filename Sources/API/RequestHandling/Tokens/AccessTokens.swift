@@ -6,8 +6,9 @@ import NIOConcurrencyHelpers
 /// Issues and verifies access tokens: JWTs (RFC 7519, RFC 9068) signed with EdDSA only.
 ///
 /// A user's token includes its session and epoch so that it can be revoked, but revocation is not checked here. The
-/// header's algorithm, type and key ID are validated before any key lookup. Verified tokens are cached until they
-/// expire, because checking a signature takes 20 microseconds.
+/// *epoch* is a counter that rises to revoke a user's earlier tokens, as after a new password. The header's algorithm,
+/// type and key ID are validated before any key lookup. Verified tokens are cached until they expire, because checking
+/// a signature takes 20 microseconds.
 public struct AccessTokens: Sendable {
     /// The issuer, which is the same for every cluster.
     static let issuer = "gala"

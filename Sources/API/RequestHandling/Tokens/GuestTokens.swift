@@ -1,7 +1,7 @@
 package import DomainAccounts
 import DomainCore
 
-/// Signs and verifies the tokens of guests: `guest.PASS.MAC`, in base64url.
+/// Signs and verifies the tokens of guests: `guest.PASS.MAC`, in base64url. The pass is not encrypted.
 ///
 /// They are deliberately not access tokens. Code that has not been written for guests, such as the direct handlers and
 /// older releases, cannot mistake one for a user's.

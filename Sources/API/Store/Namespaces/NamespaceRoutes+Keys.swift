@@ -7,7 +7,8 @@ import KVStore
 import NIOCore
 
 /// A namespace's keys and transactions. They behave like those of `/v1/kv`, and add leases, TTLs and the deletion of a
-/// range. Admins may call them, and API keys with one of the scopes that are passed to `scoped`.
+/// range. Admins may call them, and API keys with one of the scopes that are passed to `scoped`. An API key may be
+/// limited to a prefix of the keys.
 extension NamespaceRoutes {
     var keyRoutes: [Route] {
         let keys = Self.root + "/kv"

@@ -40,7 +40,8 @@ extension Accounts {
         return try await isStaff(family.user, view)
     }
 
-    /// Returns whether a user is an admin, an agent, an owner or a manager, whether or not that role is in effect.
+    /// Returns whether a user is an admin, an agent, an owner or a manager, whether or not that role is in effect. A
+    /// personal organization does not count, nor does a membership that the user has neither accepted nor used.
     func isStaff(_ user: UserID, _ view: some RecordView) async throws -> Bool {
         if try await view.user(user)?.roles.handlesCases == true { return true }
         // Anybody can add a user to a team, which must not shorten that user's sessions.

@@ -6,7 +6,8 @@ package struct BookSummary: Sendable {
         package let account: BookAccount
         package let currency: Currency
         package let code: String?
-        /// The opening balance, which is zero unless the account is carried forward.
+        /// The opening balance, which is zero unless the account is carried forward. Not all assets are: see
+        /// ``BookAccount/isCarried``.
         package var opening: Int64 = 0
         package var debits: Int64 = 0
         package var credits: Int64 = 0

@@ -14,6 +14,7 @@ struct InvoiceWriter: Sendable {
         case amounts
         /// Also a wrong date of supply, or the lack of a required note that the organization has entered since.
         case amountsAndRequiredDetails
+        /// Also any change of the letterhead, the bank details, the note or the date of supply.
         case amountsAndIssuer
     }
 

@@ -32,7 +32,8 @@ package enum CorePersonalData {
             _ = try key.number()
             let route = try key.text()
             let idempotencyKey = try key.text()
-            // The time of a request would identify an anonymous gift, even without its result.
+            // The time of a request would identify an anonymous gift, even without its result. Ids are concealed only
+            // in an export for an admin.
             if let subject = stored.record.subject, context.concealed.contains(subject.id) { return nil }
             let response: String?
             switch stored.record.progress {

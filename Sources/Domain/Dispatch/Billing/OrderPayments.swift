@@ -104,8 +104,8 @@ package struct OrderPayments: Sendable {
     }
 
     /// Records whether cash was received. For the associate, or a manager who is not the requester. The user who
-    /// confirms owes the commission and tax. A first denial disputes the cash. Then only a manager can confirm it, or
-    /// deny it again, which leaves the order to be paid anew.
+    /// confirms owes the commission and tax. A first denial disputes the cash. Then only a manager can confirm it. A
+    /// manager who is not a party to the order can also deny it again, which leaves the order to be paid anew.
     ///
     /// With a trusted seller (the site's own charity), the associate always owes them, and may withdraw their denial by
     /// confirming.

@@ -2,7 +2,8 @@ package import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// Takes posts from social networks and attaches them to orders.
+/// Takes posts from social networks and attaches them to orders. A post that tags an order becomes its feedback at
+/// once, whoever wrote it. Any other post waits in *quarantine* until an admin assigns it.
 package struct SocialPosts: Sendable {
     let services: Services
 

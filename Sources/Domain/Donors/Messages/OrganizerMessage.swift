@@ -13,6 +13,7 @@ package struct OrganizerMessage: Record, Hashable {
         /// The donors who agreed to be contacted, of one event or of all. They need a gift that is not void or
         /// anonymous.
         case donors = 1
+        /// The holders of valid or used tickets for the event. They need not have agreed, but can unsubscribe.
         case ticketHolders = 2
 
         package var name: String { self == .donors ? "donors" : "ticket-holders" }
@@ -25,7 +26,8 @@ package struct OrganizerMessage: Record, Hashable {
         case waiting = 2
         /// All emails are in the mail queue.
         case sent = 3
-        /// Its author could no longer send it, or an organizer stopped it.
+        /// Its author could no longer send it, or an organizer stopped it. It never resumes, and its queued emails are
+        /// dropped.
         case stopped = 4
 
         package var name: String { "\(self)" }

@@ -1,5 +1,6 @@
 import DomainNotifications
 
+/// These notices go to the organization's owners. The exemption means that they count against no sender's mail quota.
 extension Notices {
     static let eventHidden = Notice(
         109,

@@ -4,7 +4,7 @@ package import KVStore
 
 /// An admin's decision that an organization's events may appear on the start page, if the site lists only approved
 /// organizers. Other capabilities also require it, for example before an email to many donors. A user is approved
-/// through their personal organization.
+/// through their personal organization. An organization that becomes the site's charity is approved automatically.
 package struct OrganizerApproval: Record, Hashable {
     package let organization: OrganizationID
     package let admin: UserID
@@ -38,7 +38,7 @@ package struct OrganizerApproval: Record, Hashable {
 package enum Listing: String, Hashable, Sendable, CaseIterable {
     /// On the start page and in its search.
     case listed
-    /// Only for visitors who have its link.
+    /// Only for visitors who have its link. If the site does not require approval, such an event is `listed` instead.
     case awaitingApproval = "awaiting-approval"
     /// Only for its organizers and admins.
     case hidden

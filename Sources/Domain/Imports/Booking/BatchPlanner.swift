@@ -154,6 +154,7 @@ struct BatchPlanner {
         operations += 2
         let decision = finalDecision(of: candidate)
         if let decision { join(decision, candidate) }
+        // Such an import books nothing yet. It stores the lines, which staff then decide one by one.
         if upload.isReconciled {
             try await planOpenLine(candidate)
             return verdict

@@ -21,7 +21,8 @@ package struct MeetingReply: Hashable, Sendable {
 }
 
 extension Meetings {
-    /// Records an answer. Repeating it changes nothing.
+    /// Records an answer. Repeating it changes nothing. An answer for one occurrence of a series neither takes nor
+    /// frees a place.
     ///
     /// The transaction reads the meeting but does not write it, and takes a place by a bounded addition. Answers
     /// therefore do not conflict with each other, and a concurrent change of the capacity or the time restarts them.

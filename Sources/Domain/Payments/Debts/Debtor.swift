@@ -5,7 +5,7 @@ import KVStore
 package enum Debtor: Hashable, Sendable {
     /// A wallet. Each currency has its own debt.
     case user(UserID)
-    /// An event. Its debt is the combined deficit of its two funds.
+    /// An event. Its debt is the combined deficit of its two funds, so a surplus in one offsets the other.
     case event(EventID)
     /// An associate's earnings, from which the commission and tax of cash orders are taken. Needs feature level 4.
     case associate(UserID)

@@ -5,7 +5,8 @@ package import DomainLedger
 /// books need. An *order* is a service that an associate performs, not a purchase of tickets.
 ///
 /// The ledger spreads these transfers over the accounts of all associates and homes, and names no seller. The commit
-/// that makes such a transfer therefore also writes this record, which waits until the site's charity has booked it.
+/// that makes such a transfer therefore also writes this record, which waits until the site's charity has booked it. It
+/// is written on a platform too, where nobody books it.
 package struct OrderMovement: Record, Hashable {
     /// The raw values are persisted.
     package enum Part: UInt64, Sendable {

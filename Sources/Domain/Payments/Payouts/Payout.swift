@@ -16,9 +16,9 @@ public struct PayoutID: HomedIdentifier {
 ///
 /// A payout is *open* while it is requested or approved. Its money is held in pending transfers from the time of the
 /// request, so it cannot be spent twice. `pay` posts the transfers, and every other ending voids them. The approver
-/// must differ from the requester. Gala itself cancels (*voids*) an open payout, even an approved one, if a chargeback,
-/// an overdraft or the event's cancellation leaves it uncovered. The money of a payout that ends unpaid returns to the
-/// event or the associate.
+/// must differ from the requester, but any administrator may record the payment. Gala itself cancels (*voids*) an open
+/// payout, even an approved one, if a chargeback, a refund or another overdraft leaves it uncovered, or if it pays the
+/// sales of a cancelled event. The money of a payout that ends unpaid returns to the event or the associate.
 ///
 /// A ``GatewayPayout`` is a different thing: the gateway moves its balance to the platform's bank, nobody approves that
 /// in Gala, and no event's balance changes.
@@ -44,6 +44,7 @@ public struct Payout: Record, Hashable {
     /// The ledger transfers.
     package let transfers: [TransferID]
     /// The timestamp of the newest `reversed-payment` risk, such as a ``PayoutFlag``, that an override has accepted.
+    /// With an *override*, an administrator approves or pays despite a ``PayoutRisk``.
     var overriddenThrough: UInt64?
     /// The other risks that overrides have accepted.
     var acceptedRisks: [AcceptedRisk] = []

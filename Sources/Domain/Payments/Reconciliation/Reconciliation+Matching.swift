@@ -29,7 +29,8 @@ extension Reconciliation {
         return booking
     }
 
-    /// Decides an entry's outcome. An entry that cannot be booked waits, so that it does not hold up later entries.
+    /// Decides an entry's outcome. An entry that cannot be booked waits, so that it does not hold up later entries. The
+    /// outcome `foreign` leaves an entry out of the ledger.
     ///
     /// - Parameter source: The transaction's refund or dispute as just listed, or nil to fetch it.
     func match(_ entry: BalanceEntry, source: BalanceTransaction.Source?) async throws -> BalanceBooking {

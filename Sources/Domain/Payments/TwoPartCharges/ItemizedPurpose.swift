@@ -1,4 +1,5 @@
-/// A purchase of several items, such as tickets, of which the payer may get back only some.
+/// A purchase of several items, such as tickets, of which the payer may get back only some. If it was paid together
+/// with a gift, the prices help to decide which part a chargeback or a refund in the gateway's dashboard takes.
 package protocol ItemizedPurpose: PaymentPurpose {
     /// Returns the price of each item that the payer still has, in minor units.
     func itemPrices(of payment: Payment) async throws -> [Int64]

@@ -1,4 +1,5 @@
-/// Parses the *tests* of a query, which are the conditions in `where` and `having`.
+/// Parses the *tests* of a query, which are the conditions in `where` and `having`. `isExtended` marks syntax that
+/// nodes below feature level 4 refuse.
 extension QueryParser {
     mutating func disjunction(depth: Int) throws(QueryError) -> QuerySyntax.Test {
         var parts: [QuerySyntax.Test] = []

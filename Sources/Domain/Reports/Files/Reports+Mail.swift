@@ -12,6 +12,7 @@ extension ReportsCapability {
         if mail.subject.type == ScheduleHandover.subjectType { return ScheduleHandover.mailContent(for: mail) }
         let snapshot = mail.snapshot
         let key = ReportKeys.report(ReportID(mail.subject.id))
+        // Returning nil drops the email.
         guard let id = mail.user, let user = try await snapshot.user(id),
             let report = try await snapshot.record(Report.self, at: key)?.record, report.status != .expired,
             let role = try await snapshot.effectiveRole(of: id, in: report.organization),

@@ -4,7 +4,7 @@ package import DomainCore
 import DomainQueries
 package import KVStore
 
-/// Creates, changes and deletes schedules. Every method requires an organizer.
+/// Creates, changes and deletes schedules. Every method requires a manager or an owner of the organization.
 package struct ReportSchedules: Sendable {
     let access: ReportAccess
 
@@ -20,6 +20,7 @@ package struct ReportSchedules: Sendable {
         package var timeZone: String?
         package var recurrence: String?
         package var period: ReportPeriod
+        /// The members who get each report, even door staff. The author gets it only if they are listed.
         package var recipients: [UserID] = []
         /// Creates the schedule as if it had been down since this time. For simulations, which last less than a day.
         package var backdatedTo: Instant?
@@ -125,8 +126,9 @@ package struct ReportSchedules: Sendable {
         try await access.managed(at: ReportKeys.schedule(id), by: user, in: view, organization: \.organization)
     }
 
-    /// Changes, pauses or resumes a schedule, and makes the user its owner. Slots that passed during a pause are
-    /// skipped. After a ``ScheduleHandover``, a manager may resume it only if the organization has no owner.
+    /// Changes, pauses or resumes a schedule, and makes the user its owner, with whose rights it runs. Slots that
+    /// passed during a pause are skipped. After a ``ScheduleHandover``, a manager may resume it only if the
+    /// organization has no owner.
     ///
     /// - Parameter version: The version that the user last read, or nil for any.
     /// - Throws: `QueryError`; ``DomainError`` `not-found`, `forbidden`, `precondition-failed`, `invalid` or

@@ -13,10 +13,12 @@ import KVStore
 struct QuotedNotification {
     /// Whether the quotation has only Gala's words, so that removing it loses none of the agent's.
     let isUnchanged: Bool
-    /// The person for whom the agent wrote, or nil if that is uncertain.
+    /// The person for whom the agent wrote, or nil if that is uncertain. Unless this is the case's present requester,
+    /// the reply becomes an internal note.
     ///
     /// A notification does not name the requester. Once a case has had several, only a quoted request identifies one:
-    /// the first, or one since the last change. Any other may be that of a correspondent who became the requester later.
+    /// the first, or one since the last change. Any other may be that of a correspondent who became the requester
+    /// later.
     private(set) var requester: SupportParty?
 
     /// - Parameter found: The case of the reply address, even if it has been merged since.

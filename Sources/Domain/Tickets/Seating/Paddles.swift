@@ -2,7 +2,7 @@ package import DomainCore
 package import KVStore
 
 /// Assigns paddles within one transaction. A number with which somebody has made a promise never passes to another
-/// person. Any other number is free again when nobody has it.
+/// person. Any other number is free again when nobody has it. A promise that was undone does not count.
 package struct Paddles {
     private let txn: Transaction
 

@@ -11,7 +11,7 @@ public struct TicketType: Record, Hashable {
     public let made: Instant
     /// The fields that organizers can edit.
     public internal(set) var details: TicketTypeDetails
-    /// The terms that earlier tickets keep, oldest first. See ``TicketTerms``.
+    /// The rights to return and to transfer that earlier tickets keep, oldest first. See ``TicketTerms``.
     var earlierTerms: [TicketTerms] = []
     /// The number of blocked tickets that staff have issued since organizers last changed the blocked number. When a
     /// rehearsal goes live, these tickets are blocked again.
@@ -83,14 +83,14 @@ public struct TicketTypeDetails: Record, Hashable {
     /// The maximum number of places (or of tables) that one user may hold or buy. Tickets that organizers issue do not
     /// count.
     public var placesPerUser: Int64 = 10
-    /// The deadline for buyers to return tickets, or nil if only organizers can refund. The deadline does not apply to
-    /// a free ticket.
+    /// The deadline for buyers to return tickets, or nil if only organizers can refund. A buyer can return a free
+    /// ticket in either case, and after the deadline.
     public var refundableUntil: Instant?
     /// Whether a ticket may be transferred to another user. The host of a table may hand out its places in any case,
     /// and organizers may pass on a ticket that their organization keeps.
     public var isTransferable = true
-    /// The value of what a ticket buys, such as a meal, in minor units. The remainder of its price is a gift. Needs
-    /// feature level 4.
+    /// The value of what a ticket buys, such as a meal, in minor units. The remainder of its price is a gift. With nil,
+    /// no part of the price is a gift. Needs feature level 4.
     package var valueReceived: Int64?
     /// The number of guests per unit, such as 10 for a table. The price, the value, the quantity, the blocked part and
     /// the limit per user are in such units. The number never changes. A number other than 1 needs feature level 4.

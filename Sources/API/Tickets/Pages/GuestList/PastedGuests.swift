@@ -10,7 +10,8 @@ struct PastedGuests {
         var names: [GuestName] = []
         var email: String?
         var ticket: TicketID?
-        /// Whether the line's status column says that the ticket was refunded or cancelled.
+        /// Whether the line's status column says that the ticket was refunded or cancelled. It cancels nothing: such a
+        /// line is only skipped without an error if no guest has its ticket number.
         var hasEnded = false
         /// The buyer's name or company, or the number of the order.
         var party: String?
