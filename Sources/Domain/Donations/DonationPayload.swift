@@ -3,7 +3,8 @@ package import DomainLedger
 package import DomainNotifications
 package import KVStore
 
-/// One event's share of a donation, for webhooks. It holds only ids, because a posted entry never changes.
+/// One event's share of a donation, for webhooks. It holds only ids, because a posted entry never changes. The receiver
+/// gets an organizer's view of the entry: the message and, unless the gift is anonymous, the donor.
 package struct DonationPayload: WebhookPayload {
     package static let needsOrdering = false
 

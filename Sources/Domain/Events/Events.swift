@@ -55,7 +55,7 @@ public struct Events: Sendable {
 
     // MARK: Reading
 
-    /// Returns an event by id.
+    /// Returns an event by id. It checks no access, so the event may be hidden or a draft.
     ///
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     public func event(_ id: EventID) async throws -> Stored<Event> {
@@ -284,7 +284,8 @@ public struct Events: Sendable {
         }
     }
 
-    /// Closes or cancels an event, for one of its organizers.
+    /// Closes or cancels an event, for one of its organizers. An event never reopens. Cancelling refunds its online
+    /// ticket sales, but not its donations.
     ///
     /// - Parameter answer: Builds the response to record.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`), or ``TransactionError``. An illegal transition is recorded

@@ -68,7 +68,8 @@ package protocol NotificationProvider: Capability {
     /// Completes an email of one of ``templates`` before each attempt to send it. Returns nil to drop the email.
     static func mailContent(for mail: MailContext) async throws -> MailContent?
 
-    /// Called when the latest email with a ``MailTracking`` bounces, is blocked or fails.
+    /// Called when the latest email with a ``MailTracking`` bounces, is blocked or fails. Only the capability that
+    /// declares the email's template is called.
     ///
     /// - Parameter reason: The mail server's reply, if any. It may quote the address.
     static func mailFailed(_ status: MailStatus, reason: String?, in txn: Transaction) async throws

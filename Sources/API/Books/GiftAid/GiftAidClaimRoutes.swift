@@ -15,6 +15,7 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
     private static let withdrawn = ProblemKind("claim-withdrawn", 409, "The claim is withdrawn.")
     private static let aboutFrom = "The first day of the gifts; four years ago by default."
     private static let aboutTo = "The last day; today by default."
+    // The flag adds only the gifts of imports that left this question open. An answer in the import always applies.
     private static let aboutImported = "True if nobody has claimed the imported gifts elsewhere."
     private static let from = QueryParameter("from", .date, aboutFrom)
     private static let to = QueryParameter("to", .date, aboutTo)

@@ -213,6 +213,7 @@ struct AssociatePages: DispatchPageGroup {
             if call.form.text("step") == "leave" {
                 try await call.repeating { try await platform.associates.dismiss(user, from: id, by: user) }
             } else {
+                // The organization may then invite the user again. The engagement is not restored.
                 try await call.repeating { try await platform.associates.allow(id, by: user) }
             }
         case "confirm", "drop": return try await answerAssignment(call)

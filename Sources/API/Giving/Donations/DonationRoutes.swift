@@ -67,6 +67,7 @@ package struct DonationRoutes: PlatformRouteGroup {
                 reply: .value(DonationSchemas.donation)
             ) { call in
                 let user = try call.user()
+                // An admin may also read a donation, unless it is anonymous.
                 let isPrivileged = call.context.isAdmin
                 let found = try await donations.donation(call.id("donation"), for: user, isPrivileged: isPrivileged)
                 return RecordResponse(found.record, at: found.version)
@@ -79,6 +80,7 @@ package struct DonationRoutes: PlatformRouteGroup {
                 reply: .value(DonationSchemas.transaction)
             ) { call in
                 let user = try call.user()
+                // An admin may also read a transaction, but does not learn who gave anonymously.
                 let isPrivileged = call.context.isAdmin
                 let (found, isGiver) = try await causes.transaction(
                     call.id("transaction"),
@@ -111,6 +113,7 @@ package struct DonationRoutes: PlatformRouteGroup {
             ) { call in
                 let event: EventID = try call.id("event")
                 try await events.event(event, visibleTo: call.actor())
+                // Any user gets the list. Only organizers see the messages, and the donors who are not anonymous.
                 let (viewer, found) = try await causes.history(of: event, for: call.user(), call.page, at: call.at)
                 return found.map { DonationSchemas.Received(posting: $0, event: event, viewer: viewer) }
             },

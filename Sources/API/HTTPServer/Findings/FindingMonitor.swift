@@ -10,8 +10,9 @@ import ServiceLifecycle
 ///     problem ─ grace period ─▶ stored incident ─▶ the mail queue, and the first node's request to the webhook
 ///                                      └─ the store cannot write ─▶ this node sends both itself
 ///
-/// The monitor reports nothing on a copy of the data, or before it has read that the data is not a copy. Any other hold
-/// of effects delays only the emails, because a stolen session must not silence incidents.
+/// The monitor reports nothing on a copy of the data, or before it has read that the data is not a copy. Restored or
+/// recovered data, and a start with `--hold-effects`, also count as a copy while their hold lasts. Any other hold of
+/// effects delays only the emails, because a stolen session must not silence incidents.
 actor FindingMonitor: Service {
     private static let roundsPerGracePeriod = 5
     /// The failures to store an incident that are tolerated before this node sends it itself. An election can cause

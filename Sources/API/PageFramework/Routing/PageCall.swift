@@ -19,6 +19,8 @@ package struct PageCall: Sendable {
 
     package var isSignedIn: Bool { visitor.caller != nil }
 
+    /// Returns the user as whom the page runs. On a page that admits guests, this can be a guest user, whether or not
+    /// the visitor ``isSignedIn``.
     package func user() throws(Problem) -> UserID { try context.user() }
 
     /// The caller's user id; nil if the caller is not a user.

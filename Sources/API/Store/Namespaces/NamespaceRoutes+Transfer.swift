@@ -127,6 +127,7 @@ extension NamespaceRoutes {
         return .counter(sum)
     }
 
+    /// Also deletes the keys that were created after the requested time, except those with a lease or a TTL.
     private func revert(_ request: Request, _ context: APIContext, _ view: NamespaceView) async throws -> Response {
         // An API key needs `read` besides `write`, because the response names keys and the request copies values.
         guard context.caller?.key?.scopes.contains(.read) != false else { throw Problem.forbidden }

@@ -1,7 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// An admin's decision that an organization, or a user's personal one, may not address the public.
+/// An admin's decision that an organization, or a user's personal one, may not address the public. A ``RightsSweep``
+/// then hides its events and withdraws its dispatch orders. Showing it again does not restore those orders.
 package struct HiddenOrganization: TableRecord, Hashable {
     package let organization: OrganizationID
     package let admin: UserID

@@ -49,7 +49,8 @@ extension Accounts {
         public let user: User
         /// The user's current token epoch.
         public let epoch: UInt64
-        /// The user's roles that apply in this session.
+        /// The user's roles that apply in this session. The admin role is withheld if it requires a second factor that
+        /// the session has not passed.
         package let roles: Roles
     }
 
@@ -61,6 +62,7 @@ extension Accounts {
     }
 
     /// Authenticates a session key. Extends the session at most once a day, so that it does not expire while in use.
+    /// Under strict staff logins, a session of staff still ends a day after its login.
     ///
     /// - Throws: `unauthenticated` if the session has ended, or a store error.
     public func member(by key: SessionKey) async throws -> SessionMember {

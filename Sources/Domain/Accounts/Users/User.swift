@@ -11,7 +11,8 @@ public struct User: Record, Hashable {
     public internal(set) var updatedAt: Instant
     /// Nil for a guest user, and for an address that was stored below feature level 3.
     package internal(set) var emailStatus: AddressStatus?
-    /// For an account, the guest users of the confirmed addresses that it has replaced.
+    /// For an account, the guest users of the confirmed addresses that it has replaced. Their gifts and tickets stay
+    /// with the account, and do not pass to the next owner of the address.
     package internal(set) var claimedGuests: [UserID] = []
     /// For a guest user in an account's ``claimedGuests``, that account.
     package internal(set) var claimedBy: AccountID?
@@ -70,7 +71,7 @@ public struct Profile: Hashable, Sendable {
     public var email: String
     /// Shown only to the user and to admins. Reports use it in aggregate.
     public var dateOfBirth: CalendarDate?
-    /// The place of residence, as free text.
+    /// The place of residence, as free text. Shown only to the user and to admins.
     public var location: String?
 
     /// Creates a profile without validating it.

@@ -107,7 +107,7 @@ extension GiftAid {
         }
     }
 
-    /// Cancels a declaration and all other declarations of its donor. Idempotent.
+    /// Cancels a declaration and all other open declarations of its donor. Idempotent.
     ///
     /// - Parameter day: The first day without Gift Aid; today if nil. If it is at most 30 days after the written
     ///   confirmation of an oral declaration, that declaration is undone from its start.
@@ -117,7 +117,8 @@ extension GiftAid {
         }
     }
 
-    /// Marks a declaration as one that was never valid. Idempotent.
+    /// Marks a declaration as one that was never valid, so the next claim reverses what was claimed under it.
+    /// Idempotent.
     package func void(_ id: GiftAidDeclarationID) async throws -> GiftAidDeclaration {
         try await change(id, .declarationVoided) { old, txn in
             old.status == .void ? old : try await txn.amend(old, GiftAidAmendment(kind: .voided, at: txn.now()))

@@ -12,7 +12,7 @@ package struct OrderRefund: Hashable, Sendable {
     package let showsEarnings: Bool
 }
 
-/// Refunds orders to the source of their payment.
+/// Refunds orders to the source of their payment. A cash refund is booked here, but somebody must hand the money back.
 package struct OrderRefunds: Sendable {
     private let context: DispatchContext
     private let refunds: Refunds
@@ -86,8 +86,8 @@ package struct OrderRefunds: Sendable {
         return OrderRefund(refund: refund, creditNote: note, showsEarnings: true)
     }
 
-    /// Refuses to return money that has been paid out, unless the seller is trusted. A debt from cash orders alone does
-    /// not stand in the way.
+    /// Refuses to return money that has been paid out, unless the seller is the site's own charity. A debt from cash
+    /// orders alone does not stand in the way.
     ///
     /// - Parameter transfers: The transfers to the requester, which are not posted yet.
     private static func requireFunds(for transfers: [Transfer], of refund: Refund, in txn: Transaction) async throws {

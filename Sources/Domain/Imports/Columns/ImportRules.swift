@@ -34,7 +34,8 @@ package struct ImportRules: Record, Hashable {
     /// Whether a row may void a gift only if staff have answered so. A confirmation on the pages sets this. After a
     /// confirmation by the API, an unanswered row voids the gift that it contradicts.
     var asksFirst = false
-    /// Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere. Nil if nobody has said.
+    /// Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere. If nil, nobody has said, and the
+    /// gifts get no tax receipt here, and only a claim that sets `includeImported` has them.
     package internal(set) var certifiedElsewhere: Bool?
     /// Whether the file was uploaded at ``FeatureLevel/lineDecisions`` or later. The members below require this.
     var keepsDecisions = false

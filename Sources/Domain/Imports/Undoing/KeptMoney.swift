@@ -12,6 +12,7 @@ package struct KeptMoney: Record, Hashable {
         case document
         /// Staff have since refunded, bounced, voided or corrected the money, or excluded the gift from Gift Aid.
         case staff
+        /// The gift pays a promise.
         case promise
 
         package var name: String { self == .otherImport ? "import" : "\(self)" }

@@ -9,7 +9,7 @@ extension RequestSubject.Kind {
 }
 
 /// The secret of a user's feed. It is stored as it is, so that its owner can look the URL up again; it protects only
-/// data that the same store holds.
+/// data that the same store holds. The URL does not expire, and still works after a change of password.
 struct CalendarFeed: Record, Hashable {
     let secret: [UInt8]
     let createdAt: Instant

@@ -2,7 +2,8 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// Creates a reset link for a user and sends it.
+/// Creates a reset link for a user and sends it. The link lasts 30 minutes. Beyond the user's hourly limit, the job
+/// does nothing and tells nobody.
 struct PasswordResetGranted: Job {
     static let kind = JobKind(5, "password-reset")
     let user: UserID

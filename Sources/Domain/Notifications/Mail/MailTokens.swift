@@ -4,7 +4,8 @@ import DomainCore
 /// Signs ids for use in links, reply addresses and message ids, so that nothing needs to be stored or indexed.
 ///
 /// A token is the ids and an 80-bit MAC in lowercase base 32. It survives mail servers that change the case of an
-/// address, and a token of two ids fits into an address's local part. Guessing needs one request per attempt.
+/// address, and a token of two ids fits into an address's local part. Guessing needs one request per attempt. A token
+/// has no expiry, and verifies for as long as its key is among the link keys.
 package final class MailTokens: Sendable {
     private let keys: [[UInt8]]
     private let sender: String

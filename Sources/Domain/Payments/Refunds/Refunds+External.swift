@@ -85,7 +85,8 @@ extension Refunds {
     /// Returns the writes that book an external refund, or nil if it is already booked.
     ///
     /// The amount is covered in this order: by withheld money, by the wallet's credit from failed external refunds, by
-    /// the money that the recipients still hold, and by the payer's wallet, which can go into debt.
+    /// the money that the recipients still hold, and by the payer's wallet, which can go into debt. A guest's shortfall
+    /// is written off instead.
     private func planExternal(
         _ id: String,
         amount: Int64,
@@ -216,8 +217,9 @@ extension Refunds {
 
     // MARK: Failure
 
-    /// Books the return of an external refund's money to the gateway. The record is marked last, so that an interrupted
-    /// call is repeated.
+    /// Books the return of an external refund's money to the gateway. The recipients do not get it back: it goes to the
+    /// payer's wallet, or is withheld and sent again. The record is marked last, so that an interrupted call is
+    /// repeated.
     private func failExternal(_ id: String, _ report: RefundReport, of payment: Payment) async throws {
         let snapshot = try await services.database.snapshot()
         guard let known = try await external(id, of: payment, in: snapshot), !known.hasFailed else { return }

@@ -130,8 +130,9 @@ extension SupportCases {
 
     /// Closes a case and continues it in another, which is reopened if it is closed, or if only it is pending.
     ///
-    /// - Parameter changesRequester: Whether the case may pass to the other's requester. The case of an address passes
-    ///   to the user who has confirmed it even without this.
+    /// - Parameter changesRequester: Whether the case may pass to the other's requester, who can then read it. A case
+    ///   that a user raised, or that belongs to an organization, never passes. The case of an address passes to the
+    ///   user who has confirmed it even without this.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `not-mergeable`), or a
     ///   store error.
     package func merge(

@@ -46,7 +46,8 @@ public struct Ticket: Record, Hashable {
     var hasShortCode = false
     /// Whether the ticket was passed on to its holder by their email address. Belongs to feature level 3.
     var isPassedByMail = false
-    /// The time at which the holder accepted a ticket that they did not buy. Belongs to feature level 4.
+    /// The time at which the holder accepted a ticket that they did not buy. Accepting lets the organization see the
+    /// holder's details, and is not needed for admission. Belongs to feature level 4.
     var acceptedAt: Instant?
     /// The id of the first of the tickets that were sold together as one table, or nil for a single place. Belongs to
     /// feature level 4.
@@ -56,7 +57,7 @@ public struct Ticket: Record, Hashable {
     /// The number of people who had the place before its current guest. Correcting a guest's details does not change
     /// it, unless a host changes the address of a guest who has a ``promiser``. Belongs to feature level 5.
     package internal(set) var guestNumber: UInt64 = 0
-    /// The staff's note about the guest. Belongs to feature level 5.
+    /// The staff's note about the guest. The holder's data export can include it. Belongs to feature level 5.
     package internal(set) var note: String?
     /// What the table's host entered about the guest, while that guest holds the ticket. Belongs to feature level 5.
     package internal(set) var hostEntry: HostEntry?

@@ -68,10 +68,11 @@ extension Reservations {
     /// Refunds money to its source and invalidates tickets.
     ///
     /// Buyers may return tickets that were neither used nor transferred, until the deadline of their terms. A free
-    /// ticket has no deadline. Only organizers may state an amount, or end tickets that are priced offline, whose money
-    /// this method does not return. Organizers have no deadline, and may end used and transferred tickets. For
-    /// everybody, the tickets of a table end together, and no money is refunded while a dispute is open. After a final
-    /// chargeback, the remaining money goes to the wallet, because the card accepts no refund.
+    /// ticket has no deadline. Buyers cannot return paid tickets if it is unclear what an earlier refund was for. Only
+    /// organizers may state an amount, or end tickets that are priced offline, whose money this method does not return.
+    /// Organizers have no deadline, and may end used and transferred tickets. For everybody, the tickets of a table end
+    /// together, and no money is refunded while a dispute is open. After a final chargeback, the remaining money goes
+    /// to the wallet, because the card accepts no refund.
     ///
     /// - Parameter answer: Builds the response. A card refund may still be processing.
     /// - Returns: The outcome. Refusals: `not-refundable`, `not-paid`, `refund-too-large`, `disputed`, or
