@@ -95,7 +95,8 @@ package struct APIKey: Record, Hashable {
 
     package var organization: OrganizationID? { if case .organization(let id) = owner { id } else { nil } }
 
-    /// A key of a namespace or the cluster belongs to its program. An organization's key acts for its creator.
+    /// A key of a namespace or the cluster belongs to its program. An organization's key acts for its creator, with
+    /// their present role. It ends when they leave the organization, and joining again does not restore it.
     package var outlivesCreator: Bool { organization == nil }
 
     package var namespace: (id: UInt64, name: String)? {

@@ -33,8 +33,8 @@ extension LedgerCapability: PersonalDataProvider {
         .begin { user, _ in { try await requireEmptyWallet(user, $0) } },
     ]
 
-    /// Returns the sums of the wallet entries that are concealed from a reader other than the user. The exported
-    /// balance must leave them out too, or the difference would reveal them.
+    /// Returns the sums of the wallet entries that are concealed from a reader other than the user: those of anonymous
+    /// donations. The exported balance must leave them out too, or the difference would reveal them.
     private static func concealedSums(_ context: ExportContext) async throws -> [Currency: Int64] {
         if context.concealed.isEmpty { return [:] }
         var sums: [Currency: Int64] = [:]

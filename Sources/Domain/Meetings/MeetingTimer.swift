@@ -39,7 +39,8 @@ struct MeetingTimerState: Record, Hashable {
     var reminded: [Instant] = []
     /// The coming starts that were announced when their reminder was already due, so that it would only repeat them.
     var skipped: [Instant] = []
-    /// Set when the meeting ends or is cancelled. An ended part's is postponed while a later part is scheduled.
+    /// Set when the meeting ends or is cancelled. If the meeting is an ended *part* of a series that an edit has split,
+    /// this time is postponed while a later part is scheduled.
     var archiveAt: Instant?
     /// ``reminded`` as local times, which new time zone rules do not change.
     var remindedLocal: [LocalDateTime] = []

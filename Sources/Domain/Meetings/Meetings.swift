@@ -84,8 +84,9 @@ package final class Meetings: Sendable {
 
     // MARK: Changing
 
-    /// Changes the whole meeting. After it has ended or was cancelled, only its agenda, minutes and files can change,
-    /// unless the change reopens it or corrects its date.
+    /// Changes the whole meeting. After it has ended or was cancelled, only its agenda, minutes and files can change.
+    /// An ended meeting also accepts a change that corrects a mistyped start, or that reopens it by giving it an
+    /// occurrence that is not over. A cancellation is final.
     ///
     /// - Parameter version: The version that the organizer last read, or nil to edit the current one.
     /// - Throws: `not-found`, `forbidden`, `precondition-failed`, `invalid`, `unsupported-recurrence`, `archived`,

@@ -4,10 +4,13 @@ import DomainCore
 /// be lost, repeated or reordered.
 struct PositionUpdate: Hashable, Sendable {
     let user: UserID
-    /// Nil marks an erased user, so that a delayed update cannot bring their position back.
+    /// Nil marks an erased user, so that a delayed update cannot bring their position back. The mark expires as a
+    /// position does.
     let point: GeoPoint?
     let accuracyMeters: UInt32
+    /// The time of the measurement on the device's clock. It orders the updates.
     let at: Instant
+    /// The same time in cluster time. It determines the update's age.
     let measuredAt: Instant
     /// Orders reports with the same `at`.
     var sequence: UInt32 = 0

@@ -12,7 +12,7 @@ package struct QueryScope: Hashable, Sendable {
     package var from: Instant?
     /// The value of `:to`, or nil for the end of time.
     package var to: Instant?
-    /// The IANA name of the zone of local times, or nil for the organization's.
+    /// The IANA name of the zone of local times, or nil for the organization's. The initializer's default is UTC.
     package var timeZone: String?
 
     package init(organization: OrganizationID, from: Instant? = nil, to: Instant? = nil, timeZone: String? = "UTC") {

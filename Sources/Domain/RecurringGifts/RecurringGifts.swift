@@ -153,7 +153,7 @@ public struct RecurringGifts: Sendable {
 
     /// A donor's update. Nil fields are left unchanged.
     public struct Change: Sendable {
-        /// True to resume, false to pause.
+        /// True to resume, false to pause. Donations whose dates have passed during a pause are skipped.
         public var isActive: Bool?
         /// The time of the next donation. Later ones keep its day of the month.
         public var next: Instant?

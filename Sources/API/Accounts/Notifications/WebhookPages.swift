@@ -21,7 +21,8 @@ struct WebhookPages: SimplePageGroup {
         let url: String
         let added: String
         let isActive: Bool
-        /// Whether the webhook was disabled because the user who set it up is no longer a manager or an owner.
+        /// Whether the webhook was disabled because the user who last set its URL or enabled it ceased to be a manager
+        /// or an owner. It stays so until somebody enables it.
         let isPaused: Bool
 
         init(_ webhook: Webhook) {

@@ -5,6 +5,7 @@ import Hummingbird
 import KVStore
 import PDF
 
+/// The routes of invoices for tickets. Their numbers are consecutive, except that they jump after a ``DataGap``.
 package struct TicketInvoiceRoutes: PlatformRouteGroup {
     package static let title = "Invoices for tickets"
     package static let about = """

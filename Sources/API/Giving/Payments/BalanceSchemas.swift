@@ -1,7 +1,7 @@
 import APIRequestHandling
 import APISiteServices
 
-/// An event's balance with its payable amounts.
+/// An event's balance with its payable amounts. `openRefunds` is a count, and the other numbers are in minor units.
 struct BalanceReport: Sendable {
     let balance: Refunds.Balance
     let outlook: Payouts.Outlook

@@ -4,7 +4,8 @@ import APISiteServices
 import DomainMeetings
 import KVStore
 
-/// Lets admins hide or cancel a meeting that was reported to them.
+/// Lets admins hide any meeting from its attendees, show it again, or cancel it. They find it by its id or by an
+/// invitation's link; Gala stores no reports of meetings.
 struct MeetingModerationPages: MeetingPageGroup {
     let platform: Platform
 

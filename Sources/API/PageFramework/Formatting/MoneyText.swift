@@ -17,7 +17,7 @@ package enum MoneyText {
     /// Formats an amount with all fraction digits: `$12,480.00`.
     package static func exact(_ money: Money) -> String { money.formattedExactly(in: PageLanguage.current) }
 
-    /// Formats an amount for a form field: `12.50`.
+    /// Formats an amount for a form field, omitting a zero fraction: `12`, `12.50`.
     package static func plain(_ money: Money) -> String {
         let unit = unit(money.currency)
         let whole = money.amount / unit

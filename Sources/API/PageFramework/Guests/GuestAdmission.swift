@@ -5,7 +5,9 @@ import Hummingbird
 import KVStore
 
 /// Decides when a page runs as a guest user, who owns the gifts and tickets of an email address without an account.
-/// Only ``APIContext/caller`` changes: the ``Visitor``, and so the page's frame, stays anonymous or the account's.
+/// Only ``APIContext/caller`` changes: the ``Visitor``, and so the page's frame, stays anonymous or the account's. A
+/// ``GuestPass`` grants the access. A guest who only typed the address gets the pass of a *visit*, which opens only
+/// what was made in that visit.
 package struct GuestAdmission: Sendable {
     /// The hidden field of the partial `guest-fields`. Together with the attempt id it determines the visit.
     ///
@@ -97,8 +99,8 @@ package struct GuestAdmission: Sendable {
 
     /// Runs a form's handler as the guest whose name and address it holds.
     ///
-    /// The caller does not outlive the handler. A rejected form is shown again to an anonymous visitor, because its page
-    /// lists what the signed-in user holds.
+    /// The caller does not outlive the handler. A rejected form is shown again to an anonymous visitor, because its
+    /// page lists what the signed-in user holds.
     func submit(_ call: PageCall, to send: PageRoute.Handler, _ sessions: PageSessions) async throws -> PageReply {
         let details = try call.read { form in
             GuestVisits.Details(

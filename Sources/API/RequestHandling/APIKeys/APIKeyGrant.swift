@@ -15,7 +15,8 @@ package final class APIKeyGrant: Hashable, Sendable {
     let acting: ActingKey?
     /// In Unix seconds, as is ``checkedUntil``.
     let expires: Int64
-    /// The time at which the key's record must be read again. It is extended in place, because connections keep the grant.
+    /// The time at which the key's record must be read again. It is extended in place, because connections keep the
+    /// grant. A revocation does not wait for it, and an organization's key is read for each request.
     let checkedUntil = Atomic<Int64>(0)
 
     init(_ key: APIKey) {

@@ -21,7 +21,8 @@ public struct HTTPOptions: Sendable {
     /// `/v1/kv` and to the fast path. Other writes to a namespace have their own timeout.
     public var writeTimeout: Duration = .seconds(5)
 
-    /// The rate limit per user and node. It does not apply to the API keys of namespaces.
+    /// The rate limit per user and node. It does not apply to the API keys of namespaces. The cluster setting
+    /// `http.userRequestsPerSecond` replaces it while that is set.
     public var userRequestsPerSecond = 200
     /// The sign-up rate limit per client address and node.
     public var signUpsPerMinute = 600

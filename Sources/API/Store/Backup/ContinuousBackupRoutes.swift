@@ -9,7 +9,8 @@ import KVStore
 /// The routes behind `galactl backup follow`, and those that manage its destinations and record drills.
 ///
 /// Here a follower is not a Raft replica, but the `galactl` process that copies changes to one destination. A drill is
-/// a trial restore. Operator accounts and API keys with the scope `backup` may call the routes.
+/// a trial restore. Operator accounts and API keys with the scope `backup` may call the routes, but an admin's session
+/// may not.
 struct ContinuousBackupRoutes: Sendable {
     static let problems = [replaced, tooMany, noDestination]
 

@@ -2,7 +2,8 @@ package import APIRequestHandling
 package import APISiteServices
 import HTTPTypes
 
-/// Names and questions on tickets, the guest list, and admission by name.
+/// Names and questions on tickets, the guest list, and admission by name. An event's *organizers* are the managers and
+/// owners of its organization, and its *staff* are all members. A personal event has only its owner as both.
 package struct TicketGuestRoutes: PlatformRouteGroup {
     package static let title = "Guest list"
     package static let about = """

@@ -4,6 +4,8 @@ import KVStore
 
 /// Response schemas for ticket types and availability.
 package enum TicketTypeSchemas {
+    /// With `admits`, the price, `valueReceived`, `quantity`, `blocked` and `maxPerUser` are per unit or count units,
+    /// such as tables, and not places.
     package static let type = ResponseSchema<RecordResponse<TicketType>>(
         "TicketType",
         [

@@ -3,7 +3,8 @@ package import DomainCore
 /// Follows up on a member who gained or lost the right to act for an organization.
 ///
 /// It also runs when any member is removed, and when ownership is given or taken away. It sends the notifications and,
-/// after a dismissal, pauses the member's webhooks and hands over their work.
+/// after a dismissal, pauses the member's webhooks and hands over their work. Giving the role back does not resume the
+/// webhooks.
 package struct RoleChanged: Job {
     package static let kind = JobKind(105, "role-changed")
     package let organization: OrganizationID

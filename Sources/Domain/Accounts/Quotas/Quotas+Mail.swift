@@ -2,7 +2,7 @@ package import DomainCore
 package import KVStore
 
 extension Quotas {
-    /// Returns an account's daily allowance of emails. Its row is in the account's home.
+    /// Returns an account's allowance of emails for 24 hours from the first one. Its row is in the account's home.
     package func mails(of user: UserID, _ tier: Tier) -> Allowance {
         Allowance(key: Allowance.keys(of: user).appending(byte: 9), limit: self[tier].mailsPerDay)
     }

@@ -12,7 +12,8 @@ struct DocumentHolder {
     /// Nil for a buyer of tickets, for a deleted donor, and for a person who must not get the donor's documents.
     var donor: Donor?
     var email: String?
-    /// The user who has the address ``email``, if that user holds the document on the donor's behalf.
+    /// The user who has the address ``email``, if that user holds the document on the donor's behalf, because the gift
+    /// paid that user's promise.
     var proxy: UserID?
 
     func isSame(as other: Self) -> Bool { (donor?.id, email, proxy) == (other.donor?.id, other.email, other.proxy) }

@@ -12,7 +12,8 @@ package struct Assignments: Sendable {
 
     // MARK: Managers
 
-    /// Offers a scheduled, searching or recently unserved request to an associate.
+    /// Offers a request to an associate, in place of any open offer or other assignment. The request must be scheduled
+    /// or searching, or its search must have ended unserved within the last day.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `illegal-transition`, `associate-unavailable`, `unknown-promo-code`,
     ///   `promo-exhausted`, `upgrade-not-finished`), or a store error.
@@ -73,7 +74,8 @@ package struct Assignments: Sendable {
         }.value
     }
 
-    /// Declines an assignment, or withdraws from an accepted one. Does nothing if the user has no such assignment.
+    /// Declines an assignment, or withdraws from an accepted one, which leaves the request to the automatic search.
+    /// Does nothing if the user has no such assignment.
     ///
     /// - Throws: `illegal-transition` once it has become an order, or a store error.
     package func decline(_ id: DispatchRequestID, by user: UserID) async throws {

@@ -45,7 +45,9 @@ package struct OrderFeedbacks: Sendable {
         }
     }
 
-    /// Lists the requester's feedback, the associate's, and then the posts, oldest first. Only managers always see all.
+    /// Lists the requester's feedback, the associate's, and then the posts, oldest first. Managers see all. A party
+    /// sees the other's rating only after giving their own or after the time for feedback, and never sees a
+    /// *complaint*, which is a rating of 1 or 2.
     ///
     /// - Throws: `not-found`, or a store error.
     package func list(of id: OrderID, for actor: Actor, _ page: PageRequest = PageRequest()) async throws -> Page<Item>

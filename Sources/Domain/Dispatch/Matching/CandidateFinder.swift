@@ -3,7 +3,8 @@ import DomainCore
 import DomainPositions
 import KVStore
 
-/// Finds free associates for searches, in one snapshot.
+/// Finds free associates for searches, in one snapshot. A *free* associate is online, and has no open offer, order or
+/// due assignment. A search also asks those who have not accepted their engagement yet.
 ///
 /// It walks the positions in memory, nearest first, and reads the records of only those users whom it passes. If the
 /// nearest users are of no use and the organization is small, it reads the organization's associates instead. Either

@@ -5,7 +5,8 @@ struct NoticeRow {
     enum Recipient {
         case requester
         case associate
-        /// The manager who has confirmed cash on their own account, if there is one.
+        /// The manager who has confirmed a cash payment and owes its commission and tax in place of the associate, if
+        /// there is one.
         case guarantor
         /// The managers and owners who have accepted their role, did not cause the event, and get no other row of it.
         case managers

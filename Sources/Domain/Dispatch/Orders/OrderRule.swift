@@ -6,7 +6,7 @@ import KVStore
 /// - An order's history has no gaps, each status in it follows from the one before, and the last is the order's.
 /// - An order that has ended has an outcome. A closed or cancelled one is released, and a closed one is invoiced or
 ///   waived.
-/// - No associate has two orders that are not released.
+/// - No associate has two orders that are not released. An order is *released* once its associate may take other work.
 struct OrderRule: GlobalVerificationRule {
     private static let rule = "order"
 

@@ -4,7 +4,8 @@ public import DomainLedger
 public import KVStore
 
 extension Causes {
-    /// Returns the donations that an event has received since `cursor`.
+    /// Returns the online donations that an event has received since `cursor`. It checks no permission and conceals
+    /// nothing: the caller must limit each posting to what ``viewer(of:_:)`` may see.
     ///
     /// - Parameters:
     ///   - cursor: The ``ChangeBatch/next`` of the previous result, or the timestamp of the totals.
@@ -18,7 +19,8 @@ extension Causes {
         }
     }
 
-    /// Returns an entry for each change that may affect an event's totals: donations, also offline, refunds and matching.
+    /// Returns an entry for each change that may affect an event's totals: donations, also offline, refunds and
+    /// matching.
     ///
     /// - Parameter others: Further prefixes to watch.
     package func changes(
@@ -59,7 +61,7 @@ extension Causes {
         }
     }
 
-    /// Returns the role in which a user views an event's donations.
+    /// Returns the role in which a user views an event's donations. It does not check that the user may see the event.
     ///
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     public func viewer(of id: EventID, _ user: UserID?) async throws -> CauseViewer {

@@ -4,7 +4,8 @@ package import KVStore
 
 /// Changes of gifts in the caller's transaction. ``DonorBook`` updates the totals, books, receipts and promises.
 extension OfflineGifts {
-    /// - Throws: ``DomainError`` `forbidden` for door staff, and `not-found` for anybody else who is not a manager.
+    /// Checks that the user is a manager or an owner. The admin role does not count.
+    /// - Throws: ``DomainError`` `forbidden` for door staff or a missing second factor, and otherwise `not-found`.
     package func authorize(_ user: UserID, for organization: OrganizationID, in view: some RecordView) async throws {
         try await context.authorize(user, for: organization, in: view)
     }

@@ -3,7 +3,7 @@ import DomainCore
 
 /// The first event types that a webhook can subscribe to. ``WebhookEventType`` has all of them.
 public enum WebhookEvent: UInt64, Hashable, Sendable, CaseIterable {
-    /// One of the organization's events received a donation.
+    /// One of the organization's events received an online donation. Offline gifts are not reported.
     case donationReceived = 1
     /// An event was changed.
     case eventUpdated = 2
@@ -11,7 +11,7 @@ public enum WebhookEvent: UInt64, Hashable, Sendable, CaseIterable {
     case eventCancelled = 3
     /// A reservation was paid, or a free one was confirmed.
     case reservationPaid = 20
-    /// Tickets were refunded or returned.
+    /// Tickets were refunded, returned or ended by a chargeback, or money was refunded without ending a ticket.
     case reservationRefunded = 21
     /// A ticket was checked in.
     case ticketCheckedIn = 22

@@ -1,7 +1,8 @@
 package import DomainCore
 package import KVStore
 
-/// The money that the payer's bank has taken back from a payment for tickets. Amounts are in minor units.
+/// The money that the payer's bank has taken back from a payment for tickets, in open and lost disputes. Amounts are in
+/// minor units.
 package struct SaleChargeback: Hashable, Sendable {
     /// The part that lowers the tickets' price. It excludes the parts that an earlier refund or an added gift covers.
     package let amount: Int64

@@ -115,7 +115,8 @@ extension Reconciliation {
             }
             unmatched.isRefunding = isRefunding
             txn.put(unmatched, at: PaymentKeys.unmatched(id))
-            // List an accepted charge again, so that its refund leaves no negative remainder.
+            // An admin may have accepted the charge, which leaves it in `suspense` and only stops reporting it. List it
+            // again, so that its refund leaves no negative remainder.
             let key = ReconciliationKeys.unmatched(id)
             guard try await txn.get(key.bytes) == nil else { return }
             txn.put(UnmatchedCharge(intent: id, money: rest, since: try await txn.now()), at: key)

@@ -58,8 +58,8 @@ package final class LedgerIdentity: Sendable {
         }
     }
 
-    /// Like ``isTestMode``, but without reading the store, for responses that must not wait for it. The node keeps
-    /// it current by calling ``adoptEarlierData()`` until a mode is stored.
+    /// Like ``isTestMode``, but without reading the store, for responses that must not wait for it. The node keeps it
+    /// current by polling ``storedMode()``.
     package var lastKnownMode: GatewayMode { get async { await cache.record?.mode ?? gatewayMode } }
 
     /// Returns the stored mode, or nil if no payment has fixed it yet.
@@ -68,7 +68,8 @@ package final class LedgerIdentity: Sendable {
         return try await read()?.mode
     }
 
-    /// Checks that the ledger has the mode of this node's gateway. The first payment stores that mode.
+    /// Checks that the ledger has the mode of this node's gateway. If no mode is stored, it stores that one for good,
+    /// even if the payment that follows is declined.
     ///
     /// - Throws: ``GatewayUnavailable`` if the ledger has the other mode, or ``TransactionError``.
     package func requireMatchingMode() async throws {
@@ -148,7 +149,7 @@ package final class LedgerIdentity: Sendable {
 
 struct LedgerIdentityRecord: Record, Hashable {
     let id: String
-    /// The ledger's mode, or nil until the first payment.
+    /// The ledger's mode, or nil until it is fixed, usually by the first attempt to pay.
     var mode: GatewayMode?
     var unknownFields = UnknownFields()
 

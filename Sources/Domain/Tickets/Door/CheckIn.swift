@@ -40,7 +40,7 @@ public struct CheckIn: Record, Hashable {
         case refunded = 2
         /// The event was cancelled.
         case eventCancelled = 3
-        /// The payment is disputed or was charged back.
+        /// A chargeback has suspended or ended the ticket. A suspension ends if the dispute is won.
         case disputed = 4
 
         /// The name used in the API.
@@ -128,7 +128,8 @@ public struct Scan: Hashable, Sendable {
     public var code: String
     /// The name of the gate.
     public var gate: String
-    /// The scanner's idempotency key: resending a scan with the same nonce returns the same result.
+    /// The scanner's idempotency key: another scan of the ticket with the same nonce returns the same result, even if
+    /// staff have undone the admission since.
     public var nonce: String
     /// The event that the gate admits to, or nil for any.
     public var event: EventID?

@@ -9,12 +9,14 @@ package struct GuestChange: Hashable, Sendable {
 
     package let ticket: TicketID
     /// The ``Ticket/guestNumber`` of the guest whom another person replaces, or nil if the change only corrects the
-    /// guest's details.
+    /// guest's details. A replacement gives the ticket a new code, and first clears the name, address, answers and
+    /// note.
     package var replaces: UInt64?
     package var name: GuestName??
     package var email: String??
     /// The answers to change. An empty text removes an answer, and questions that are not listed keep their answers.
     package var answers: [TicketAttendee.Answer] = []
+    /// Only organizers may change the note, the table and the paddle.
     package var note: String??
     package var table: Int64??
     package var paddle: Int64??

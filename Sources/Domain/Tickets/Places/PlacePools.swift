@@ -31,7 +31,7 @@ struct PlacePools {
     let types: [TicketTypeID: TicketType]
     private var ofEvent: Pool
     private var ofTypes: [TicketTypeID: Pool]
-    /// The ``ClientShare`` of each client that has been read so far.
+    /// The ``ClientShare`` of each client that has been read so far. A *client* is the network of an unconfirmed guest.
     private var shares: [UInt64: ClientShare] = [:]
 
     private struct Pool {

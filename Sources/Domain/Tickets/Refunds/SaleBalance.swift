@@ -13,7 +13,7 @@ package import KVStore
 ///   ``advance`` on the tickets that end next, so that their price is not returned twice.
 ///
 /// A refund in the gateway's dashboard and a chargeback end the tickets only if ``left`` is 0. Otherwise the organizers
-/// decide.
+/// decide. While the dispute is open, such a chargeback only suspends the tickets.
 package struct SaleBalance: Sendable {
     package let chargeback: SaleChargeback
     private let total: Int64

@@ -57,8 +57,8 @@ struct TicketsRefunded: Job {
             let buyerVariant: [NoticeArgument] = hasPaidOffline ? [.variant(Notice.paidOffline)] : variant
             let cancellation = MailCause.cancellation(by: event.owner, for: event.organizationID)
             var notices: [JobChanges] = []
-            // If a refund ended no ticket and could not go to a guest's card, this job sends nothing. Another
-            // notification tells the guest that the money is still owed.
+            // If a refund ended no ticket and could not go to a guest's card, this job does not notify the guest.
+            // Another notification tells them that the money is still owed.
             let hasNews = !refund.tickets.isEmpty || variant.isEmpty || !reservation.holder.isGuest
             if !refund.isByBank, hasNews {
                 notices.append(

@@ -72,8 +72,8 @@ enum TicketRecord {
 
     // MARK: Cross-record expectations
 
-    /// The invariants that link this record to others. In particular, every ticket belongs to a paid reservation, and
-    /// every paid reservation has its tickets and its transfer.
+    /// The invariants that link this record to others. In particular, every ticket belongs to a sold reservation, and a
+    /// reservation's tickets and transfer exist. One that is free or paid offline has no transfer.
     var expectations: [Expectation] {
         switch self {
         case .sales(let sales):
