@@ -4,6 +4,8 @@ import DomainDispatch
 import HTTPTypes
 
 /// The admins' routes that hide services, and list a user's unpaid orders so that an admin can waive them.
+///
+/// When a service is hidden, work that has started is billed. Showing it again restores no order or booking.
 struct DispatchAdminRoutes: SimpleRouteGroup {
     static let title = "Dispatch moderation"
     static let about =

@@ -3,7 +3,7 @@ package import DomainCore
 package import KVStore
 
 /// The entity that a file is bound to. Its ``AttachmentOwnerProvider`` decides who may read the file, and may refuse
-/// some readers of the entity.
+/// some readers of the entity. The uploader has no right of their own to a bound file.
 package struct AttachmentOwner: Record, Hashable {
     /// A stored number, which is never reused.
     package struct Kind: Hashable, Sendable {

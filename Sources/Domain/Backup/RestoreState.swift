@@ -52,7 +52,8 @@ package struct RestoreState: Record, Hashable {
     package internal(set) var source: Source?
     /// The number of the backup's keys, counted from its first, that have been loaded.
     package internal(set) var loaded: UInt64 = 0
-    /// The earliest time at which the restore can complete. Set from `loading` on.
+    /// The earliest time at which the restore can complete, so that new ids are later than the old cluster's. Set from
+    /// `loading` on.
     package internal(set) var opensAt: Instant?
     package var unknownFields = UnknownFields()
 

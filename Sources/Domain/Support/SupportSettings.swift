@@ -69,6 +69,7 @@ extension Setting where Value == SupportHours {
     )
 }
 
+/// Neither setting can be turned off: 0 days means at once.
 extension Setting where Value == Int {
     package static let supportPendingDays = Setting(
         "support.pendingDays",

@@ -1,7 +1,8 @@
 package import APIRequestHandling
 package import APISiteServices
 
-/// Request and response schemas for organizations and their members.
+/// Request and response schemas for organizations and their members. A member has their role even while their `consent`
+/// is only `invited`.
 package enum OrganizationSchemas {
     static let organization = ResponseSchema<Organization>(
         "Organization",

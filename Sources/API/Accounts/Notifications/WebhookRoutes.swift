@@ -56,6 +56,7 @@ struct WebhookRoutes: SimpleRouteGroup {
         ]
     }
 
+    /// These routes are for managers too. After a rotation, the previous key also signs requests for one day.
     private var ofWebhooks: [Route] {
         [
             Route(

@@ -2,6 +2,7 @@ import APIRequestHandling
 import APISiteServices
 import Hummingbird
 
+/// Every organization sees each manual payout, but without its amount.
 package struct GatewayPayoutRoutes: PlatformRouteGroup {
     static let title = "Gateway payouts"
     static let about = """

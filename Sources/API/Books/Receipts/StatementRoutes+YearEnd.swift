@@ -5,6 +5,8 @@ import Hummingbird
 import PDF
 
 /// The routes of a year end, which finds the donors who lack a statement or tax receipt and sends these documents.
+///
+/// `?year=` defaults to the tax year that is running, not the one that has ended. `confirm-post` requires `revision`.
 extension StatementRoutes {
     static let yearEndRunning = ProblemKind("year-end-running", 409, "A task of this year end is running.")
     static let yearEndChanged = ProblemKind("year-end-changed", 409, "The letters have changed since that revision.")

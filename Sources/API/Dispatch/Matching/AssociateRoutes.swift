@@ -5,6 +5,9 @@ import HTTPTypes
 import KVStore
 
 /// The routes for associates (helpers): their engagement by an organization, their shifts, and their offers.
+///
+/// An associate gets automatic offers even before they accept the engagement. One who leaves an organization cannot be
+/// engaged by it again until they delete their *refusal*.
 struct AssociateRoutes: PlatformRouteGroup {
     static let title = "Associates"
     static let about = """

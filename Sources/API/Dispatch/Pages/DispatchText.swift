@@ -37,7 +37,7 @@ enum DispatchText {
         mean.map { tr("\(decimal(Int(($0 * 10).rounded()), digits: 1)) of 5") } ?? "Not rated yet"
     }
 
-    /// For example `$5 and $24 an hour`.
+    /// For example `$5 plus $24 an hour`.
     static func price(_ terms: ServiceTerms) -> String {
         let text = { MoneyText.short(Money($0, terms.currency)) }
         let parts =

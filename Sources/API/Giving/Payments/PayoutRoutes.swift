@@ -3,6 +3,9 @@ package import APISiteServices
 import HTTPTypes
 
 /// Payouts of events' funds and associates' earnings to bank accounts.
+///
+/// Administrators may also read any payout, and cancel an undecided one. A payout is *covered* if, with its money
+/// deducted, no debt remains and the event keeps its reserves. No override lifts that check. See ``Payouts``.
 package struct PayoutRoutes: PlatformRouteGroup {
     package static let title = "Payouts"
     package static let about = """

@@ -11,7 +11,8 @@ public final class Operators: Sendable {
     /// Replaces the accounts. Takes effect immediately for logins and tokens.
     public func replace(_ file: AccountFile) { self.file.withLockedValue { $0 = file } }
 
-    /// Returns the account with this exact name, if it may log in. See ``OperatorProxyGuard``.
+    /// Returns the account with this exact name, or nil if ``OperatorProxyGuard`` has marked the request as forwarded.
+    /// That happens only under `security.operatorLogin: direct`.
     package func account(named username: String) -> Account? {
         OperatorProxyGuard.isForwarded ? nil : file.withLockedValue { $0.account(named: username) }
     }

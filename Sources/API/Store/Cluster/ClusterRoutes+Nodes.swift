@@ -81,7 +81,7 @@ extension ClusterRoutes {
         return "\(order)\n\(key)".utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
     }
 
-    /// Parses `?lost=2,3`.
+    /// Parses `?lost=2,3`: the nodes that are down for good when an upgrade is finalized.
     @inline(never)
     static func lostNodes(_ request: Request) throws(Problem) -> [UInt64] {
         guard let text = try Query(of: request).text("lost") else { return [] }

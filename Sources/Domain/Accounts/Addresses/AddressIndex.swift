@@ -4,7 +4,7 @@ package import KVStore
 /// Finds users by email address.
 ///
 /// - A *holder* entry names the one user for whom an address is confirmed.
-/// - A *listing* exists for each user's current address and for each of their ``FormerAddresses``.
+/// - A *listing* exists for each user's current address and for each of their ``FormerAddresses``. Guests have none.
 ///
 /// Users from before feature level 3 get their listings from ``backfill``.
 package enum AddressIndex {

@@ -3,7 +3,8 @@ package import DomainCore
 /// The addresses that a user has replaced in the last seven days, oldest first. Each can be restored by its undo link.
 ///
 /// Undoing a change also discards the later ones. An intruder can therefore neither invalidate the
-/// owner's link nor reverse its use.
+/// owner's link nor reverse its use. While a change without the password is listed, a change with the password adds no
+/// entry, and discards the entries after that one.
 package struct FormerAddresses: Record, Hashable {
     package private(set) var entries: [Entry] = []
     package var unknownFields = UnknownFields()
@@ -18,7 +19,7 @@ package struct FormerAddresses: Record, Hashable {
         package let address: String
         package let status: AddressStatus?
         package let changedAt: Instant
-        /// Whether the change was made with the password.
+        /// Whether the change was made with the password, and not only with an access token.
         let wasVerified: Bool
         /// Whether the undo link is mailed even if the address has reached its daily limit.
         package var isExempt = false

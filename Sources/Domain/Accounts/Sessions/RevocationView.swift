@@ -2,6 +2,7 @@ public import DomainCore
 
 /// A node's in-memory view of revocations, used to validate access tokens.
 public struct RevocationView: Sendable {
+    /// Tokens from before `epoch` are revoked, except those of the `kept` session from epoch `floor` on.
     private struct Epochs {
         var epoch: UInt64
         var floor: UInt64

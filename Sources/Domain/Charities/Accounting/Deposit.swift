@@ -23,6 +23,7 @@ package struct Deposit: Record, Hashable {
     /// The amount that was paid in, including items that bounced later.
     package private(set) var total: Money
     package internal(set) var items: [Item]
+    /// Whether the deposit was taken out of the books, so that its payments can be deposited again.
     package internal(set) var isCancelled = false
     package var unknownFields = UnknownFields()
 

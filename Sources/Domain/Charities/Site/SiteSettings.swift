@@ -64,7 +64,7 @@ private struct SiteOperatorHook: SettingHook {
 
 /// Applies `site.organization`. A charity is refused while another organizer has an open event or money on the site.
 /// Any change is refused while the present charity has an open payout. The money of a former charity is recorded as
-/// banked, and the new charity is approved as an organizer.
+/// banked, and the new charity is approved as an organizer. A former charity keeps its approval.
 private struct SiteCharityHook: SettingHook {
     /// The number of newest events that the transaction checks again, to catch those created during `prepare`.
     private static let recheckedEvents = 20

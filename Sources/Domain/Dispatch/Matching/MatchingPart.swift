@@ -48,6 +48,7 @@ extension Setting where Value == Int {
             "The platform's share of an order, in hundredths of a percent. A request keeps the share it began with."
     )
 
+    /// Above this limit, a manager cannot assign work to the associate either.
     package static let dispatchDebtLimit = Setting(
         "dispatch.debtLimit",
         default: 10_000,

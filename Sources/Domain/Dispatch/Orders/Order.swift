@@ -18,7 +18,7 @@ package struct Order: Record, Hashable {
     package let terms: RequestTerms
     package internal(set) var details: RequestDetails
     package internal(set) var billing: OrderBilling
-    /// Four digits that the requester tells the associate, to prove that they have met. See ``OrderView/code``.
+    /// Four digits that the requester tells the associate, who needs them to start work. See ``OrderView/code``.
     package internal(set) var code: String
     package let acceptedAt: Instant
     package internal(set) var status = Status.accepted
@@ -33,12 +33,14 @@ package struct Order: Record, Hashable {
     var billedAt: Instant?
     /// The associate is free for other work from this time on. Set once.
     package internal(set) var releasedAt: Instant?
+    /// The time at which the bill was paid or waived.
     package internal(set) var closedAt: Instant?
     /// The billed minutes. Nil unless work was done and has ended.
     package internal(set) var minutes: Int?
     /// Whether the bill is the cancellation fee, which a no-show also costs. While the order ``awaitsMinutes``, it
     /// means that a manager may bill the fee.
     package internal(set) var isFeeDue = false
+    /// Whether a timer has moved the order to the list of archived orders. No user archives an order.
     package internal(set) var isArchived = false
     /// Nil unless the order has been a debt at feature level 7 or above.
     var reminder: Reminder?

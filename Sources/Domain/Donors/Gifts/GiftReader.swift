@@ -24,7 +24,9 @@ package struct GiftReader: Sendable {
     /// The name of each event that the reader covers.
     let causes: [EventID: String]
 
-    /// - Parameter event: Limits the reader to one event.
+    /// - Parameters:
+    ///   - event: Limits the reader to one event.
+    ///   - receipts: Supplies the receipt numbers. Without it, gifts have none, whatever `details` asks for.
     /// - Throws: `invalid` if the event is not the organization's.
     package init(
         of organization: OrganizationID,
@@ -65,7 +67,7 @@ package struct GiftReader: Sendable {
     /// - Parameter id: The id of a transaction or an offline gift.
     package func gift(_ id: UInt64) async throws -> ReceivedGift? { try await gifts(withIDs: [id]).first }
 
-    /// Returns gifts in the order of `ids`, and omits unknown ids.
+    /// Returns gifts in the order of `ids`, and omits unknown ids. Void offline gifts are included.
     package func gifts(withIDs ids: [UInt64]) async throws -> [ReceivedGift] {
         try await completed(rows(withIDs: ids))
     }

@@ -5,7 +5,8 @@ extension Snapshot {
     /// Returns whether the payer has yet to receive some of a refund's money, which the events no longer have.
     ///
     /// A refund is owed while the gateway has not decided, while the money is withheld or being sent again, and until
-    /// an admin has paid a guest whose card could not take it. Only the last two cases need further reads.
+    /// an admin has paid a guest whose card could not take it. Only the last two cases need further reads. For
+    /// why money is withheld, see ``Refund/isWithheld``.
     package func isOwed(_ refund: Refund) async throws(TransactionError) -> Bool {
         if refund.status == .processing { return true }
         let isInGuestAccount = refund.target == .wallet && refund.payer.isGuest

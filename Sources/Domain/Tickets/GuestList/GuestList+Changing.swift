@@ -10,7 +10,9 @@ import KVStore
 /// | --- | --- |
 /// | organizers | everything |
 /// | door staff | the name, and they may replace the guest |
-/// | the host of a table | name, address and answers at their table, and they may replace a guest until admission |
+/// | a table's host | name, address and answers, unless somebody else named the guest; they may replace any guest |
+///
+/// A host can change only the places at their own tables, and none whose guest has been admitted.
 extension GuestList {
     /// The number of changes per commit. A change that creates the guest user of an address takes about fifty
     /// operations.
@@ -30,7 +32,8 @@ extension GuestList {
     /// only detected after the other details are saved. Repeating the call changes nothing.
     ///
     /// A guest whose address is new is emailed their ticket, with a new code. Required answers may be missing. Once a
-    /// named guest has a ``Promiser``, this method lets only organizers correct the name.
+    /// named guest has made a promise at a paddle raise or has agreed to be named (see ``Promiser``), this method lets
+    /// only organizers correct the name.
     ///
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `forbidden`, `not-changeable`, `guest-changed`,
     ///   `paddle-taken`, `upgrade-not-finished`.

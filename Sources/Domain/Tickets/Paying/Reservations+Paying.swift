@@ -10,8 +10,8 @@ extension Reservations {
     ///   - hasSource: Whether the request names the wallet as its source. Free places need no source.
     ///   - answer: Builds the response.
     /// - Returns: The outcome. Refusals: `insufficient-funds`, `already-paid`, `payment-in-progress`,
-    ///   `attendees-missing`, or `event-closed` if the event was cancelled. A hold can still be paid after the event
-    ///   was closed or hidden.
+    ///   `attendees-missing`, `balance-limit`, or `event-closed` if the event was cancelled. A hold can still be paid
+    ///   after the event was closed or hidden, unless the same payment includes a gift.
     /// - Throws: ``DomainError``: `not-found`, also for another user's reservation; `hold-expired`; `invalid` if the
     ///   source is missing; or ``TransactionError``.
     public func pay(
@@ -25,7 +25,7 @@ extension Reservations {
 
     /// Pays for held places from the wallet, or issues the free places of a guest.
     ///
-    /// - Parameter guest: The caller's visit, if they are a guest.
+    /// - Parameter guest: The caller's visit, if they are a guest. Its email address must be confirmed.
     package func pay(
         _ id: ReservationID,
         fromWallet hasSource: Bool,
