@@ -4,7 +4,8 @@ import DomainNotifications
 import KVStore
 
 /// Declares what a user's export contains, and what their erasure deletes. Organizations keep the documents that they
-/// have issued and their Gift Aid declarations, so those are only exported.
+/// have issued and their Gift Aid declarations, so those are only exported. Private receipts, which are those of
+/// anonymous donations, are deleted.
 extension CharitiesCapability: PersonalDataProvider {
     package static let personalData = commonParts + Books.personalData
 

@@ -16,7 +16,8 @@ extension Organizers {
         return try await mayOrganize(user, for: organization, in: view)
     }
 
-    /// Returns whether the things that a user has set up as an organizer of the event may keep running.
+    /// Returns whether the things that a user has set up as an organizer of the event may keep running. It needs the
+    /// same role as `mayOrganize`, but no second factor.
     package func upholdsGrants(
         of user: UserID,
         _ event: Event,

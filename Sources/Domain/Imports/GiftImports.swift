@@ -29,7 +29,8 @@ package import KVStore
 /// also be *planned* (compared with the books in the preview), and it may also *keep decisions*. A *reconciled* import
 /// is a bank statement whose lines staff decide one by one: see ``StatementRow``.
 ///
-/// *Staff* are the organization's managers and owners. Door staff get `forbidden`, and all other users `not-found`.
+/// *Staff* are the organization's managers and owners. Door staff, and staff who lack a required second factor, get
+/// `forbidden`. All other users get `not-found`.
 package struct GiftImports: Sendable {
     let context: DonorContext
 
@@ -178,7 +179,8 @@ package struct GiftImports: Sendable {
     ///
     /// - Parameters:
     ///   - seen: The version whose preview the caller has seen. With it, each ``ImportDoubt`` needs an answer.
-    ///   - certifiedElsewhere: Replaces an earlier answer.
+    ///   - certifiedElsewhere: Whether the gifts got tax receipts, or were claimed for Gift Aid, before the import.
+    ///     Nil keeps an earlier answer.
     /// - Throws: ``DomainError`` `import-has-questions`, `import-running`, `illegal-transition`, `precondition-failed`,
     ///   `event-closed` or `balance-limit`.
     package func confirm(

@@ -3,8 +3,8 @@ import DomainDonors
 package import DomainEvents
 package import KVStore
 
-/// Keeps an event from moving to another organization while it is the cause of an import, even of an undone one, or has
-/// a message that is waiting or being sent.
+/// Keeps an event from moving to another organization while it is the cause to which an import was uploaded, even an
+/// undone one, or has a message that is waiting or being sent.
 extension ImportsCapability: EventBindingProvider {
     package static func binding(of event: Event, in txn: Transaction) async throws -> String? {
         let organization = event.organizationID

@@ -4,7 +4,7 @@ import APISiteServices
 import KVStore
 
 /// The page on which an organizer moves a cause or event to another organization. `lookup.event` refuses anybody but
-/// the event's organizers.
+/// the event's organizers. The move itself needs an owner of the present organization, who also manages the new one.
 struct MovePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

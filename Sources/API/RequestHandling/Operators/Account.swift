@@ -2,7 +2,8 @@
 public struct Account: Hashable, Sendable {
     /// An account's permissions.
     public enum Role: String, Hashable, Sendable, Codable {
-        /// Full access, including the key-value API.
+        /// The admin role, which includes the key-value API. Under `security.secondFactor: admins`, the account cannot
+        /// approve payouts, because it has no second factor.
         case admin
         /// The access of any authenticated user.
         case user

@@ -1,6 +1,7 @@
 package import DomainCore
 
-/// A node's accounts, token keys and login rules, in a form that can be compared and holds no secret.
+/// A node's accounts, token keys and login rules, in a form that can be compared and holds no secret. A difference
+/// between nodes is only a warning of `galactl doctor`.
 package struct AccessSettings: Record, Hashable {
     /// A digest of the operators' accounts. It cannot be used to test passwords, because their salts are not disclosed.
     package let accounts: [UInt8]

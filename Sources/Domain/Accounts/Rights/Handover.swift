@@ -6,7 +6,8 @@ extension FeatureLevel {
     package static let handovers: FeatureLevel = 7
 }
 
-/// A role that a user has lost, and in which they may have unfinished work.
+/// A role that a user has lost, and in which they may have unfinished work. A block starts the handover of a site role,
+/// but not of a role in an organization.
 package struct EndedRole: Hashable, Sendable {
     package let user: UserID
     /// The organization that the user managed, or nil for the site role of a support agent or an admin.

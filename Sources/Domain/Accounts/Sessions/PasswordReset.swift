@@ -9,7 +9,7 @@ package struct PasswordReset: Record, Hashable {
     let replaces: [UInt8]
     package var unknownFields = UnknownFields()
 
-    /// The lifetime of a link.
+    /// The lifetime of a link. A newer link, or a change of the user's email address, ends it earlier.
     static let length = Duration.minutes(30)
     /// The maximum number of links per user and hour.
     package static let hourlyLimit = 5

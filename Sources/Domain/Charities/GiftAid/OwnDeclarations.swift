@@ -22,7 +22,7 @@ package struct OwnDeclarations: Sendable {
     }
 
     /// Cancels a declaration from today, with its donor's other declarations to that charity. If an account's
-    /// declaration is unverified, only that account's others are cancelled. Idempotent.
+    /// declaration was made without a confirmed email address, only that account's others are cancelled. Idempotent.
     package func cancel(_ id: GiftAidDeclarationID) async throws -> GiftAidDeclaration {
         try await database.transact { txn in
             let snapshot = try await database.snapshot()

@@ -7,7 +7,7 @@ import KVStore
 
 /// Finds the documents that one donor lacks. For the task `issue`, it also issues them and prepares the email or
 /// letter. That task issues nothing once its author is no longer a manager, or the organization is hidden. It sends no
-/// email for an organization that is not approved.
+/// email for an organization that no admin has approved.
 struct YearEndReviewer {
     struct Result {
         var row: YearEndRow

@@ -16,6 +16,9 @@ extension FeatureLevel {
 /// Unlike a ``DispatchOffer``, it needs neither a shift nor a position, and leaves the associate free for other work,
 /// except that an accepted one prevents automatic offers that overlap its ``WorkPeriod``. While it exists, its request
 /// makes no automatic offers.
+///
+/// An accepted assignment is *withdrawn* if the associate backs out, may no longer serve the request, or stays busy for
+/// too long. It is *revoked* if a manager takes it back or the request ends.
 package struct RequestAssignment: Record, Hashable {
     package let associate: UserID
     package let answerBy: Instant

@@ -12,7 +12,7 @@ enum MatchingKeys {
         case requestsOfUser = 4
         /// The requests that are scheduled or searching.
         case openRequestsOfUser = 5
-        /// The organizations that a user has left, and that may not engage them again.
+        /// The organizations that a user has left, and that may not engage them again until the user allows it.
         case refusals = 6
         case unmatchedRequests = 7
 

@@ -17,7 +17,7 @@ package struct ContactDetails: Hashable, Sendable {
     package var isCompany = false
     /// Whether the donor wants messages from the organization, or nil if they have not said.
     package var consent: Bool?
-    /// The language of the donor's receipts and statements, if staff have recorded one.
+    /// The language of the donor's receipts and statements, if staff or an import have recorded one.
     package var language: Language?
 
     /// Setting this to false withdraws an existing consent. Without a consent it states nothing, like an empty

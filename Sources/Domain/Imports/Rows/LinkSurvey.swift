@@ -90,7 +90,8 @@ struct LinkSurvey {
     }
 
     /// Links each refund or outgoing row to a payment: by the id that it refers to, else by its own id, else by its
-    /// donor.
+    /// donor. A doubtful link is deducted only if staff confirm it. A presumed one is deducted unless they deny it,
+    /// but in a bank's file it needs their confirmation too.
     private mutating func linkRefunds(_ rules: ImportRules) throws {
         let wanted = Set(refunds.flatMap { [$0.relatedID, $0.row.id, $0.row.donor] }).subtracting([0])
         var indexes: [UInt64: [Int]] = [:]

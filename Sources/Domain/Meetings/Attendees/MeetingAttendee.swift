@@ -52,6 +52,7 @@ package struct MeetingAttendee: Record, Hashable {
     package var isEntered = false
     /// The other record of the same person, in whose favour this one was removed. Its links lead there.
     var mergedInto: AttendeeID?
+    /// The language and time zone of the browser in which the attendee last answered.
     var locale: AttendeeLocale?
     package var unknownFields = UnknownFields()
 

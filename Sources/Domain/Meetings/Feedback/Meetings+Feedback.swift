@@ -92,7 +92,7 @@ extension Meetings {
         return try await snapshot.record(at: link.key(in: attendee.meeting))?.record
     }
 
-    /// Returns the feedback on one occurrence or on all, for the meeting's organizers.
+    /// Returns the feedback on one occurrence or on all, for the meeting's organizers. It does not name its authors.
     ///
     /// - Throws: `not-found`, also for other readers.
     package func feedback(

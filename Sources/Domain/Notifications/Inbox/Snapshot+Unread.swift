@@ -4,7 +4,8 @@ package import KVStore
 extension Snapshot {
     /// Counts a user's unread notifications, up to `limit`, without rendering them.
     ///
-    /// It reads at most five pages, so the count is too low if most of the newest notifications are not listed.
+    /// It reads at most five pages, so the count is too low if most of the newest notifications are not shown in the
+    /// inbox.
     package func unreadNotifications(of user: UserID, limit: Int) async throws(TransactionError) -> Int {
         let lastRead = try await record(ReadMarks.self, at: NotificationKeys.readMarks(of: user))?.record.last
         var count = 0

@@ -29,7 +29,7 @@ public struct RefundOrder: Hashable, Sendable {
     /// Whether the payer's identity is hidden from everyone else.
     public var isAnonymous: Bool
     /// Whether the payer has a right to the money, so that an event which lacks it goes into debt. This holds for the
-    /// tickets of a cancelled event, and for those that their buyer returns under the terms of the sale.
+    /// tickets of a cancelled event, and for those that their buyer returns under the terms on which they were sold.
     package var isOwed = false
     /// The amount that was charged back when the refund was planned. Set only for a refund of the money that a final
     /// chargeback has left.

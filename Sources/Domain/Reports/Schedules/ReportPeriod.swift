@@ -3,7 +3,7 @@ package import DomainCore
 import DomainQueries
 
 /// The time that a scheduled report covers. `day` to `year` and `quarter` mean the last whole period before the slot.
-/// The raw values are persisted.
+/// A slot is the time for which a report is scheduled. Weeks begin on Monday. The raw values are persisted.
 package enum ReportPeriod: UInt64, Hashable, Sendable, CaseIterable {
     case day = 1
     case week = 2

@@ -1,6 +1,7 @@
 import DomainNotifications
 
-/// Whoever reads an agent's reply address can answer in their name, so no stored email keeps its token.
+/// Whoever reads an agent's reply address, and forges the agent as the sender, can answer in their name. Its token is
+/// therefore masked before an email is stored.
 extension MailTokens {
     /// Two ids and their MAC in base 32.
     private static let agentTokenLength = 42

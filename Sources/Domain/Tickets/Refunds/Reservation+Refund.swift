@@ -11,7 +11,7 @@ extension Reservation {
         /// The invalidated tickets. Empty if only money was refunded.
         public let tickets: [TicketID]
         public let at: Instant
-        /// The reason given by the requester.
+        /// The reason given by whoever asked for the refund. The buyer can read it.
         public internal(set) var reason: String?
         /// Whether this records a final chargeback. The bank took the money through the gateway, so the amount is 0.
         public let isByBank: Bool

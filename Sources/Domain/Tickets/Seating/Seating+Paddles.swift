@@ -1,6 +1,7 @@
 package import DomainCore
 import KVStore
 
+/// Only the event's organizers can change paddles. Other users get `not-found`.
 extension Seating {
     /// The default first paddle number. It has three digits, so that a paddle number is not mistaken for a table
     /// number.
