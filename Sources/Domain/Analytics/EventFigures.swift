@@ -16,7 +16,7 @@ package struct EventFigures: Hashable, Sendable {
     package let status: Event.Status
     /// The online gifts, less refunds and chargebacks. Payouts and fees are not deducted.
     package let raised: Money
-    /// The number of online gifts.
+    /// The number of online gifts, including refunded ones.
     package let gifts: Int64
     package let offline: Money
     /// ``raised`` and ``gifts`` together with offline gifts.
@@ -51,6 +51,7 @@ package struct EventActivity: Sendable {
         package internal(set) var raised: Money
         /// The tickets of that day that still take a place.
         package internal(set) var tickets: Int64 = 0
+        /// Only online sales, unlike ``EventFigures/sales``.
         package internal(set) var sales: Money
         var offlineGifts: Int64 = 0
         var offlineAmount: Int64 = 0
@@ -69,6 +70,6 @@ package struct EventActivity: Sendable {
 package struct EventAnalytics: Sendable {
     package let activity: EventActivity
     package let ages: [AgeGroup.Count]
-    /// The smallest age group that is shown.
+    /// The fewest people that an age group must have to be shown.
     package let minimumGroup: Int
 }

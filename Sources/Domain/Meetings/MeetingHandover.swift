@@ -7,7 +7,8 @@ extension Meetings {
     private static let handoversPerCommit = 3
     private static let handoverPageSize = 25
 
-    /// Gives a new ``Meeting/host`` to the meetings of somebody who no longer organizes them. Attendees are not notified.
+    /// Gives a new ``Meeting/host`` to the meetings of somebody who no longer organizes them. Attendees are not
+    /// notified. The new host is an owner, or else a manager. Regaining the role does not bring the meetings back.
     var handover: RightsSweep {
         RightsSweep.handover("meetings") { role, cursor, run in
             guard let organization = role.organization else { return nil }

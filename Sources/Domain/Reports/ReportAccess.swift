@@ -4,7 +4,8 @@ import DomainCore
 import DomainQueries
 import KVStore
 
-/// The permission checks and lookups that reports, definitions and schedules share.
+/// The permission checks and lookups that reports, definitions and schedules share. An *organizer* is a manager or
+/// an owner of the organization. The site's admin role does not count.
 struct ReportAccess: Sendable {
     let services: Services
     let organizers: any Organizers

@@ -4,6 +4,9 @@ import HTTPTypes
 import Hummingbird
 
 /// `/v1/password-resets`: resetting a forgotten password.
+///
+/// A request beyond the hourly limit gets the same response, and no link. For seven days after a change of address
+/// without the password, links go to the former address. A reset does not remove a second factor.
 struct PasswordResetRoutes: RouteGroup {
     static let title = "Password resets"
     static let about = """

@@ -3,7 +3,8 @@ import APISiteServices
 import KVStore
 import PDF
 
-/// Prints the receipts, invoices and statements that are attached to emails, as PDF files.
+/// Prints the receipts, invoices and statements that are attached to emails, as PDF files. If a printer returns nil,
+/// the email goes without its document.
 extension CharitiesCapability: MailDocumentProvider {
     static func mailPrinters(_ platform: Platform) -> [String: MailPrinter] {
         let receipts = platform.receipts

@@ -5,6 +5,7 @@ import APISiteServices
 import KVStore
 
 /// The console's moderation of events and organizers: the web equivalent of `galactl event` and `galactl organizer`.
+/// Closing and cancelling are final. Cancelling refunds an event's online ticket sales, but not its donations.
 struct ModerationPages: PlatformPageGroup {
     private static let pageSize = 30
 

@@ -7,15 +7,16 @@ import NIOCore
 
 /// Decides what a caller gets of a stored response, for both replays and `/v1/outcomes`.
 ///
-/// A response is stored for two days, and its caller may lose a role in that time. Before the response is returned, this
-/// type runs the `GET` route of the resource that the response shows, as the same caller:
+/// A response is stored for two days, and its caller may lose a role in that time. Before the response is returned,
+/// this type runs the `GET` route of the resource that the response shows, as the same caller:
 ///
 ///     the read succeeds   →  the stored bytes, with their placeholders filled
 ///     the read is refused →  the stored status and `Location`, with a placeholder for the body
 ///
 /// The access rule is therefore that of the read, and is not written a second time. The resource follows from the
-/// request's path and the response, so nothing more is stored, and the responses of earlier releases get the same check.
+/// request's path and the response, so nothing more is stored, and the responses of earlier releases are checked too.
 /// A `StoredResponseRule` names another resource if the usual one does not have the same readers as the response.
+/// The response of a route for admins needs no read: the caller must still be an admin.
 final class StoredResponses: Sendable {
     private static let rules = Assembly.parts(as: (any StoredResponseProvider.Type).self)
         .flatMap { $0.storedResponseRules }

@@ -5,7 +5,8 @@ import DomainQueries
 import DomainReports
 import KVStore
 
-/// Requests reports, and shows their progress and their files.
+/// Requests reports, and shows their progress and their files. A schedule's recipients may read its reports, but only
+/// the organization's managers and owners may delete one.
 struct ReportPages: PageGroup {
     private static let pageSize = 20
 

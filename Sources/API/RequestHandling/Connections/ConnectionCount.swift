@@ -14,7 +14,7 @@ package final class ConnectionCount: Sendable {
     /// The total number of rejected connections.
     package var refused: Int { rejected.load(ordering: .relaxed) }
 
-    /// Counts a new connection and returns whether it is within the limit.
+    /// Counts a new connection and returns whether it is within the limit. Call ``leave()`` in either case.
     package func enter() -> Bool {
         let (_, open) = opened.add(1, ordering: .relaxed)
         guard open > limit else { return true }

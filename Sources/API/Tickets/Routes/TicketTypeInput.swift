@@ -3,7 +3,8 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The details of a ticket type, and the currency that a request has named with the price.
+/// The details of a ticket type, and the currency that a request has named with the price. For a type that is sold by
+/// the table (`admits`), `valueReceived` and `maxPerUser` also refer to whole tables.
 struct TicketTypeInput: Sendable {
     var details = TicketTypeDetails(name: "", price: 0)
     var currency: Currency?

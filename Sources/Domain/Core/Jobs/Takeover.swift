@@ -6,8 +6,8 @@
 ///
 /// A node that crashes in this period leaves claims, which identify the batch to the next leader. Its jobs are due
 /// again when the claims expire a minute later, by which time the crashed nodes have restarted and there is a quorum.
-/// They then run one at a time. ``JobRecord/lostClaims`` counts these claims, and a job is given up after the third
-/// crash. Call jobs are always claimed.
+/// They then run one at a time. ``JobRecord/lostClaims`` counts these claims, and a job becomes a dead letter after
+/// the third crash. Call jobs are always claimed.
 ///
 /// Claims are also lost if a node is killed for another reason. A node runs only one last attempt at a time, so that a
 /// job is not blamed for another job's crash.

@@ -24,6 +24,7 @@ package struct ExportContext: Sendable {
     package let snapshot: Snapshot
     package let page: PageRequest
     package let registry: ServiceRegistry
+    /// The ids that would reveal the user's anonymous gifts to another reader. Empty in a user's export for themselves.
     /// Rows that mention one of these ids are omitted. A total must leave them out too, or the difference reveals them.
     package var concealed: Set<UInt64> = []
     /// Whether `user` is a guest user whose data is included in the export of the account that has claimed it.

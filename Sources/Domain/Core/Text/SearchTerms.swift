@@ -2,13 +2,13 @@
 ///
 ///     scope │ term │ whether it is cut │ position │ suffix
 ///
-/// A typed word matches if a *term* begins with it. The terms are the words of the texts, and every suffix of the words
-/// of the names, so that `konzert` finds `Benefizkonzert`. In scripts that do not separate words, a term begins at every
-/// character of the texts too.
+/// A typed word matches if a *term* begins with it. The terms are the words of the texts, and the suffixes of three or
+/// more bytes of the words of the names, so that `konzert` finds `Benefizkonzert`. In scripts that do not separate
+/// words, a term begins at every character of the texts too.
 ///
 /// The entries are written in the record's own transaction, whose size is limited. A record with too many terms is
-/// therefore indexed by their first three bytes or, if those are still too many, by the empty term. ``WordSearch`` reads
-/// these lists as well, and its caller compares every candidate with the record itself.
+/// therefore indexed by their first three bytes or, if those are still too many, by the empty term. ``WordSearch``
+/// reads these lists as well, and its caller compares every candidate with the record itself.
 package struct SearchTerms {
     /// An edit may remove this many entries and add as many.
     package static let maxEntries = 420

@@ -7,9 +7,9 @@ public struct Gift: Hashable, Sendable {
     public var allocations: [Allocation]
     /// The currency of all allocations.
     public var currency: Currency
-    /// Whether the donor's identity is hidden from everyone else.
+    /// Whether the donor's identity is hidden from everyone else on this site, including organizers and admins.
     public var isAnonymous: Bool
-    /// The donor's message to the causes.
+    /// The donor's message to the causes. Their organizers can read it even if the gift is anonymous.
     public var message: String?
     package var options = GiftOptions()
     /// Set if the donor is a guest user.

@@ -67,6 +67,7 @@ package struct ContactBook: Record {
     /// The import that is being booked or undone. There is at most one, which `ImportedRow` relies on.
     package var activeImport: GiftImportID?
     /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
+    /// Older gifts do not count as income, unless they are in a deposit. With nil, all gifts count.
     var firstDay: CalendarDate?
     /// The random key with which imports digest lines and payers. See `LineKey`.
     package var lineKey: [UInt8]?

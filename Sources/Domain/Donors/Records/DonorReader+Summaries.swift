@@ -4,6 +4,8 @@ import DomainDonations
 import DomainRecurringGifts
 import KVStore
 
+/// Anonymous online gifts are left out of all results. A *share* is the part of a donation that went to one of the
+/// organization's causes.
 extension DonorReader {
     /// Returns the donors who have given online, keyed by their latest online gift. `donors` must be distinct.
     func byLatestShare(_ donors: [Donor]) async throws -> [TransferID: Donor] {

@@ -31,7 +31,7 @@ package struct ImportLayout: Record, Hashable {
     /// way.
     package internal(set) var rules: ImportRules?
     /// The encoding of cells that are not valid UTF-8. Nil means Windows-1252, and is the value if the file begins in
-    /// UTF-8 or the import is not planned.
+    /// UTF-8 or the import is not planned (``ImportRules/isPlanned``).
     package internal(set) var encoding: LegacyEncoding?
     /// The columns of text that staff chose for a statement. See ``textColumns``.
     var chosenTextColumns: TextColumns?

@@ -26,6 +26,7 @@ final class MoneyMatcher {
 
     private let upload: GiftImport
     private let context: DonorContext
+    /// Whether the organization may have stored decisions on the lines of any import, not only of `upload`.
     private let hasDecisions: Bool
     private let isStatement: Bool
     private let payers: Payers

@@ -3,6 +3,9 @@ package import DomainDonors
 import KVStore
 
 /// A row of a file, and what confirming the import would do with it.
+///
+/// An import is *planned* if its preview compares the rows with the books. A statement is *reconciled* if confirming it
+/// only stores the lines, which staff then decide one by one.
 package struct ImportLine: Sendable {
     /// How the row reads. A `gift` may be in the books already: see ``ImportLine/standing``. In a reconciled statement,
     /// every readable line is a `gift`.
@@ -27,6 +30,7 @@ package struct ImportLine: Sendable {
     /// Negative if the money went out. Nil, like the date, if the row cannot be read.
     package let amount: Int64?
     package let date: CalendarDate?
+    /// The part of the amount that the file shows as refunded or disputed, in columns or in other rows.
     package let refunded: Int64
     /// Whether unticking the row would change anything.
     package let hasEffect: Bool

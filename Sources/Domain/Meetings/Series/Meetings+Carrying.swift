@@ -10,7 +10,8 @@ import KVStore
 /// 2. It also keeps everything if the new n-th occurrence is the same date on another day.
 /// 3. Otherwise, a cancellation or an own time makes the edit fail, unless the edit only removes that occurrence.
 /// 4. The notes, location and link of the n-th occurrence go to the new n-th one, unless that has a change.
-/// 5. Otherwise, an occurrence with notes remains as a cancelled one outside the rule.
+/// 5. Otherwise, an occurrence with notes remains as a cancelled one outside the rule. The edit fails instead if
+///    that occurrence has begun, or if the meeting no longer repeats.
 extension Meetings {
     /// - Parameters:
     ///   - source: `target` before an edit, or its earlier part.

@@ -18,8 +18,8 @@ extension Table {
     static let gatewayPayoutShares = Table.extended(159)
 }
 
-/// The keys of gateway payouts. There is about one payout a day, so all share a bucket. Lines and shares are stored
-/// with their organization.
+/// The keys of the gateway's payouts to the platform's bank, which are unrelated to ``Payout``. There is about one a
+/// day, so all share a bucket. Lines and shares are stored with their organization.
 enum GatewayPayoutKeys {
     static func payout(_ id: String) -> DomainKey { DomainKey(.gatewayPayouts, in: Bucket(0)).appending(id) }
 

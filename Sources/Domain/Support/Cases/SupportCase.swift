@@ -16,7 +16,7 @@ package struct SupportCaseID: Identifier {
 /// A case is `new` until an agent claims, assigns or answers it, and `pending` while the requester has to answer. A
 /// requester's reply reopens a pending or closed case, unless the reply is automatic. An undelivered answer can reopen
 /// it too. At ``statusDue``, a pending case is closed and a closed case is archived. An archived case takes no more
-/// messages.
+/// messages, so a requester's email opens a new case.
 ///
 /// ``answerClock`` and ``closeClock`` measure working time against the targets of the case's priority. Missing a target
 /// escalates the case, and does not change its status.

@@ -30,6 +30,7 @@ package struct InboundMessage: Sendable {
     package var otherTexts: [String] = []
     /// The ids of the messages that it answers, the most recent first.
     package var references: [String] = []
+    /// The addresses in `To`, `Cc` and the headers that name the envelope's recipient.
     package var recipients: [String] = []
     /// The ``recipients`` that are in `To` and `Cc`.
     package var addressees: [String] = []
@@ -40,10 +41,12 @@ package struct InboundMessage: Sendable {
     /// Whether it is a mail server's report on an answer, in a form that Gala cannot read.
     package var isReport = false
     package var files: [FileUpload] = []
+    /// Whether a program sent it, as with an out-of-office reply. Such a message gets no acknowledgement.
     package var isAutomatic = false
     /// Whether the email has an `Auto-Submitted` header only because a mailbox rule redirected it. It is treated as a
     /// person's email, but counts against the limits of automatic ones.
     package var isRedirected = false
+    /// Whether the receiving server has marked it as spam. It is then held for an agent instead of opening a case.
     package var isSpam = false
     /// The sender's language, in which a new case's emails are written.
     package var language: Language?
@@ -54,7 +57,8 @@ package struct InboundMessage: Sendable {
     /// Whether an agent's quotation differs from the notification. See ``QuotedNotification``.
     var hasChangedQuotation = false
     package var wantsAcknowledgement = true
-    /// Whether the receiving server has doubts about the sender.
+    /// Whether the receiving server has marked it as spam, or its sender as forged. It gets no acknowledgement, and is
+    /// not accepted as an agent's reply.
     package var isSuspect = false
 
     /// Stands for a sender whom nobody can answer.

@@ -6,7 +6,7 @@ import Hummingbird
 import NIOCore
 
 /// Ticket scanning on a phone at an event's door. The page works as a plain form; `door.js` adds scanning without page
-/// loads, camera input and offline operation.
+/// loads, camera input and offline operation. Any member of the event's organization counts as staff here.
 struct DoorPages: SimplePageGroup {
     /// The number of tickets that a phone downloads per request.
     private static let listSize = PageRequest.limits.upperBound
