@@ -121,7 +121,7 @@ extension Notices {
     .action(en: "See your statements", de: "Bescheinigungen ansehen", es: "Ver sus resúmenes", fr: "Voir vos relevés")
     .exempt(.recipient).bulk()
 
-    /// Goes to all owners of the organization. `account` is the last four characters of the new account.
+    /// Goes to the organization's owners, unless they are blocked. `account` is the new account's last four characters.
     static let bankAccountChanged = Notice(
         141,
         "bank-account-changed",

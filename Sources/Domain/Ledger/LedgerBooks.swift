@@ -1,7 +1,7 @@
 public import DomainCore
 public import KVStore
 
-/// Read-only accounting views of the ledger.
+/// Read-only accounting views of the ledger. They check no permission.
 public struct LedgerBooks: Sendable {
     private static let pageEntries = 1_000
     /// The maximum number of store entries scanned for one page.

@@ -2,7 +2,8 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// The pages that group cheques and cash into bank deposits, and correct or cancel a deposit.
+/// The pages that group cheques and cash into bank deposits, and correct or cancel a deposit. They are for the
+/// organization's managers and owners. The site's admin role gives no access.
 struct DepositPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

@@ -11,6 +11,7 @@ struct DeclarationView: Sendable {
     let day: String
     /// The label of a void or cancelled declaration. Nil for any other declaration.
     let state: String?
+    /// Whether the declaration can cover a gift of today or a later day.
     let isOpen: Bool
 
     init(_ found: GiftAidDeclaration, today: CalendarDate) {

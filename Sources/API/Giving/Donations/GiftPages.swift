@@ -30,8 +30,8 @@ struct GiftPages: OrganizerPageGroup {
         let message: String?
         /// The donor's options.
         let notes: [String]
-        /// Whether the row links to the receipt. Organizers may read a receipt only after its donor was erased, and
-        /// never that of an anonymous gift.
+        /// Whether the row links to the donor's copy of the receipt, which organizers may read only after the donor was
+        /// erased, and never for an anonymous gift. This does not restrict the organization's register of receipts.
         let hasReceipt: Bool
     }
 

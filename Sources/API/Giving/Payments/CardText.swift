@@ -33,7 +33,7 @@ struct DeclineText: Sendable {
 }
 
 extension Platform {
-    /// Returns why no card can pay `money`, as a sentence, or nil if one can.
+    /// Returns why no card can pay `money`, as a sentence, or nil if one can. Also nil without a gateway.
     package func cardFault(in money: Money) -> String? {
         guard let gateway = payments.gateway, let fault = payments.fault(in: money, onHostedPage: cardPage == nil)
         else { return nil }

@@ -8,6 +8,10 @@ protocol CheckoutObserver: Capability {
 
     /// Handles a callback about a card that was declined on the page with this reference. The reference may belong to
     /// another capability or another system.
+    ///
+    /// - Parameters:
+    ///   - ledger: The id of the ledger that opened the page. Ignore the callback unless this cluster owns that id.
+    ///   - event: The gateway's id of the callback, and not the id of an event on the site.
     static func heard(
         ofDeclineFor reference: String,
         ledger: String,

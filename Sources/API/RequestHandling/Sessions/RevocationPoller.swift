@@ -112,7 +112,8 @@ public final class RevocationPoller: Service {
         }
     }
 
-    /// Returns a token's revocation status from the view, or nil if the store must be queried.
+    /// Returns a token's revocation status from the view, or nil if the store must be queried. Do not pass an
+    /// operator: a caller without a session counts as revoked.
     func knownVerdict(on caller: Caller) -> Verdict? {
         guard let session = caller.session, let user = caller.user else { return .revoked }
         return knownVerdict(on: session, of: user, epoch: caller.epoch)

@@ -120,7 +120,7 @@ public final class Sessions: Sendable {
         users.revocations.note(try await users.accounts.endSession(session, of: user))
     }
 
-    /// Changes a user's password after checking the old one, and ends their other sessions.
+    /// Changes a user's password after checking the old one, and ends their other sessions. API keys stay valid.
     package func changePassword(
         of user: UserID,
         in session: SessionID,
@@ -135,7 +135,8 @@ public final class Sessions: Sendable {
         securityLog.accepted("password-changed", account: user.description, client: address)
     }
 
-    /// Sets a new password using a reset token, and ends all of the user's sessions.
+    /// Sets a new password using a reset token, and ends all of the user's sessions. Under strict staff logins, it also
+    /// ends the organizations' API keys that the user has created.
     package func completeReset(_ token: String, password: String) async throws {
         guard let users else { throw Problem.noSession }
         let hash = try await checks.hash(password)

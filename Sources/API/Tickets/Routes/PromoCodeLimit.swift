@@ -5,7 +5,8 @@ package import APISiteServices
 /// Limits how fast a user can guess promo codes.
 ///
 /// Only wrong codes use up the quota. Once it is used up, that user's correct codes get 429 too; otherwise the response
-/// would still tell them which guess is right.
+/// would still tell them which guess is right. A code is wrong if it is unknown, is not valid now, or applies to none
+/// of the items. A code that has no uses left is not wrong.
 package struct PromoCodeLimit: Sendable {
     /// A second limit for all guests of one event in one network, because a guest can start a new visit at no cost. It
     /// allows another try every two seconds, so typing errors in a full hall delay guests only briefly.

@@ -27,7 +27,8 @@ package struct FoldedAddress: Hashable, Sendable {
 
 /// Whether a user has proved that an email address or a phone number is theirs.
 ///
-/// An address that was stored below feature level 3 has no status. It counts as unconfirmed, but has no daily limit.
+/// An address that was stored below feature level 3 has no status. It counts as unconfirmed, but the daily limit of
+/// messages to an unconfirmed address does not apply, and its user has the quotas of a confirmed account.
 package enum AddressStatus: UInt64, Hashable, Sendable {
     case unconfirmed = 1
     case confirmed = 2

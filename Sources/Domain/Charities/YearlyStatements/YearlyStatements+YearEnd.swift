@@ -17,7 +17,7 @@ extension YearlyStatements {
             ?? YearEnd(id, year: year, by: user, at: services.now)
     }
 
-    /// Returns a page of the donors who need something. The row of a deleted donor comes with a nil `donor`.
+    /// Returns a page of the donors for whom the last task left work to do. A deleted donor's row has a nil `donor`.
     package func donors(
         of state: YearEnd,
         _ request: PageRequest,
@@ -59,7 +59,8 @@ extension YearlyStatements {
         return letters
     }
 
-    /// Starts a task, which jobs then run. A year's earlier task must have finished or stalled.
+    /// Starts a task, which jobs then run. A year's earlier task must have finished or, unless the new task is
+    /// `confirmPost`, have made no step for ten minutes.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-hidden`, `year-end-running`, `year-end-changed`,
     ///   `upgrade-not-finished`, or a store error.

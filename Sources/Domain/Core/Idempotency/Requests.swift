@@ -34,7 +34,8 @@ public struct Requests: Sendable {
 
     /// Runs a single-commit request, idempotently if it has a key.
     ///
-    /// Without a key, nothing is recorded and an unknown outcome is not retried.
+    /// Without a key, nothing is recorded and an unknown outcome is not retried. With a key, a ``DomainError`` of the
+    /// kind `conflict` or `declined` is not thrown: it is recorded and returned as a refusal, which each retry replays.
     ///
     /// - Parameter explain: Maps a refusal by the store and its key to an error.
     package func run(

@@ -70,6 +70,8 @@ public struct JobHandler: Sendable {
 
     /// Returns a handler for jobs that make an outbound call.
     ///
+    /// A call may be repeated after it has taken effect. `conclude` decides whether a failed call is retried.
+    ///
     /// - Parameters:
     ///   - limit: The maximum number of concurrent calls of this kind per node. Other kinds are not affected.
     ///   - isPutOff: Returns the time until which to defer a job because its destination is unresponsive, or nil to run

@@ -4,7 +4,8 @@ import KVStore
 
 /// The statements of an associate or a manager about the cash for an unpaid order.
 extension OrderEditor {
-    /// Closes the order as paid in cash.
+    /// Closes the order as paid in cash. The associate then owes the commission and the tax. A manager who confirms in
+    /// their place owes them instead, unless the organization is a *trusted seller*: the site's own charity.
     ///
     /// - Throws: `cash-disputed` if the cash is disputed, and the associate may not withdraw the denial.
     mutating func confirmCash(tip: Int64?, by user: UserID, as role: Order.Role) async throws {

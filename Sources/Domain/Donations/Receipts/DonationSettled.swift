@@ -16,7 +16,7 @@ extension FeatureLevel {
 ///
 /// The email is held until the receipt has its number. An email that was sent earlier would have to number its own
 /// receipt, and would conflict with all other emails that do so. An anonymous donation has no `gifts-received` job, so
-/// its email is not held.
+/// its email is not held. If that job is dead, the email is released without a number, and then numbers its receipt.
 struct DonationSettled: Job {
     static let kind = JobKind(3, "donation-settled")
     let donation: DonationID

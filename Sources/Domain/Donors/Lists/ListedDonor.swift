@@ -16,7 +16,8 @@ package struct ListedDonor: Hashable, Sendable {
     package let email: String?
     package let address: String?
     /// Whether they have agreed to messages. ``DonorLists`` and ``DonorDirectory`` clear it if the address has
-    /// unsubscribed, even if the consent is newer.
+    /// unsubscribed, even if the consent is newer. In a list of gifts, it is also false for an online gift that came
+    /// without a consent.
     package internal(set) var allowsContact: Bool
     /// Distinguishes an operator account from an erased user. It is set only for the donor of a gift.
     package internal(set) var isOperator = false
@@ -43,7 +44,8 @@ package struct DonorSummary: Sendable {
     /// The sums of the donor's gifts, less refunds and chargebacks.
     package internal(set) var given = DonorSums()
     package internal(set) var lastGift: CalendarDate?
-    /// The most active status among their recurring gifts to the organization.
+    /// The most active status among their recurring gifts: active, paused or ended. A recurring gift that now goes only
+    /// to other organizations counts as ended.
     package internal(set) var recurring: RecurringGift.Status?
     /// The id of their newest donation.
     var lastOnlineGift: UInt64?

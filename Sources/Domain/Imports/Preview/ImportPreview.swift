@@ -31,7 +31,8 @@ package struct ImportPreview: Record, Hashable {
     package internal(set) var deducted: Int64 = 0
     /// The values that staff can tick, ordered by column and then with the most frequent first.
     package internal(set) var values: [ImportValue] = []
-    /// Nil unless the import is planned, and its amounts and dates have columns.
+    /// Nil unless the import compares its rows with the books (``GiftImport/isPlanned``), and its amounts and dates
+    /// have columns.
     package internal(set) var forecast: ImportForecast?
     package var unknownFields = UnknownFields()
 

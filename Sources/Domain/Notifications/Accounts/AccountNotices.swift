@@ -1,6 +1,7 @@
 /// Templates about a user's addresses and second factor.
 ///
-/// A confirmation can reach a stranger and is exempt from the daily limit, so it quotes nothing but the username.
+/// A confirmation email can reach a stranger and is exempt from the daily limit of messages to an unconfirmed address,
+/// so it quotes nothing but the username. `exempt` means something else: that no sender's quota is charged.
 extension Notices {
     static let ofAccountSecurity = [
         confirmEmail, emailChanged, confirmPhone, secondFactorAdded, secondFactorRemoved, siteSecurity,
@@ -67,6 +68,7 @@ extension Notices {
     )
     .exempt(.recipient)
 
+    /// Goes to the former address.
     static let emailChanged = Notice(
         91,
         "email-changed",

@@ -21,6 +21,7 @@ extension Transaction {
     }
 
     /// Notifies the given users after the commit. They may be members of an organization, admins or any other users.
+    /// Their roles are not checked, and blocked users are not left out.
     ///
     /// The first 200 cost one write each. Jobs notify the others, which needs feature level 4.
     ///

@@ -33,7 +33,7 @@ public struct Delivery: Record, Hashable {
     var isWebPush = false
     /// Set if a capability follows the email's fate in a ``MailStatus``.
     var tracking: MailTracking?
-    /// The user who caused an email that its recipient did not ask for.
+    /// The user who caused an email that its recipient did not ask for. It counts against that user's quota.
     var sender: UserID?
     public var unknownFields = UnknownFields()
 

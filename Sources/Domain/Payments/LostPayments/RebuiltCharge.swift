@@ -18,7 +18,7 @@ struct RebuiltCharge: Record {
     )
 
     let payment: PaymentID
-    /// Set if an administrator has assigned the charge.
+    /// Set if an administrator has turned the charge into an anonymous gift to an event.
     var assignment: Assignment?
     var unknownFields = UnknownFields()
 
@@ -60,7 +60,8 @@ extension RecordView {
 }
 
 extension Payments {
-    /// Returns the payment that was rebuilt for an intent or, if there is none, the payment that the intent names.
+    /// Returns the payment `id`, which the intent's metadata names. If that payment is missing, is declined or has
+    /// another intent, a payment that was rebuilt for the intent takes its place.
     func find(_ id: PaymentID, chargedBy intent: String?) async throws -> Payment? {
         let named = try await find(id)
         guard let intent, services.database.level >= .dataGaps else { return named }

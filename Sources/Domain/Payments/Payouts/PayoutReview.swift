@@ -21,7 +21,8 @@ package struct PayoutReview: Hashable, Sendable {
         self.isTestMode = isTestMode
     }
 
-    /// Whether `approve` and `pay` are refused without ``Payouts/Decision/overrides``.
+    /// Whether `approve` and `pay` are refused without ``Payouts/Decision/overrides``. Always false in a review
+    /// without warnings.
     package var needsOverride: Bool { warnings.contains { $0.reason != nil } }
 }
 
@@ -72,7 +73,7 @@ extension Payouts {
     package var isTestMode: Bool { get async { await ledger?.isTestMode ?? false } }
 
     /// Returns the payouts with a status, or all, newest first. A page may be short or empty and still have a next
-    /// page.
+    /// page. The reviews have warnings, so the caller must require an administrator.
     package func queue(status: Payout.Status?, _ page: PageRequest) async throws -> Page<PayoutReview> {
         let snapshot = try await services.database.snapshot()
         guard let status else { return try await reviews(of: all(page, snapshot), withWarnings: true) }

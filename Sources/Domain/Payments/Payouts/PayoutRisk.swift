@@ -20,10 +20,12 @@ struct PayoutRisk: Hashable, Sendable {
         case eventHidden = "event-hidden"
         case organizationHidden = "organization-hidden"
         case requesterBlocked = "requester-blocked"
+        /// The requester no longer manages the event.
         case requesterRemoved = "requester-removed"
         /// The cluster has lost data, which may include an earlier payout of the same money.
         case dataGap = "data-gap"
-        /// The payout does not go to the bank account that the organization's owners have saved.
+        /// The payout does not go to the bank account that the organization has saved, or it has saved none. This is a
+        /// risk only if `security.staffLogins` is strict. Otherwise a different account causes only a warning.
         case otherBankAccount = "other-bank-account"
     }
 

@@ -11,7 +11,8 @@ import KVStore
 /// afterwards. A flagged payee passes the flag to all its later refunds to wallets, regardless of their payer. It also
 /// passes the flag to its earlier overdrafts, which the money may have repaid. Flags are only added, so cycles end.
 ///
-/// An *overdraft* is a refund that took its event below zero. ``PayoutAssessor`` turns the flags into risks, and
+/// An *overdraft* is a refund that took its event below zero. The trace starts from the shortfalls in its snapshot, so
+/// repaying a debt ends its flags, and writing it off does not. ``PayoutAssessor`` turns the flags into risks, and
 /// ``Snapshot/flaggedMoney(of:)`` limits refunds to cards. The trace only reads: payments do no extra work, and no job
 /// has to run before a payout is safe.
 struct RefundTrace: Sendable {

@@ -24,7 +24,7 @@ public struct TopUps: Sendable {
     /// Creates the service.
     ///
     /// - Parameters:
-    ///   - gateway: The fallback used if no real gateway is configured.
+    ///   - gateway: The fallback if no real gateway is configured. ``SandboxGateway`` moves no real money.
     ///   - payments: Used instead of `gateway` if it has a real gateway.
     public init(
         _ services: Services,

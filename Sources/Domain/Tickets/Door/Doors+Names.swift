@@ -4,7 +4,8 @@ import KVStore
 
 /// Admitting a guest without a code, and undoing an admission.
 extension Doors {
-    /// Throws `not-found` unless the user is staff of the event.
+    /// Throws `not-found` unless the user is staff of the event: a member of its organization in any role, or the owner
+    /// of a personal event. The site's admin role does not count.
     package func requireStaff(_ user: UserID, of event: EventID) async throws {
         try await context.requireStaff(user, event, in: context.services.database.snapshot())
     }

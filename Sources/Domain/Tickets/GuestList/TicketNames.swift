@@ -4,8 +4,8 @@ package import KVStore
 
 /// What an event's team may know about the people behind a ticket.
 package struct TicketNames: Hashable, Sendable {
-    /// The name on the ticket, or else the holder's name if the holder has bought or accepted the ticket. By default, a
-    /// host's name stands only on the first place of their sale.
+    /// The name on the ticket, or else the holder's name if the holder has bought or accepted the ticket. The name of a
+    /// table's buyer stands only on the first place of their sale, unless ``Ticket/isBuyersOwn`` says otherwise.
     package let attendee: String?
     package let buyer: String?
     /// The holder's email address, or nil if the holder has none or is only invited. Callers may show it only to

@@ -28,7 +28,7 @@ package struct DiningTable: Record, Hashable {
     }
 }
 
-/// An event's tables. Each guest's table is stored in their ticket, so nobody can have two seats.
+/// An event's tables. Each guest's table is stored in their ticket, so a ticket has at most one seat.
 struct SeatingPlan: Record, Hashable {
     static let declaration = TableDeclaration(
         .seatingPlans,

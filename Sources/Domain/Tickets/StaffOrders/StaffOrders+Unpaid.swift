@@ -46,9 +46,9 @@ extension StaffOrders {
     }
 
     /// Emails the request to pay for an unpaid order again, if the buyer has an email address. Restricted to the
-    /// event's organizers.
+    /// event's organizers. An order that only holds its places has no tickets, and is refused with `already-paid`.
     ///
-    /// - Parameter payBy: A new due date. Staff are notified again when it passes.
+    /// - Parameter payBy: A new due date, or nil to keep the present one. Staff are notified again when it passes.
     /// - Returns: The outcome. Refusals: `already-paid`, `event-closed`.
     /// - Throws: ``DomainError`` `not-found` or `invalid`.
     package func remind(
