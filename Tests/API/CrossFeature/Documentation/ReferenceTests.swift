@@ -51,6 +51,7 @@ import Testing
             The [API's conventions](../api/conventions.md#errors) describe the format, and when to retry. `/docs` on any
             node lists the errors of each route. A code can apply more widely than its title says: `already-paid` is
             also for dispatch orders. A response's `detail`, if it has one, gives the cause.
+            The `errors` of an `invalid` response have further codes, such as `too-short`, which are not listed here.
 
             \(ReferencePage.table(["status", "code", "title"], rows))
             """
