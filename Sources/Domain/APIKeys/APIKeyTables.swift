@@ -23,7 +23,7 @@ extension APIKey: TableRecord {
             "api-keys",
             key: "API key",
             value: .record(APIKey.self),
-            personalData: .erased("an organization's keys are deleted; the others keep only an admin's id")
+            personalData: .erased("the user's keys for organizations are deleted; other keys keep only an admin's id")
         ),
         indexes: [lists]
     ) { key($0.id) }

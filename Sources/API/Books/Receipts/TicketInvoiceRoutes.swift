@@ -10,8 +10,8 @@ package struct TicketInvoiceRoutes: PlatformRouteGroup {
     package static let title = "Invoices for tickets"
     package static let about = """
         A sale with a price and billing details has an invoice. An organization's numbers, such as `INV-000012`, have \
-        no gaps. An invoice never changes: other details, a refund or another price cancel it. Unless nothing is left \
-        of the price, a new invoice cites it.
+        gaps only after a restore or recovery. An invoice never changes: other details, a refund or another price \
+        cancel it. Unless nothing is left of the price, a new invoice cites it.
         """
     package static let problems: [ProblemKind] = []
     fileprivate static let path = "/v1/organizations/{id}/ticket-invoices"

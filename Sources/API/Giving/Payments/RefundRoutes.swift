@@ -3,13 +3,12 @@ import APISiteServices
 import HTTPTypes
 
 /// Donation refunds and event balances. Admins may use these routes like organizers. A refund's recipient is the donor.
-/// A guest has no wallet, so money that their card cannot take stays owed to them.
 package struct RefundRoutes: PlatformRouteGroup {
     static let title = "Refunds"
     static let about = """
         Organizers can refund donations in full or in part. The money returns to its source. A card refund is \
         `processing` until the payment gateway decides. If the card cannot take it, the money goes to the donor's \
-        wallet. Refunds made in the gateway's dashboard are listed too.
+        wallet, or stays owed to a guest. Refunds made in the gateway's dashboard are listed too.
         """
     static let problems = [disputed]
 

@@ -10,7 +10,7 @@ import KVStore
 package struct KeyValueOperations: CoreRouteGroup {
     static let title = "Keys"
     static let about = """
-        Direct access to the store, in a separate key space. For operators; applications use namespaces. Values are raw \
+        Direct access to the store, in a separate key space. For admins; applications use namespaces. Values are raw \
         bytes, and versions are entity tags. Keys in paths are percent-encoded.
         """
     static let problems = ProblemKind.of(.conflict, .checkFailed, .boundReached, .wrongType, .idReused)

@@ -14,10 +14,10 @@ package enum TicketTypeSchemas {
             .text("name") { $0.record.details.name },
             .member("price", .money) { $0.record.price },
             .integer("quantity", .orNull, "null: only the event's capacity limits it.") { $0.record.details.quantity },
-            .integer("blocked", "Places that are kept off sale.") { $0.record.details.blocked },
+            .integer("blocked", "Units that are kept off sale.") { $0.record.details.blocked },
             .time("saleStartsAt", .orAbsent) { $0.record.details.saleStarts },
             .time("saleEndsAt", .orAbsent, "Absent: when the event ends.") { $0.record.details.saleEnds },
-            .integer("maxPerUser", "How many places one user may hold and buy.") { $0.record.details.placesPerUser },
+            .integer("maxPerUser", "How many units one user may hold and buy.") { $0.record.details.placesPerUser },
             .time("refundableUntil", .orAbsent, "Absent: only organizers refund.") {
                 $0.record.details.refundableUntil
             },
