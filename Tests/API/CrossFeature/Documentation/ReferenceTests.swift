@@ -81,7 +81,8 @@ import Testing
             the user's personal organization. *Follows its records* marks an index, whose entries change with their records. A value of 1
             is a placeholder, and a *folded* text is normalized so that letter case does not matter.
             Rows with *no personal data* may still hold the user's id. *The books* are financial records, which stay.
-            The *first commit* is the one that deletes the account; later commits make the other changes.
+            The *first commit* is the one that deletes the account. The *first pass* then makes the other changes,
+            and a last pass removes what running requests and jobs have written since.
 
             Numbers are stored, so they never change and are never reused. The next table is `.extended(\(next))`.
 
