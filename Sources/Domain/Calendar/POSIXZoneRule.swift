@@ -1,6 +1,7 @@
 import DomainCore
 
 /// The yearly rule at the end of a TZif file, such as `CET-1CEST,M3.5.0,M10.5.0/3` (RFC 9636, section 3.3).
+/// It applies from the file's last transition on.
 struct POSIXZoneRule: Sendable {
     fileprivate enum Day {
         /// From 0, counting 29 February.
@@ -26,6 +27,7 @@ struct POSIXZoneRule: Sendable {
                 days = number < 60 ? january + number - 1 : march + number - 60
             case .weekday(let weekday, let week, let month):
                 let first = CalendarDate(monthNumber: year * 12 + month - 1)
+                // `dayOfWeek` counts from Monday.
                 let offset = (weekday - first.dayOfWeek.rawValue - 1).modulo(7) + 7 * (week - 1)
                 days = first.daysSince1970 + (offset < first.daysInMonth ? offset : offset - 7)
             }

@@ -62,7 +62,7 @@ public struct DocumentContents: Sendable {
     ///
     /// Once the donor is erased, the organizers of the donation's events may read it too, unless it is anonymous.
     ///
-    /// - Parameter isPrivileged: Whether the user may view other users' donations, unless they are anonymous.
+    /// - Parameter isPrivileged: Whether the user is an admin, who may view others' donations except anonymous ones.
     /// - Throws: ``DomainError`` (`not-found`, also for another user's donation, or `not-paid` if the donation is
     ///   processing or declined), or ``TransactionError``.
     public func receipt(of id: DonationID, for user: UserID, isPrivileged: Bool) async throws -> Receipt {
@@ -148,6 +148,7 @@ public struct DocumentContents: Sendable {
     /// - Throws: ``DomainError`` `not-found`, also for another user's ticket, or ``TransactionError``.
     public func ticket(_ id: TicketID, for user: UserID) async throws -> Admission {
         let ticketView = try await holders.ticket(id, for: user)
+        // Only a user who may print the ticket gets its code. The ticket's status does not matter.
         guard let code = ticketView.code else { throw DomainError.notFound }
         let ticket = ticketView.ticket
         let snapshot = try await services.database.snapshot()
@@ -161,6 +162,7 @@ public struct DocumentContents: Sendable {
             holder = try await snapshot.names(on: [ticket])[0].attendee
         } else {
             let sale = try await snapshot.reservation(ticket.reservation, of: user)
+            // Below feature level 5, an organizer holds the staff order of a guest without an email address.
             if user.isGuest || sale?.isKeptByStaff == true { holder = sale?.statedName }
         }
         let order =

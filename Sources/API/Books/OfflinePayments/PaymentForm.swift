@@ -3,6 +3,9 @@ import APIRequestHandling
 import APISiteServices
 
 /// The three forms of an offline payment. The raw values are in their paths and in their templates' names.
+///
+/// The tick `final` makes the payment settle its order, whatever its amount. A refund from `hand` returns the cheque or
+/// cash itself. A refund that is `dueAgain` is owed on the order again, instead of lowering the order's price.
 enum PaymentForm: String, CaseIterable, Sendable {
     case correct, bounce, refund
 

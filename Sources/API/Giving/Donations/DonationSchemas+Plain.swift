@@ -8,6 +8,7 @@ extension DonationSchemas {
     /// This is the most common response, and generic serialization would cost more than all other encoding for the
     /// donation.
     static func plainText(_ made: Donation) -> [UInt8]? {
+        // `made.made` is nil if the commit's time is the donation's time. A wallet donation has no `payment`.
         guard made.status == .succeeded, made.made == nil, made.payment == nil, made.recurringGift == nil,
             made.nextAction == nil, made.options.isEmpty, made.message?.isPlainInJSON ?? true,
             made.legs.allSatisfy({ $0.amount > 0 && $0.refunded == 0 })

@@ -12,6 +12,7 @@ struct TextCatalogue: Sendable {
         uniqueKeysWithValues: Language.allCases.map { ($0, TextCatalogue($0, files: BuiltInFiles.all)) }
     )
 
+    /// A debug build with `GALA_PAGE_FILES` reads the files again for each call.
     static func of(_ language: Language) -> TextCatalogue {
         BuiltInFiles.mayChange ? TextCatalogue(language, files: BuiltInFiles.current) : builtIn[language] ?? .init()
     }

@@ -4,7 +4,7 @@ package import Hummingbird
 
 /// The `Idempotency-Key` of a request.
 package enum IdempotencyKey {
-    /// The problem for a missing key.
+    /// The problem for a missing key, as the API's reference lists it.
     package static let missing = Problem.idempotencyKey("")
 
     /// Returns the key of a request that must have one because it moves money or inventory.

@@ -2,6 +2,7 @@ import Hummingbird
 
 extension Route {
     /// Returns the route with a check that runs after authentication, but before headers and body are validated.
+    /// `ConfigRoutes` uses it to refuse the name of a startup setting. Declare a required role in ``Access`` instead.
     package func checkingFirst(_ check: @escaping @Sendable (APIContext) throws -> Void) -> Route {
         Route(self, check)
     }

@@ -61,6 +61,8 @@ struct AttachmentRoutes: SimpleRouteGroup {
         return attachments.bytesLimit
     }
 
+    /// Not every reader of a meeting gets its files: only its organizers and attendees do. Door staff who are not
+    /// invited get 404.
     private var download: Route {
         Route(
             .get("/v1/attachments/{attachment}"),
@@ -79,7 +81,7 @@ struct AttachmentRoutes: SimpleRouteGroup {
 }
 
 package enum AttachmentSchemas {
-    /// The rule for `attachmentIds`.
+    /// The rule for `attachmentIds`. The owner in `perOwner` is the meeting or message.
     package static var ids: ListRule<IdentifierRule<AttachmentID>> {
         .list(of: IdentifierRule<AttachmentID>(), 0...AttachmentLimits.perOwner, unit: "files")
     }

@@ -6,7 +6,7 @@ import DomainNotifications
 import KVStore
 
 /// The profile, logo and bank account of organizations. Only owners and admins change them, and a personal organization
-/// has none.
+/// has none. A user without the required role gets `forbidden`, whether or not they are a member.
 package struct OrganizationProfiles: Sendable {
     let services: Services
     let quotas: Quotas
@@ -171,6 +171,7 @@ package struct OrganizationProfiles: Sendable {
             let found = try await txn.record(OrganizationProfile.self, at: OrganizationProfile.key(id))
             var profile = found?.record ?? OrganizationProfile()
             if let old = profile.logo {
+                // Issued documents keep the old logo. From now on, it counts against this user's quota.
                 try await OrganizationLogo.retire(LogoVersion(old, of: id), by: actor.user, quotas, in: txn)
             }
             if let png {
@@ -196,9 +197,9 @@ package struct OrganizationProfiles: Sendable {
         return try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record
     }
 
-    /// Saves or removes the bank account. All owners are notified of a new account, because payout requests default to
-    /// it. Under strict staff logins, a user needs a recent login, and a second factor and an owner's role that are a
-    /// day old.
+    /// Saves or removes the bank account. All owners are notified of both, because payout requests default to the
+    /// account. `recordSensitive` sends the notice of a removal. Under strict staff logins, it also requires a recent
+    /// login, and a second factor and an owner's role that are a day old.
     package func setBankAccount(_ account: String?, of id: OrganizationID, _ actor: Actor) async throws {
         var faults = ValidationErrorCollector()
         if let account { faults.check("/bankAccount", account, characters: 1...100) }

@@ -1,5 +1,5 @@
-/// The reason a service rejected a request. The request had no effect, except that a declined card payment stays on
-/// record.
+/// The reason a service rejected a request. The transaction that threw it has no effect, but a declined card payment
+/// stays on record. A method that commits several times keeps its earlier commits, as `GuestList.change` does.
 ///
 /// Services also pass on ``TransactionError`` from the store, whose `unknown` case means that the outcome is not known.
 public struct DomainError: Error, Hashable, Sendable {

@@ -1,7 +1,8 @@
 package import KVStore
 
 extension RecordView {
-    /// Finds a record whose key is a prefix and a text, ignoring the differences that ``Swift/String/searchable`` folds.
+    /// Finds a record whose key is a prefix and a text, ignoring the differences that ``Swift/String/searchable``
+    /// folds: case and accents. For example, `cafe` finds the promo code `CAFÉ`.
     ///
     /// The keys are not folded, and several may have the same folded form, so an exact match wins. Any other match is
     /// the folded text itself, or departs from it at a character outside ASCII. Only those ranges are read.

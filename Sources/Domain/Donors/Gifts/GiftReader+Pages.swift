@@ -6,7 +6,7 @@ extension GiftReader {
     private static let maxScans = 24
 
     /// Returns a page of gifts, latest first, including void offline gifts unless the filter names a donor. A filtered
-    /// page may be short or empty and still have a next page.
+    /// page may be short or empty and still have a next page. The reader checks no permission; its caller must.
     package func page(_ filter: ReceivedGiftFilter, _ page: PageRequest) async throws -> Page<ReceivedGift> {
         let search = try await GiftSearch(filter.search, filter.searchMode, self)
         let read = try await source(for: filter, search, after: page.after)

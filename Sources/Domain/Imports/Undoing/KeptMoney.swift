@@ -7,6 +7,7 @@ package struct KeptMoney: Record, Hashable {
     /// What relies on the money. The raw values are persisted.
     package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
         case otherImport = 1
+        /// The money is part of a recorded bank deposit.
         case deposit
         /// A receipt or statement that the donor has, or a Gift Aid claim.
         case document
@@ -23,6 +24,7 @@ package struct KeptMoney: Record, Hashable {
     package let id: MoneyReference
     /// In minor units of the import's currency. Negative for a bounce or a refund.
     package let amount: Int64
+    /// The day of the gift, or else of the imported line.
     package let date: CalendarDate
     package let reason: Reason
     package var unknownFields = UnknownFields()

@@ -34,12 +34,13 @@ package struct MeetingAttendee: Record, Hashable {
     /// The address that the organizer typed, or nil if they typed a username. Emails to a user go to the address in
     /// their profile.
     package var email: String?
-    /// The name at the time of the invitation. Empty after the user was erased. Organizers see it only
-    /// through `Snapshot.disclosed(_:)`.
+    /// The name at the time of the invitation. Empty after the user was erased. Organizers see it only through
+    /// `Snapshot.disclosed(_:)`. For a user whom somebody else invited by username, that shows the username instead,
+    /// except while ``isConfirmed`` holds. A rejection does not disclose the name.
     package var name: String
     /// The answer for the whole meeting.
     package var answer = MeetingAnswer.invited
-    /// The meeting's sequence that the attendee saw when they gave ``answer``.
+    /// The meeting's sequence, its revision number, that the attendee saw when they gave ``answer``.
     package var answeredSequence: UInt64 = 0
     package var answeredAt: Instant?
     /// Answers for single occurrences, which override ``answer``. In the rule's order.
@@ -84,7 +85,7 @@ package struct MeetingAttendee: Record, Hashable {
     }
 
     /// Whether one of the present answers is "accepted" or "maybe", and was not entered by an organizer. That confirms
-    /// a guest's address.
+    /// a guest's address, which lifts its daily limit for the meeting's emails.
     var isConfirmed: Bool {
         let own = (isEntered ? [] : [answer]) + occurrenceAnswers.filter { !$0.isEntered }.map(\.answer)
         return own.contains { $0 == .accepted || $0 == .maybe }

@@ -35,6 +35,7 @@ struct SeriesEdit {
             )
         }
         var parts = [new] + later.map(withChangedMembers)
+        // This compares the start, the time zone and the rule without its end.
         if new.hasSameSlots(as: old) { return parts }
         if new.recurrence?.pattern(from: new.start.date) != old.recurrence?.pattern(from: old.start.date) {
             moveDays(of: &parts, from: [old] + later)
@@ -88,7 +89,8 @@ struct SeriesEdit {
             } else if case .until(let until) = end, end == before[index].recurrence?.end, keepsRhythm,
                 let moved = movedEnd(of: before[index])
             {
-                // The series neither loses its last date, nor regains the first one that was cancelled.
+                // The series neither loses its last date, nor regains the first one that was cancelled. Cancelling from
+                // a date on sets such an end, unless the rule ends with a count.
                 let zone = NamedTimeZone(storedOrUTC: parts[index].timeZone)
                 let earliest = zone.instant(of: LocalDateTime(moved.last, minute: parts[index].start.minuteOfDay))
                 rule.end = .until(

@@ -9,7 +9,7 @@ package struct ReportSchedule: Record, Hashable {
         case requested = 1
         /// The schedule's owner was blocked, or is no longer an organizer. See ``ScheduleHandover``.
         case ownerLeft = 2
-        /// ``ReportLimits/failures`` reports in a row have failed.
+        /// Five reports in a row have failed (``ReportLimits/failures``).
         case failing = 3
         /// The organization was hidden when a slot was due. Showing it again does not resume the schedule. Belongs to
         /// feature level 4, as hiding does.
@@ -20,8 +20,8 @@ package struct ReportSchedule: Record, Hashable {
 
     package let id: ReportScheduleID
     package let organization: OrganizationID
-    /// The organizer who last changed, paused or resumed it, or their successor after a ``ScheduleHandover``. It runs
-    /// with their rights.
+    /// The organizer who last changed, paused or resumed it, or their successor after a ``ScheduleHandover``: an owner
+    /// of the organization, or else a manager. It runs with their rights.
     package internal(set) var owner: UserID
     package internal(set) var source: ReportSource
     package internal(set) var format: ReportFormat

@@ -2,6 +2,9 @@ import DomainAccounts
 import DomainCore
 
 /// A change to the guest of one place. A property that is nil leaves that detail as it is; `.some(nil)` removes it.
+///
+/// Organizers may make any change, and door staff may only name and replace guests. The buyer of a table may change the
+/// guests of its places. Other buyers and holders cannot use this type.
 package struct GuestChange: Hashable, Sendable {
     package static let noteLimit = 500
     /// The maximum number of changes in one call.
@@ -10,7 +13,7 @@ package struct GuestChange: Hashable, Sendable {
     package let ticket: TicketID
     /// The ``Ticket/guestNumber`` of the guest whom another person replaces, or nil if the change only corrects the
     /// guest's details. A replacement gives the ticket a new code, and first clears the name, address, answers and
-    /// note.
+    /// note. The table stays. The new guest does not get a paddle that was used or shared, unless it is the party's.
     package var replaces: UInt64?
     package var name: GuestName??
     package var email: String??

@@ -5,7 +5,7 @@ extension Page {
     ///
     /// The result ends where the earliest-ending page does, because the next items of that page's list are not known.
     ///
-    /// - Parameter others: Further items with their cursors, in any order.
+    /// - Parameter others: Further items with their cursors, in any order, such as tickets that are not indexed yet.
     init(union pages: [Page], and others: [(cursor: [UInt8], item: Item)], _ request: PageRequest) {
         let end = pages.compactMap(\.next).min { $0.lexicographicallyPrecedes($1) }
         var seen: Set<[UInt8]> = []
