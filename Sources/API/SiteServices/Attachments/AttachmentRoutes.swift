@@ -61,13 +61,14 @@ struct AttachmentRoutes: SimpleRouteGroup {
         return attachments.bytesLimit
     }
 
-    /// Not every reader of a meeting gets its files: only its organizers and attendees do. Door staff who are not
-    /// invited get 404.
     private var download: Route {
         Route(
             .get("/v1/attachments/{attachment}"),
             "Downloads a file.",
-            details: "For readers of the meeting or message that has the file. Until it is attached, for its uploader.",
+            details: """
+                For the organizers and attendees of the meeting, or the readers of the message, that has the file. \
+                Until it is attached, for its uploader.
+                """,
             for: .users(foreign: 404),
             reply: Reply<FileDownload>(
                 [ResponseDescription(status: 200, about: "The file.", schema: .string(), mediaType: "*/*")]
