@@ -138,6 +138,7 @@ struct DebtPages: PlatformPageGroup {
             by: admin
         )
         let endpoint = Endpoint.post("/v1/\(debtor.path)/debt/\(isRepaid ? "repayment" : "write-off")")
+        // The key includes the form's attempt id, so an equal settlement from a newly opened form is recorded again.
         let key = try call.key(
             for: endpoint,
             choosing: .array([.string(currency.code), .integer(amount), .string(reason)])

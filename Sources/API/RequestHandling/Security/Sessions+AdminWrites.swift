@@ -7,7 +7,8 @@ import KVStore
 
 extension Sessions {
     /// Runs a route or a form. If staff logins are strict, a write by an admin or by a key of the cluster or a
-    /// namespace runs under an `AdminWrite`, which logs it and checks the login if the request uses the admin role.
+    /// namespace runs under an `AdminWrite`. That hook checks the login and logs the write only if the request uses
+    /// the admin role, which every route for admins does. It ignores other writes, such as an admin's own donation.
     /// ``AdminWriteException`` lists the routes that differ.
     package func guardingAdminWrite<Value>(
         _ request: Request,

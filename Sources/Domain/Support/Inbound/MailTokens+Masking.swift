@@ -5,7 +5,7 @@ import DomainNotifications
 extension MailTokens {
     /// Two ids and their MAC in base 32.
     private static let agentTokenLength = 42
-    /// Bounds the MACs that one email costs.
+    /// Bounds the MACs that each text of an email costs. Later candidates in that text are not checked.
     private static let candidatesLimit = 1_000
 
     /// Overwrites the token of each agent's reply address with as many `x`.
