@@ -231,7 +231,8 @@ public struct RecurringGifts: Sendable {
         }
     }
 
-    /// Ends a recurring gift permanently. Idempotent. A payment in progress is not affected.
+    /// Ends a recurring gift permanently. Idempotent. A payment in progress is not affected, except that the first
+    /// donation is cancelled if it still waits at the gateway's checkout.
     ///
     /// - Throws: ``DomainError`` `not-found`, also if it belongs to another user; or ``TransactionError``.
     public func end(_ id: RecurringGiftID, by user: UserID) async throws {

@@ -2,7 +2,8 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 
-/// A delivery, for the partial `delivery-rows`. It names no recipient: a receipt's time could identify an anonymous donor.
+/// A delivery, for the partial `delivery-rows`. It names no recipient: a receipt's time could identify an anonymous
+/// donor.
 struct DeliveryRow: Sendable {
     let id: String
     let kind: String
@@ -10,6 +11,7 @@ struct DeliveryRow: Sendable {
     let when: String
     let state: String
     let tone: String
+    /// The last attempt's error. For an email or a text message, the recipient is removed from it.
     let failure: String?
     let nextAttempt: String?
     let canResend: Bool

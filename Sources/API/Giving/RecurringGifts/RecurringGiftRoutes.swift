@@ -114,6 +114,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 guests: .object(.recurringGift),
                 reply: .nothing
             ) { call in
+                // If the first donation still waits at the gateway's checkout, this also cancels that donation.
                 try await gifts.end(call.id("gift"), by: call.user())
             },
         ]

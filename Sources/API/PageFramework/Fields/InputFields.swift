@@ -44,7 +44,8 @@ package struct InputFields<Model>: Sendable {
         return values
     }
 
-    /// Reads a merge patch (RFC 7396). Absent members are unchanged, and `null` removes a member.
+    /// Reads a merge patch (RFC 7396). Absent members are unchanged. `null` removes an optional member, and is an error
+    /// for one that is required or has a default.
     @Sendable package func readChanges(_ body: inout Body) -> FieldValues<Model> {
         var values = FieldValues<Model>()
         for field in fields { field.readChange(&body, into: &values) }

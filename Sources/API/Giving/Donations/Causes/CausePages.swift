@@ -78,6 +78,7 @@ struct CausePages: PlatformPageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let id: EventID = try call.id("event")
         if call.request.isRead { states.count(id, isSignedIn: call.isSignedIn) }
+        // Requests share the state of a busy cause. A quiet cause is read for each request.
         var (cause, isOld) = try await states.current(id)
         var wallet: Money?
         if !isOld, let user = call.optionalUser {

@@ -84,6 +84,7 @@ extension ReservationPages {
         let id: ReservationID = try call.id("reservation")
         let back = "/reservations/\(id)/card?" + call.form.query(["attempt"])
         guard let provider = call.cardPage(of: platform, backTo: back) else { throw Problem.notFound() }
+        // This throws `not-found` for a user who may not see the reservation.
         let shown = try await platform.tickets.reservations.reservation(id, for: call.user())
         guard shown.status == .held || shown.reservation.acceptsCard, shown.reservation.holder == (try call.user())
         else {
