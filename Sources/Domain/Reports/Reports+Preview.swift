@@ -12,7 +12,8 @@ package struct ReportPreview: Sendable {
 }
 
 extension Reports {
-    /// Returns the first rows of a query. Unlike `Queries.run`, it accepts a result of any length.
+    /// Returns the first rows of a query. Unlike `Queries.run`, it accepts a result above the interactive limit on
+    /// rows. The interactive limit on groups still applies, and also bounds the rows before `order by` or `offset`.
     ///
     /// - Throws: ``DomainError`` `forbidden` or `invalid`, `QueryError`, `QueryLimitError`, or ``TransactionError``.
     package func preview(

@@ -28,6 +28,7 @@ struct GiftAidClaimView: Sendable {
     /// `earliest` and `overclaimed` fill the two boxes above HMRC's schedule, in HMRC's formats.
     let earliest: String?
     let overclaimed: String?
+    /// Whether gifts or adjustments did not fit, and are left for the next claim.
     let hasMore: Bool
     let isWithdrawn: Bool
     let payment: String?

@@ -163,7 +163,7 @@ extension Problem {
         title: "An operator account has no session and no profile."
     )
 
-    /// Updates must send the expected version, to prevent lost updates.
+    /// The route requires the expected version, to prevent lost updates, and the request has no `If-Match`.
     package static let preconditionRequired = Problem(
         status: .preconditionRequired,
         code: "precondition-required",

@@ -6,7 +6,8 @@ package import KVStore
 /// Replaces the invoices whose event has moved to another day, or which lack a required note, a page at a time.
 struct InvoiceReview: Job {
     static let kind = JobKind(161, "invoice-review")
-    /// The wait before the job runs. A typing mistake that staff correct within this time reaches no buyer.
+    /// The wait before the job runs, so that it replaces no invoice for a typing mistake that staff correct in time.
+    /// New invoices, and the announcement of a new date to ticket holders, do not wait for it.
     private static let delay = Duration.minutes(10)
     private static let pageSize = 25
 

@@ -29,6 +29,7 @@ package struct IdempotentRequest {
 
     /// The recorded state of a request after a run.
     package struct RunResult {
+        /// Nil for a business rejection that `run` has recorded. One that `conclude` records keeps its subject.
         package let subject: RequestSubject?
         package let progress: RequestRecord.Progress
         /// Whether an earlier copy of the request produced this state.

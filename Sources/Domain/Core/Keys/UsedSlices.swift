@@ -2,8 +2,11 @@ package import KVStore
 
 /// The slices that may have rows. Code that reads all homes, such as the job workers, must read these slices too.
 ///
-/// **Invariant.** A slice is listed by the commit that first opens a cause in it, and every other row there follows from
-/// a donation to such a cause. It stays listed after a merge, because its rows stay.
+/// A slice is a sixteenth of a ``Home``. Where a home is split over partitions, it takes the home's place for donations
+/// to busy causes, and has a job queue of its own.
+///
+/// **Invariant.** A slice is listed by the commit that first opens a cause in it, and every other row there follows
+/// from a donation to such a cause. It stays listed after its partitions merge, because its rows stay.
 package enum UsedSlices {
     private static let number = Table.extended(252)
     static let table = TableDeclaration(number, "used-slices", key: "slice", value: .bytes("1"), personalData: .none)
