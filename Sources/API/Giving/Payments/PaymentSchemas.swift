@@ -55,11 +55,13 @@ package enum PaymentSchemas {
             .currency("currency") { $0.money.currency },
             .time("createdAt") { $0.refund.begun },
             .flag("external", "Whether it was made in the gateway's dashboard.") { $0.refund.isExternal },
-            // `isWithheld` does not prove that the payer has the money: it is also true for an external refund that has
-            // failed for lack of funds, whose money Gala sends to the card again.
-            .flag("overtaken", "Whether a chargeback or an external refund had already returned the money.") {
-                $0.refund.isWithheld
-            },
+            .flag(
+                "overtaken",
+                """
+                Whether a chargeback or an external refund had already returned the money. Also true for an external \
+                refund that has failed for lack of funds, whose money Gala sends to the card again.
+                """
+            ) { $0.refund.isWithheld },
         ]
     )
 

@@ -108,13 +108,14 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
             Route(
                 .delete(path),
                 "Ends a recurring gift.",
-                details:
-                    "Idempotent. A donation in progress is not stopped. The payment gateway deletes the card.",
+                details: """
+                    Idempotent. A first donation that still waits at the checkout is cancelled. Any other donation in \
+                    progress is not stopped. The payment gateway deletes the card.
+                    """,
                 for: .users(foreign: 404),
                 guests: .object(.recurringGift),
                 reply: .nothing
             ) { call in
-                // If the first donation still waits at the gateway's checkout, this also cancels that donation.
                 try await gifts.end(call.id("gift"), by: call.user())
             },
         ]
