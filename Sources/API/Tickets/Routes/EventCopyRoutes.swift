@@ -15,7 +15,7 @@ package struct EventCopyRoutes: PlatformRouteGroup {
         @Sendable static func read(_ body: inout Body) -> Self {
             Self(
                 name: body.optional("name", .text(1...200), "Defaults to the same name."),
-                starts: body.optional("startsAt", .time, "All other dates move with it. Without it, they are removed.")
+                starts: body.optional("startsAt", .time, "Other dates move with it. Without both starts, none is kept.")
             )
         }
     }

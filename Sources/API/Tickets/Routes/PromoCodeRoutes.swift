@@ -100,7 +100,7 @@ package struct PromoCodeRoutes: PlatformRouteGroup {
             .time("startsAt", .orAbsent) { $0.code.starts },
             .time("endsAt", .orAbsent) { $0.code.ends },
             .member("discounted", .money, "The sum of all discounts so far.") { Money($0.discount, $0.currency) },
-            .integer("tickets", "The number of places discounted so far.") { $0.tickets },
+            .integer("tickets", "The number of places discounted so far. A table counts as one.") { $0.tickets },
             .time("createdAt") { $0.code.made },
         ]
     )

@@ -11,7 +11,7 @@ package enum ReservationSchemas {
             .id("id") { $0.reservation.id },
             .id("eventId") { $0.reservation.event },
             .choice("status", Reservation.Status.allCases.map(\.name)) { $0.status.name },
-            .time("expiresAt", "When the hold on unpaid places expires.") { $0.reservation.expires },
+            .time("expiresAt", "When the hold expires, unless a payment is processing.") { $0.reservation.expires },
             .member("items", .list(of: item)) { response in
                 response.reservation.items.map { Item(item: $0, currency: response.reservation.currency) }
             },
@@ -28,7 +28,7 @@ package enum ReservationSchemas {
             .member("complimentary", .flag, .orAbsent, "Present if given away, invoiced or paid offline.") {
                 $0.reservation.isComplimentary ? true : nil
             },
-            .money("paidOffline", .orAbsent, "What staff have received themselves. It is not part of the total.") {
+            .money("paidOffline", .orAbsent, "All offline payments, even void or returned ones. Not in `total`.") {
                 $0.reservation.paidOffline
             },
             .money("due", .orAbsent, "What an order still owes although it has its tickets, and so the status `paid`.")

@@ -5,8 +5,8 @@ package struct SeatingRoutes: PlatformRouteGroup {
     package static let title = "Seating"
     package static let about = """
         Numbered tables, who sits at them, and paddles. For organizers of the event. A party is the guests of one \
-        reservation. A seat belongs to a ticket: a transfer keeps it, and a refund frees it. Every change is idempotent, \
-        and returns the whole seating.
+        reservation. A seat belongs to a ticket until that ticket ends, even after a transfer. Every change is \
+        idempotent, and returns the whole seating.
         """
     package static let problems = [tableInUse, paddleTaken, tooManyGuests]
 
@@ -102,7 +102,7 @@ package struct SeatingRoutes: PlatformRouteGroup {
             },
             change(
                 .post("/v1/events/{event}/paddles"),
-                "Gives each party or guest without a paddle the next unused number, in the order of their names.",
+                "Gives each party or guest without a paddle the next unused number, in order of the parties' names.",
                 body: Self.readFirstPaddle
             ) { call in
                 let first: Int64 = call.body.first

@@ -94,7 +94,7 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
             Route(
                 .post("/v1/events/{event}/offline-sales/{reservation}/void"),
                 "Records that the money never arrived, as when a cheque bounces. Idempotent. For organizers of the event.",
-                details: "The path names the payment's `id`. The tickets stay valid, and the order is unpaid again.",
+                details: "The path names the payment's `id`. It no longer pays for the tickets, which stay valid.",
                 for: .users(foreign: 404),
                 reply: .nothing,
                 problems: [.illegalTransition]
@@ -122,7 +122,7 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
         let name = body.required("name", .text(1...TicketAttendee.nameLimit), "The guest, or the host of a table.")
         let email = body.optional("email", EmailRule.email, "Gets the tickets. Without it, the organizers keep them.")
         let method = body.required("payment", .choice(Method.self))
-        let amount = body.alternative("amount", amount, "What was paid offline. Defaults to the price.")
+        let amount = body.alternative("amount", amount, "What was paid offline. Defaults to the price, or replaces it.")
         let date = body.alternative("date", .date, "When it was paid offline.")
         let reference = body.alternative("reference", reference, "Such as the cheque's number.")
         let postmark = body.alternative("postmarkedOn", .date, aboutPostmark)

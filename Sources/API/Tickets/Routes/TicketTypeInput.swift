@@ -11,7 +11,7 @@ struct TicketTypeInput: Sendable {
 
     private static let quantities = IntegerRule.integer(0...TicketTypeDetails.greatestQuantity)
     private static let perUser = IntegerRule.integer(1...TicketTypeDetails.greatestPlacesPerUser)
-    private static let aboutValue = "What a ticket is worth, in minor units. With it, buyers get a receipt."
+    private static let aboutValue = "What a ticket is worth, in minor units. Absent: no part of the price is a gift."
     private static let aboutAdmits = """
         The guests per unit, such as 10 for a table. The price and all quantities are per unit. It cannot be changed.
         """
@@ -22,13 +22,13 @@ struct TicketTypeInput: Sendable {
             .inForm("Price")
         InputField("quantity", \.details.quantity, quantities, "Absent: as the event's capacity allows.")
             .inForm("Quantity")
-        InputField("blocked", \.details.blocked, quantities, or: 0, "Places that are kept off sale.")
+        InputField("blocked", \.details.blocked, quantities, or: 0, "Units that are kept off sale.")
             .inForm("Tickets set aside")
         InputField("saleStartsAt", \.details.saleStarts, .time).inForm("On sale from")
         InputField("saleEndsAt", \.details.saleEnds, .time, "Absent: when the event ends.").inForm("On sale until")
         InputField("maxPerUser", \.details.placesPerUser, perUser, or: Self().details.placesPerUser)
             .inForm("Limit per person", named: "perUser")
-        InputField("refundableUntil", \.details.refundableUntil, .time, "Absent: only organizers refund.")
+        InputField("refundableUntil", \.details.refundableUntil, .time, "Absent: buyers can return only free tickets.")
             .inForm("Refundable until")
         InputField("transferable", \.details.isTransferable, .flag, or: true).inForm("Transferable")
         InputField("valueReceived", \.details.valueReceived, .moneyOrZero, aboutValue).inForm("Value received")

@@ -18,7 +18,7 @@ package enum TicketTypeSchemas {
             .time("saleStartsAt", .orAbsent) { $0.record.details.saleStarts },
             .time("saleEndsAt", .orAbsent, "Absent: when the event ends.") { $0.record.details.saleEnds },
             .integer("maxPerUser", "How many units one user may hold and buy.") { $0.record.details.placesPerUser },
-            .time("refundableUntil", .orAbsent, "Absent: only organizers refund.") {
+            .time("refundableUntil", .orAbsent, "Absent: buyers can return only free tickets.") {
                 $0.record.details.refundableUntil
             },
             .flag("transferable") { $0.record.details.isTransferable },

@@ -10,7 +10,7 @@ package struct GuestListEntry: Hashable, Sendable {
     package fileprivate(set) var ticket: Ticket
     package let typeName: String
     /// The name on the ticket, or else the holder's name if the holder has bought or accepted the ticket. By default, a
-    /// host's name stands only on the first place of their sale.
+    /// table's buyer is named only on the first place of their sale.
     package let name: String?
     package let buyerName: String?
     package let company: String?
@@ -19,7 +19,7 @@ package struct GuestListEntry: Hashable, Sendable {
     package let isUnpaid: Bool
     /// Whether ``email`` is the guest's own, and not that of the buyer or host who holds the ticket for them.
     package let hasOwnAddress: Bool
-    /// The holder's email address. Only organizers get it, and not for a holder who is only invited.
+    /// The holder's email address. Only organizers get it, and not for an account that is only invited.
     package fileprivate(set) var email: String?
     /// The delivery status of the last email with the ticket, if the ticket was sent to its guest. Only organizers get
     /// it.

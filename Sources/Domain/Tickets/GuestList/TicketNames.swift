@@ -8,8 +8,8 @@ package struct TicketNames: Hashable, Sendable {
     /// table's buyer stands only on the first place of their sale, unless ``Ticket/isBuyersOwn`` says otherwise.
     package let attendee: String?
     package let buyer: String?
-    /// The holder's email address, or nil if the holder has none or is only invited. Callers may show it only to
-    /// organizers.
+    /// The holder's email address, or nil if the holder has none or is an account that is only invited. Callers may
+    /// show it only to organizers.
     package let address: String?
     package let company: String?
 }

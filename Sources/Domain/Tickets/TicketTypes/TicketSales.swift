@@ -11,7 +11,7 @@ struct TicketSales: Record, Hashable {
     let event: EventID
     let currency: Currency
     /// The event's status. A closed event accepts no new holds from buyers, but its organizers can still issue
-    /// complimentary tickets and make staff orders. A cancelled one accepts no reservations and no payments.
+    /// complimentary tickets and make staff orders. A cancelled one accepts no reservations or online payments.
     var status: Event.Status
     /// The event's capacity, or nil if unlimited.
     var capacity: Int64?

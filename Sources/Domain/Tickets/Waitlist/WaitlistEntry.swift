@@ -1,6 +1,6 @@
 public import DomainCore
 
-/// A user's request for places of a sold-out ticket type.
+/// A user's request for more places of a ticket type than are free.
 public struct WaitlistEntry: Record, Hashable {
     /// Ids increase with time and determine the order of the queue.
     public let id: WaitlistEntryID
@@ -33,7 +33,7 @@ public struct WaitlistEntry: Record, Hashable {
         case offered
         /// The user has bought the offered places.
         case accepted
-        /// The user left or did not accept the offer, or the sale ended.
+        /// The user left or did not accept the offer, the sale ended, or the offer would exceed the limit per user.
         case ended
 
         /// The name used in the API.

@@ -40,6 +40,6 @@ extension ResultView {
 }
 
 extension VisibleReservation {
-    /// Whether the reservation's payment is disputed. It is always false in lists, which do not load the tickets.
+    /// Whether a dispute has suspended the tickets. It is always false in lists, which do not load the tickets.
     var isSuspended: Bool { tickets?.contains { $0.ticket.status == .suspended } == true }
 }
