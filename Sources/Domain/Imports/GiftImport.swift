@@ -47,8 +47,9 @@ package struct GiftImport: Record, Hashable {
     package internal(set) var duplicateOf: GiftImportID?
     /// The next row to book.
     var position = CSVRows.Position()
-    /// The number of gifts that this import has booked and not undone, and their sum after refunds, in minor units.
-    /// Later corrections of the gifts do not change these figures, but deciding or reopening a reconciled line does.
+    /// The number of gifts that this import has booked, apart from ``payments``, and their sum after refunds, in minor
+    /// units. Later corrections of the gifts do not change these figures, but deciding or reopening a reconciled line
+    /// does. An undo sets them to zero even if it keeps some gifts.
     package internal(set) var booked = 0
     package internal(set) var bookedSum: Int64 = 0
     /// The number of rows that booked nothing because they were already imported, decided or recorded.
@@ -72,7 +73,7 @@ package struct GiftImport: Record, Hashable {
     var actor: UserID?
     /// Whether any of its lines has a ``LineDecision``.
     package internal(set) var hasDecisions = false
-    /// The number of lines that paid an invoice or a promise, and of lines that could not because less was due by then.
+    /// The number of lines that paid an invoice or a promise, and of lines whose payment was refused or no longer due.
     package internal(set) var payments = 0
     package internal(set) var unpaid = 0
     /// Whether the undo has finished with the gifts, so that only decisions remain.

@@ -22,8 +22,8 @@ package import KVStore
 /// - Nothing is booked before staff confirm.
 /// - An organization has at most one import that is running or being undone. Its ``ContactBook`` names that import.
 /// - A batch commits at most once, because the commit checks the version of the ``GiftImport``.
-/// - A row that comes again in a later file is not booked again. ``ImportedRow`` counts the booked copies of a row, and
-///   ``LineDecision`` stores what staff decided about a line.
+/// - A row that comes again in a later file for the same cause is not booked again. ``ImportedRow`` counts the booked
+///   copies of a row, and ``LineDecision`` stores what staff decided about a line.
 ///
 /// The feature level at the time of the upload fixes how a file is treated. The import may have ``ImportRules``, it may
 /// also be *planned* (compared with the books in the preview), and it may also *keep decisions*. A *reconciled* import

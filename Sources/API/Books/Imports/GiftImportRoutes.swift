@@ -11,9 +11,9 @@ struct GiftImportRoutes: SimpleRouteGroup {
     static let about = """
         Earlier gifts are imported from a CSV file or a workbook, as offline gifts. Upload the file, check the \
         preview, answer its `questions`, confirm, and poll until `status` is `done`. Refunds are deducted, and rows \
-        with errors are left out. A row that an earlier import has booked is skipped or, if it has a transaction \
-        id, updated. `plan` compares the rows with all recorded and expected money, and its `warnings` can be \
-        answered but need not be. A line keeps its decision in later files. A preview is deleted after a day.
+        with errors are left out. A row that an earlier import has booked for the same event is skipped, or \
+        updates its gift. `plan` compares the rows with recorded and expected money, and its `warnings` do not \
+        prevent confirming. A line keeps its decision in later files. A preview is deleted after a day.
         """
     static let problems = [hasQuestions, running, changedSince]
 
@@ -175,8 +175,8 @@ struct GiftImportRoutes: SimpleRouteGroup {
                 "Starts booking an import. Idempotent.",
                 details: """
                     Confirming with `plan.warnings` is deprecated. Each unanswered row then gets its default answer: \
-                    `replace` for `replacing`, which voids the earlier gift; `deduct` for `refund`, but `skip` if \
-                    `bank` is true; `skip` for `secondPayment`; and `book` for any other question.
+                    `replace` for `replacing`, which voids or corrects the earlier gift; `deduct` for `refund`, but \
+                    `skip` if `bank` is true; `skip` for `secondPayment`; and `book` for any other question.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,

@@ -125,10 +125,10 @@ package enum GiftImportSchemas {
     ]
 
     private static let preview: [ResponseSchema<GiftImport>.Member] = [
-        .integer("rows", "The rows that are gifts, except those that depend on a question.") { Int64($0.preview.rows) },
+        .integer("rows", "The rows that read as gifts, even if they are already booked.") { Int64($0.preview.rows) },
         .member("sum", .money) { Money($0.preview.sum, $0.currency) },
         .member("questions", .list(of: question)) { $0.preview.questions },
-        .integer("errorCount", "Also the rows with a status such as `failed`.") {
+        .integer("errorCount", "The rows with errors, including those with a status such as `failed`.") {
             Int64($0.preview.errorCount + $0.preview.refusalCount)
         },
         .member("errors", .list(of: error), "The first \(ImportPreview.maxErrors).") { $0.preview.errorsAndRefusals },
@@ -139,7 +139,7 @@ package enum GiftImportSchemas {
         .member("extraColumns", positions("ImportExtraColumns", ImportColumn.extra), "Like `columns`.") {
             $0.layout?.columns ?? [:]
         },
-        .member("unusedColumns", .list(of: .integer), "The positions of the columns that have no effect.") {
+        .member("unusedColumns", .list(of: .integer), "The positions of columns that are not imported or filtered.") {
             $0.layout?.unusedColumns.map { Int64($0) } ?? []
         },
         .member(
@@ -153,7 +153,7 @@ package enum GiftImportSchemas {
         .integer("leftOut", "The rows that are neither gifts nor errors.") {
             Int64($0.preview.leftOut - $0.preview.refusalCount)
         },
-        .member("deducted", .money, "The partial refunds that `sum` is after.") {
+        .member("deducted", .money, "The partial refunds that have been deducted from `sum`.") {
             Money($0.preview.deducted, $0.currency)
         },
     ]
@@ -266,7 +266,7 @@ package enum GiftImportSchemas {
                 Int64($0.repeated)
             },
             .integer("payments", "The rows that have paid an invoice or a promise.") { Int64($0.payments) },
-            .integer("unpaid", "The rows that were not booked, because their amount was no longer due.") {
+            .integer("unpaid", "The rows that were not booked, because less was due or the payment was refused.") {
                 Int64($0.unpaid)
             },
         ]

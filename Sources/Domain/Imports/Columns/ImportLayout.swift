@@ -39,7 +39,8 @@ package struct ImportLayout: Record, Hashable {
     var chosenDirection: Direction?
     package var unknownFields = UnknownFields()
 
-    /// The indexes of the columns that have no effect.
+    /// The indexes of the columns that are not imported or used as filters. A statement's balance and account are among
+    /// them, although they help to identify its lines.
     package var unusedColumns: [Int] {
         let used = Set(columns.values).union(rules?.filters.map(\.column) ?? [])
         let statement = StatementColumns(self)

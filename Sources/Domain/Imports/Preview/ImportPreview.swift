@@ -22,7 +22,7 @@ package struct ImportPreview: Record, Hashable {
     package internal(set) var samples: [Sample] = []
     /// The cells of the first row of data.
     package internal(set) var firstRow: [String] = []
-    /// The number of rows that are valid but are not gifts.
+    /// The number of rows that are unticked or are not gifts. Such a row may still refund or void an earlier gift.
     package internal(set) var leftOut = 0
     /// The number of left-out rows that the API reports as errors, such as failed payments, and the first few errors.
     package internal(set) var refusalCount = 0

@@ -32,7 +32,7 @@ package struct ImportLine: Sendable {
     package let date: CalendarDate?
     /// The part of the amount that the file shows as refunded or disputed, in columns or in other rows.
     package let refunded: Int64
-    /// Whether unticking the row would change anything.
+    /// Whether the row may be a gift or a refund, so that staff can untick it. This is also true for a known gift.
     package let hasEffect: Bool
     /// Nil if the import is not planned, or if the row neither is a gift nor concerns one.
     package let standing: ImportStanding?
