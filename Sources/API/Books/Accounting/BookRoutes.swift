@@ -107,7 +107,7 @@ package struct BookRoutes: PlatformRouteGroup {
             Route(
                 .put(Self.path + "/books/first-day"),
                 "Sets the first day of the books. Older offline gifts become history, unless they are in a deposit.",
-                details: "Up to 100 recorded gifts follow at once, and a job rebooks the others.",
+                details: "The request rebooks up to 100 existing gifts, and a job rebooks the others.",
                 for: .users(foreign: 403),
                 body: Self.newStart,
                 reply: .value(Self.start),

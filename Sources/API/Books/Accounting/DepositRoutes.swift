@@ -97,7 +97,7 @@ package struct DepositRoutes: PlatformRouteGroup {
             gifts: body.required(
                 "giftIds",
                 .list(of: .id(OfflineGiftID.self), Deposit.giftCounts, unit: "gifts"),
-                "Offline gifts, and the reservations of offline sales."
+                "The ids of offline gifts and offline sales. Only an order's first payment has the order's id."
             )
         )
     }

@@ -11,7 +11,9 @@ package enum GiftAidSchemas {
             .id("donorId") { $0.donor },
             .choice("status", GiftAidDeclaration.Status.allCases.map(\.rawValue)) { $0.status.rawValue },
             .choice("method", GiftAidDeclaration.Method.allCases.map(\.name)) { $0.method.name },
-            .flag("verified", "False if it covers no gifts of merged records.") { $0.isVerified },
+            .flag("verified", "False if the donor's email was unconfirmed. It then covers only their payments.") {
+                $0.isVerified
+            },
             .text("charity") { $0.charity },
             .text("wording") { $0.wording },
             .member("details", TaxDetails.schema) { $0.details },
@@ -48,7 +50,7 @@ package enum GiftAidSchemas {
             .integer("amount") { $0.amount },
             .integer("tax") { $0.tax },
             .integer("overclaimedTax") { $0.overclaimedTax },
-            .flag("more", "True if lines were left for the next claim.") { $0.hasMore },
+            .flag("more", "True if some lines did not fit, and wait for the next claim.") { $0.hasMore },
             .flag("withdrawn") { $0.isWithdrawn },
             .date("paidOn", .orAbsent) { $0.paidOn },
             .integer("paid", .orAbsent) { $0.paid },

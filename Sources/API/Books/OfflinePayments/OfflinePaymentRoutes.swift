@@ -117,7 +117,7 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
             code: "either-or",
             "must be absent for an order"
         )
-        new.isFinal = body.alternative("final", .flag, "Whether its order's price is what was paid.")
+        new.isFinal = body.alternative("final", .flag, "Whether the payment settles its order, whatever its amount.")
         let status = body.alternative("status", .choice(Status.self))
         let day = body.alternative("bouncedOn", .date)
         let isComplete = status == nil || (status == .bounced) == (day != nil)

@@ -121,8 +121,9 @@ package struct ReceiptRoutes: PlatformRouteGroup {
                 .replaceReceipt,
                 "Cancels a document, and returns its replacement.",
                 details: """
-                    The replacement has this donor, and the present details of the organization and its causes. If \
-                    nothing differs, the document stays. The payer of an online gift can read the replacement.
+                    The replacement has the name and address in the body, and the present details of the organization \
+                    and its causes. If nothing differs, the document stays. The payer of an online gift can read the \
+                    replacement.
                     """,
                 for: .users(foreign: 403),
                 key: .optional,
@@ -173,7 +174,8 @@ package struct ReceiptRoutes: PlatformRouteGroup {
                 "Replaces the settings for future receipts. For owners.",
                 details:
                     "Absent members are cleared. Those that the country requires must be present. "
-                    + "A new `signatory` removes the signature.",
+                    + "Replacing or clearing `signatory` removes the signature. "
+                    + "In Germany and France, issued invoices that lack an `invoiceNote` are replaced once it is set.",
                 for: .users(foreign: 403),
                 body: ReceiptSchemas.newSettings,
                 reply: .value(ReceiptSchemas.settings),

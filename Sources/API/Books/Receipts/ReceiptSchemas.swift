@@ -22,7 +22,9 @@ package enum ReceiptSchemas {
         .time("cancelledAt", .orAbsent) { $0.cancelledAt },
         .member("replaces", .list(of: .text)) { $0.replaces.map(\.description) },
         .text("replacedBy", .orAbsent) { $0.replacedBy?.description },
-        .flag("delivered", "Whether the organization has mailed or posted it.") { $0.isDelivered },
+        .flag("delivered", "Whether it was mailed or posted. An online payment's own email does not count.") {
+            $0.isDelivered
+        },
     ]
 
     private static let content: [ResponseSchema<Receipt>.Member] = [

@@ -13,7 +13,7 @@ extension StatementRoutes {
     private static let file = QueryParameter<IntegerRule>(
         "file",
         .integer(1...10_000),
-        "A file has \(YearlyStatements.lettersPerFile) letters. Defaults to the first."
+        "A file has up to \(YearlyStatements.lettersPerFile) letters. Defaults to the first."
     )
 
     var ofYearEnd: [Route] {
@@ -56,7 +56,7 @@ extension StatementRoutes {
             ) { call in try await platform.statements.donors(of: yearEnd(call), call.page, for: call.user()) },
             Route(
                 .yearEndLetters,
-                "Returns the letters of a year end as one file, each in its donor's language. For managers.",
+                "Returns one file of a year end's letters, each in its donor's language. For managers.",
                 for: .users(foreign: 403),
                 query: [Self.year, Self.file, PDFRoutes.size],
                 reply: .paper,

@@ -83,7 +83,9 @@ package struct TicketInvoiceRoutes: PlatformRouteGroup {
             .id("eventId") { $0.event },
             .text("name", .orNull) { $0.buyer },
             .text("company", .orNull) { $0.billing.company },
-            .member("suppliedOn", .date, .orAbsent, "The day of the event.") { $0.suppliedOn },
+            .member("suppliedOn", .date, .orAbsent, "The day of the event, or else of the sale's first invoice.") {
+                $0.suppliedOn
+            },
             .member("total", .money, "The price after discounts and refunds.") { $0.total },
             .time("issuedAt") { $0.issuedAt },
             .time("cancelledAt", .orAbsent) { $0.cancelledAt },

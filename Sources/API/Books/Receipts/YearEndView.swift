@@ -34,7 +34,7 @@ struct YearEndView: Sendable {
     let checked: String
     let counts: Table
     let hasWork: Bool
-    /// Whether a tax receipt cannot be issued for lack of an address, a signature or other details.
+    /// Whether a tax receipt lacks an address, a signature or other details, or a statement would be too long.
     let hasBlocked: Bool
     let hasLetters: Bool
     let files: [File]

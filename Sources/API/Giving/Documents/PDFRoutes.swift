@@ -76,7 +76,7 @@ package struct PDFRoutes: PlatformRouteGroup {
                 details: """
                     Years are in the time zone of the site's owner, or else in UTC. \
                     Later refunds and chargebacks are subtracted. `GET /v1/users/me/statements` lists statements that \
-                    follow each organization's time zone and tax year.
+                    follow each organization's time zone and tax year, and include an account's gifts as a guest.
                     """,
                 for: .users,
                 guests: .address,

@@ -24,7 +24,7 @@ extension Books {
         return try await GiftReader(of: organization, in: snapshot, details: .donor).gifts(of: gifts.compactMap(\.self))
     }
 
-    /// Returns a page of the gifts by cheque or cash that are not in a deposit, latest first.
+    /// Returns a page of the gifts by cheque or cash that are neither in a deposit nor history, latest first.
     package func undepositedGifts(_ page: PageRequest) async throws -> Page<ReceivedGift> {
         try await undepositedGifts(page, examining: .max)
     }

@@ -26,8 +26,8 @@ package struct VisibleGatewayPayout: Sendable {
     package let isAutomatic: Bool
     package let isReturned: Bool
     package let share: GatewayPayoutShare
-    /// Nil if the whole payout would reveal another organization's income, or would reveal the platform's income to an
-    /// organization that is not approved.
+    /// Nil for a manual payout. Also nil if the figures would reveal another organization's income, or the platform's
+    /// income to an organization that is not approved.
     package private(set) var whole: Whole?
 
     init(_ found: Snapshot.SharedPayout, isApproved: Bool) {

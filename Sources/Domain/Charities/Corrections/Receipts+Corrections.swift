@@ -12,6 +12,7 @@ package struct ListedCorrection: Sendable {
     package let isValid: Bool
     /// The holder's present name and address, or else those on the document.
     package let recipient: ReceiptRecipient
+    /// Whether every holder has an email address. For a receipt, an address that has bounced counts too.
     package let hasEmail: Bool
     /// The valid document that the holder should receive.
     package let replacement: DocumentNumber?

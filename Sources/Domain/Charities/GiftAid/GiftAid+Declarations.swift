@@ -107,7 +107,8 @@ extension GiftAid {
         }
     }
 
-    /// Cancels a declaration and all other open declarations of its donor. Idempotent.
+    /// Cancels a declaration and all other open declarations of its donor. Changes none of them if this declaration is
+    /// void, or is already cancelled for that day.
     ///
     /// - Parameter day: The first day without Gift Aid; today if nil. If it is at most 30 days after the written
     ///   confirmation of an oral declaration, that declaration is undone from its start.

@@ -21,7 +21,7 @@ package struct GiftAidClaim: Hashable, Sendable {
     package let amount: Int64
     /// The sum of the adjustments: amounts of gifts that earlier claims included, and that no longer qualify.
     package let adjusted: Int64
-    /// Whether gifts or adjustments were left for the next claim.
+    /// Whether gifts or adjustments exceeded ``GiftAidSchedule/maxLines``. Gifts that are held back do not count.
     package let hasMore: Bool
     /// Whether staff have withdrawn the claim. Its lines then no longer count, so a later claim can have them again.
     package internal(set) var isWithdrawn = false
@@ -81,7 +81,7 @@ package struct GiftAidSchedule: Hashable, Sendable {
     /// The lines that claim an amount, oldest first.
     package internal(set) var gifts: [GiftAidLine]
     package let adjustments: [GiftAidLine]
-    /// In a preview, the gifts that wait for a correction of their declaration. They are not stored.
+    /// In a preview, up to ``maxLines`` gifts that wait for a correction of their declaration. They are not stored.
     package internal(set) var held: [HeldGift] = []
     /// In a preview, the giver's name for each gift that only a merge of donors links to its declaration. The names are
     /// not stored.

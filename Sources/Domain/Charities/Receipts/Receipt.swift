@@ -34,8 +34,8 @@ package struct Receipt: Record, Hashable {
     package internal(set) var number: ReceiptNumber?
     package internal(set) var issuedAt: Instant?
     package internal(set) var issuer: Letterhead
-    /// The settings that the document was issued under. Nil on statements, and on receipts that are older than the
-    /// register.
+    /// The settings that the document was issued under. Nil if the organization had none, on statements, and on the
+    /// receipts of gifts from before ``SeriesStart``.
     package internal(set) var settings: ReceiptSettings?
     package internal(set) var recipient: ReceiptRecipient
     /// The gifts or tickets, oldest first.
@@ -54,13 +54,14 @@ package struct Receipt: Record, Hashable {
     package internal(set) var replaces: [ReceiptNumber] = []
     /// The donor record of an offline gift or a statement.
     var donor: DonorID?
-    /// The user who paid online.
+    /// The user who made the donation or holds the order of tickets, even if that order was paid offline. Nil for an
+    /// order that staff keep for a guest.
     var payer: UserID?
     /// The donor that the document names, if that is not its ``payer`` or ``donor``. It is set when staff have moved an
     /// online gift and corrected its receipt, or when an offline gift's donor record was merged into another donor.
     var addressee: DonorID?
-    /// True for an imported gift, until staff state that its earlier platform has not certified it. While it is true,
-    /// the document is not a tax receipt.
+    /// True for an imported gift, unless its import or a correction states that no other platform has certified it.
+    /// While it is true, the document is not a tax receipt.
     package internal(set) var mayBeCertifiedElsewhere = false
     /// The timestamp at which the document's gifts were last read. A draft from an earlier snapshot cannot replace the
     /// document.

@@ -86,7 +86,7 @@ package struct ReceiptSettings: Record, Hashable {
         country?.requiredFields.contains(.exemptionNotice) == true && day > exemptionDate?.adding(5, .year) ?? day
     }
 
-    /// Returns a warning for staff if donors get no tax receipts although a country is chosen.
+    /// Returns a warning for staff if a required signature is missing, or the exemption notice has expired.
     package func warning(for organization: OrganizationIdentity, at now: Instant) -> String? {
         if lacksSignature {
             return "Donors get an acknowledgement and no tax receipt until an owner uploads a signature."

@@ -200,8 +200,9 @@ extension Receipts {
         try await snapshot(of: id, for: user).receiptSettings(of: id) ?? ReceiptSettings()
     }
 
-    /// Saves the settings for the receipts that are issued from now on. Requires an owner. A change of signatory
-    /// removes the signature, because it belongs to the previous signatory.
+    /// Saves the settings for the receipts that are issued from now on. Requires an owner. Replacing or clearing the
+    /// signatory removes the signature. If the country requires an invoice note, a job also replaces the issued
+    /// invoices that lack it (``InvoiceReview``).
     ///
     /// - Throws: `invalid` if something that the country profile requires is missing.
     @discardableResult
