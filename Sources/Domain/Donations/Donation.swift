@@ -50,7 +50,7 @@ public struct Donation: Record, Hashable {
     /// The URL at which the donor must confirm the payment. Copied from the payment; not stored in this record.
     public internal(set) var nextAction: String?
     package internal(set) var options = GiftOptions()
-    /// The number of refunds and chargebacks that were reported to listeners.
+    /// Counts the changes that refunds and disputes have made to the legs. Each schedules a ``DonationRevised`` job.
     var revision: UInt64 = 0
     /// Set if the donor is a guest user, until they are erased.
     package var guest: GuestMark?

@@ -22,8 +22,8 @@ package import KVStore
 ///     refund or chargeback ────────────────────▶ DonationRevised ──▶ webhooks, listeners, GiftMatching
 ///
 /// Other capabilities follow donations in two ways. A ``DonationObserver`` writes in the transaction that settles or
-/// declines a card donation. A ``DonationListener`` is called later by the jobs above, once for each change of any
-/// donation, and so adds nothing to the donation's own commit.
+/// declines a card donation. A ``DonationListener`` is called later by the jobs above, once for each change of a
+/// paid donation, and so adds nothing to the donation's own commit.
 package enum DonationsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
         var donations = Donations(registry.services, payments: registry[Payments.self])

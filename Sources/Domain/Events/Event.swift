@@ -51,7 +51,7 @@ public struct Event: Record, Hashable {
         case open = 1
         /// The event accepts no more donations or reservations, and keeps its money. Staff can still issue tickets.
         case closed = 2
-        /// The event will not take place. Its tickets are refunded, but it keeps its donations.
+        /// The event will not take place. Its online ticket sales are refunded, but it keeps its donations.
         case cancelled = 3
 
         /// The name used in the API.
@@ -205,7 +205,7 @@ public struct EventDetails: Record, Hashable {
 }
 
 extension Event {
-    /// Whether only its organizers and admins see the event. It then takes no money.
+    /// Whether only its organizers and admins see the event. It then accepts no new donations or reservations.
     package var isHidden: Bool { isHiddenByAdmin || isDraft }
 
     package var isHiddenByAdmin: Bool { isHiddenItself || isHiddenWithOrganization }

@@ -19,7 +19,7 @@ package import DomainPayments
 /// does nothing.
 ///
 /// At most one donation awaits the payment gateway's decision (``undecided``), and the next renewal waits for it.
-/// Pausing or ending the gift does not affect that payment.
+/// Pausing does not stop that payment. Ending the gift cancels only a first donation that still waits at the checkout.
 public struct RecurringGift: Record, Hashable {
     public let id: RecurringGiftID
     /// The donation to make on each date.
@@ -62,7 +62,7 @@ public struct RecurringGift: Record, Hashable {
     /// The time of the next attempt, or nil if none is scheduled.
     public var next: Instant? { status == .active ? nextTry : nil }
 
-    /// Whether the latest payment failed, so that ``next`` is a retry.
+    /// Whether the gift is active after a failed payment. ``next`` is a retry or, if that comes first, the next date.
     public var isTriedAgain: Bool { status == .active && failures > 0 && undecided == nil }
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {

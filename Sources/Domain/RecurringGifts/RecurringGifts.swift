@@ -155,7 +155,7 @@ public struct RecurringGifts: Sendable {
     public struct Change: Sendable {
         /// True to resume, false to pause. Donations whose dates have passed during a pause are skipped.
         public var isActive: Bool?
-        /// The time of the next donation. Later ones keep its day of the month.
+        /// The time of the next donation. Later ones follow from it at the gift's interval.
         public var next: Instant?
         /// The new amount of a gift to one event, in minor units.
         package var amount: Int64?

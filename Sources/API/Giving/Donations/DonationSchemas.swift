@@ -175,7 +175,7 @@ package enum DonationSchemas {
         [
             .member("raised", .money) { $0.raised },
             .integer("count", "The number of online donations, including refunded ones.") { $0.count },
-            .member("matched", .money, .orAbsent, "What sponsors add. Absent if the event has never had a pledge.") {
+            .member("matched", .money, .orAbsent, "Matched by pledges, paid or not. Absent if the event has none.") {
                 $0.pledges.isEmpty ? nil : Money($0.matched, $0.raised.currency)
             },
             .member("at", .timestamp, "The snapshot timestamp, for use in `?at=`.") { $0.at },

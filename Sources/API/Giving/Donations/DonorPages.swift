@@ -43,7 +43,7 @@ struct DonorPages: PlatformPageGroup {
         let bank: String?
         let receipt: String
         let cause: String
-        /// The URL of the form for a retry; nil if the gift's recurring gift retries automatically.
+        /// The URL of the form for a retry; nil if the gift belongs to an active or paused recurring gift.
         let again: String?
         let series: (any Sendable)?
         let progress: CauseProgress?
@@ -125,8 +125,7 @@ struct DonorPages: PlatformPageGroup {
         return .page("gift", view, title: headline, refreshSeconds: isWaiting ? 3 : nil)
     }
 
-    /// Returns the URL of the form prefilled with the same gift. Nil for part of a recurring gift, which is retried
-    /// automatically, unless the recurring gift never started.
+    /// Returns the URL of the form prefilled with the same gift, or nil if its series is active or paused.
     private static func again(_ donation: Donation, _ series: DonationSeries?) -> String? {
         let interval: String
         switch series?.retry ?? .once {

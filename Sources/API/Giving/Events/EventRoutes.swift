@@ -38,7 +38,7 @@ struct EventRoutes: SimpleRouteGroup {
         [
             Route(
                 .get("/v1/events"),
-                "Lists events, newest first.",
+                "Lists the public events, newest first.",
                 details: "With a filter, a page may be short or empty and still have a `nextCursor`.",
                 for: .optional,
                 query: [Self.status, Self.organization, Self.owner, Self.words],
@@ -101,7 +101,7 @@ struct EventRoutes: SimpleRouteGroup {
                 }
             },
             ending(.closeEvent, "Closes an event to new donations and ticket sales. It refunds nothing.", as: .closed),
-            ending(.cancelEvent, "Cancels an event, and refunds its tickets but not its donations.", as: .cancelled),
+            ending(.cancelEvent, "Cancels an event. It refunds online ticket sales, but no donations.", as: .cancelled),
         ]
     }
 

@@ -10,8 +10,8 @@ import KVStore
 struct ModerationRoutes: PlatformRouteGroup {
     static let title = "Moderation"
     static let about = """
-        Admins can hide, close and cancel any event, and block any user. With the setting `events.listing: approved`, \
-        only events of approved organizers appear on the start page and in its search. All changes are idempotent.
+        Admins can hide, close and cancel any event, and block other users. With `events.listing: approved`, only \
+        events of approved organizers appear on the start page and in its search. These routes are idempotent.
         """
     static let problems = [ProblemKind.userBlocked]
 
@@ -33,7 +33,7 @@ struct ModerationRoutes: PlatformRouteGroup {
         [
             Route(
                 .get("/v1/moderation/events"),
-                "Lists all events and where they appear, newest first.",
+                "Lists events and where they appear, newest first. Drafts need `listing=draft`.",
                 details: "With a filter, a page may be short or empty and still have a `nextCursor`.",
                 for: .admins,
                 query: [Self.state],
@@ -61,7 +61,7 @@ struct ModerationRoutes: PlatformRouteGroup {
             },
             Route(
                 .post("/v1/events/{event}/show"),
-                "Makes a hidden event public again.",
+                "Shows a hidden event again, unless it is a draft or its organization is hidden.",
                 for: .admins,
                 reply: .stored(EventSchemas.event.found()),
                 problems: [.otherOrganizers, .upgradeNotFinished]
@@ -115,7 +115,7 @@ struct ModerationRoutes: PlatformRouteGroup {
             },
             Route(
                 .post("/v1/organizations/{id}/hide"),
-                "Hides an organization with its pages, events, meetings and services, and stops its mail.",
+                "Hides an organization with its pages, events, meetings and services, and stops its mailings.",
                 details: "To hide what a user organizes personally, pass the user's ID. The owners are notified.",
                 for: .admins,
                 reply: .nothing,

@@ -8,9 +8,9 @@ import NIOCore
 struct PublishingRoutes: SimpleRouteGroup {
     static let title = "Publishing"
     static let about = """
-        An event that is created with `draft: true` is visible to its organizers and admins only, and takes no money \
-        until it is published. An event with a `slug` is also at `/c/{slug}`, and every public event can be embedded \
-        from `/embed/causes/{id}`.
+        An event that is created with `draft: true` is visible to its organizers and admins only, and accepts no \
+        donations or reservations until it is published. An event with a `slug` is also at `/c/{slug}`, and every \
+        public event can be embedded from `/embed/causes/{id}`.
         """
     static let problems = [inUse]
 
@@ -48,7 +48,7 @@ struct PublishingRoutes: SimpleRouteGroup {
         Route(
             .publishEvent,
             "Publishes a draft.",
-            details: "It gets a slug from its name unless it has one. Publishing again changes nothing.",
+            details: "If it never had a slug, Gala tries to derive one from its name. Publishing is idempotent.",
             for: .users(foreign: 403),
             key: .optional,
             reply: .recorded(EventSchemas.event, statuses: [200]),

@@ -17,10 +17,10 @@ package struct StartPageView: Sendable {
     let text: String
     let picture: Picture?
     let sponsors: [Sponsor]
-    /// Where the Give button leads; nil if no cause is open.
+    /// Where the Give button leads; nil if none of the given causes is the owner's and open.
     let give: String?
 
-    /// - Parameter causes: Open, listed causes. Unless the page names one of them, the oldest gets the button.
+    /// - Parameter causes: The candidates for the button. Unless the page names one, the owner's oldest gets it.
     package init(_ page: StartPage, of owner: OrganizationIdentity, causes: [Event]) {
         let root = "/o/\(owner.id)/pictures/"
         headline = page.headline ?? owner.name

@@ -17,6 +17,7 @@ struct StartPages: PlatformPageGroup {
         /// The markup of each card and row. Rendering them takes longer than the rest of the page.
         let causes: [String]
         let events: [String]
+        /// Whether some causes are left out, or the list of events is full.
         let hasMore: Bool
         let gifts: Int
         let welcome: StartPageView?

@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// An organization's overview for its team, and each manager's choice of notifications.
+/// An organization's list of causes and events for its team, and each manager's choice of notifications.
 struct OrganizationHomePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 

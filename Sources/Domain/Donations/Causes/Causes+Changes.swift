@@ -10,7 +10,7 @@ extension Causes {
     /// - Parameters:
     ///   - cursor: The ``ChangeBatch/next`` of the previous result, or the timestamp of the totals.
     ///   - wait: How long to wait if there are no new donations.
-    /// - Throws: ``TransactionError`` `snapshotTooOld` if the cursor is more than about an hour old.
+    /// - Throws: ``TransactionError`` `snapshotTooOld` if the cursor is older than `store.retentionSeconds`.
     public func news(of id: EventID, after cursor: Timestamp, wait: Duration) async throws -> ChangeBatch<Posting> {
         try await changes(of: id, after: cursor, wait: wait) { item in
             guard try KeyReader(item.key).table == .entries else { return nil }

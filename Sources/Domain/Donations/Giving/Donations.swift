@@ -8,7 +8,7 @@ public import KVStore
 
 /// Accepts donations to causes from wallets and cards, and reads donors' histories.
 ///
-/// A wallet donation is one transaction without reads, confined to the donor's partition:
+/// A wallet donation is one transaction without reads, normally confined to the donor's partition:
 ///
 ///     donor's rows    wallet balance, one entry per leg, donation, donor index, request, follow-up job
 ///     cause's rows    open marker (checked), balance, donation count, entry, transfer

@@ -34,7 +34,7 @@ package enum EventSlug {
 
     static func key(_ slug: String) -> DomainKey { DomainKey(.eventSlugs, in: Bucket(of: slug)).appending(slug) }
 
-    /// Gives an event the first free slug for its name, unless it has one.
+    /// Gives an event that never had a slug the first free candidate for its name, if there is one.
     static func derive(for event: inout Event, in txn: Transaction) async throws(TransactionError) {
         guard event.details.slug == nil, event.slugs.isEmpty else { return }
         for slug in candidates(for: event.details.name) where try await !isTaken(slug, in: txn) {

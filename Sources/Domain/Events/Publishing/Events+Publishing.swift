@@ -6,7 +6,7 @@ import KVStore
 /// Drafts, short URLs and pictures.
 extension Events {
     /// Makes a draft public and opens it for donations. A draft that an admin has hidden is published, but stays
-    /// hidden. It gets a slug if it has none. Publishing again changes nothing.
+    /// hidden. If it never had a slug, Gala tries to derive one from its name. Publishing again changes nothing.
     ///
     /// - Parameter answer: Builds the response to record.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `illegal-transition`), or ``TransactionError``.

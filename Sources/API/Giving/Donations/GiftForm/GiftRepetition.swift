@@ -44,7 +44,7 @@ struct DonationSeries: Sendable {
         case once
         /// Start the series again, with the repetition of this name.
         case restart(String)
-        /// Nothing: the series retries by itself.
+        /// Nothing on this page: the series is either active and retries by itself, or paused.
         case automatic
     }
 
