@@ -79,7 +79,7 @@ package struct AttachedFile: Record, Hashable {
 }
 
 package enum AttachmentLimits {
-    /// The maximum number of files of one meeting or message.
+    /// The maximum number of files of one meeting, occurrence or message.
     package static let perOwner = 20
     /// The maximum number of unbound files of one user.
     package static let unbound = 50

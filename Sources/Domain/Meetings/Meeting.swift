@@ -14,7 +14,7 @@ package struct MeetingID: Identifier {
 ///                 └─▶ cancelled ─┘
 ///
 /// A meeting ends after its last occurrence. An edit that makes it unfinished again returns it from `ended` to
-/// `scheduled`. A timer archives an ended or cancelled meeting after `meetings.archiveDays`, unless staff do so first.
+/// `scheduled`. An organizer can archive an ended or cancelled meeting. A timer does so after `meetings.archiveDays`.
 /// Times are local times in ``timeZone``, so a series keeps its time of day when the clocks change.
 ///
 /// A series can be edited in three ways:

@@ -21,7 +21,7 @@ package enum MeetingKeys {
         heldAgendas(of: id).appending(number(until))
     }
 
-    /// Also for queries, which scan the rows in their own batches.
+    /// Returns the prefix of a meeting's attendees, including those who were removed.
     package static func attendees(of id: MeetingID) -> DomainKey { rows(.meetingAttendees, of: id) }
 
     static func attendee(_ attendee: AttendeeID, of id: MeetingID) -> DomainKey {

@@ -37,8 +37,8 @@ struct InboundRoutes: PlatformRouteGroup {
     private let support: SupportInbound
     private let secrets: [String]
 
-    /// Whether an email was a bounce that stops email to an address. Clients of earlier releases know only these
-    /// values.
+    /// Whether an email was a bounce or a spam complaint that stops email to an address. Clients of earlier releases
+    /// know only these values.
     private enum Result: String, CaseIterable {
         case bounced
         case ignored
@@ -63,13 +63,13 @@ struct InboundRoutes: PlatformRouteGroup {
                 "Accepts a mail that was sent to the cluster, or a chat message. Idempotent.",
                 details: """
                     A bounce (RFC 3464) that names the mailbox as unknown and includes the header of a mail from this \
-                    cluster stops mail to that address, except password resets, until the mark is cleared. The result \
-                    is then `bounced`. For any other message it is `ignored`. A calendar's reply to an invitation is \
-                    that attendee's answer, and a typed reply is a message to the organizers. If `support.inbound` is \
-                    set, any other message but a delivery report joins the support case that it answers, if the sender \
-                    may write in it, or else opens one. Doubtful mail is held for the agents. The cluster's own \
-                    notifications, and automatic replies to its mail about an account, are dropped. Without \
-                    `support.inbound`, JSON is refused and a mail can have 2 MiB.
+                    cluster stops mail to that address, except password resets, until the mark ends. A spam complaint \
+                    stops optional mail. The result is `bounced` for these two, and otherwise `ignored`. A calendar's \
+                    reply to an invitation is that attendee's answer, and a typed reply is a message to the \
+                    organizers. If `support.inbound` is set, any other message but a delivery report joins the support \
+                    case that it answers, if the sender may write in it, or else opens one. Doubtful mail is held for \
+                    the agents. The cluster's own notifications, and automatic replies to its mail about an account, \
+                    are dropped. Without `support.inbound`, JSON is refused and a mail can have 2 MiB.
                     """,
                 for: .nobody,
                 headers: [Self.signature],

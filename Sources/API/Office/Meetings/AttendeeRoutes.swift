@@ -85,8 +85,8 @@ struct AttendeeRoutes: SimpleRouteGroup {
                 .inviteAttendees,
                 "Invites users and guests.",
                 details: """
-                    Inviting somebody again changes nothing. A user can invite `meetings.guestsPerDay` guests a day, \
-                    and then gets 429.
+                    Inviting a current attendee again changes nothing. A user can invite `meetings.guestsPerDay` \
+                    guests a day, and then gets 429.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,

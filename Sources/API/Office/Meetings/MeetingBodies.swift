@@ -38,7 +38,6 @@ struct MeetingInput: Sendable {
     }
     fileprivate static let optionalFields = fields.without("name", "start", "timeZone")
 
-    /// `null` makes a member follow the meeting again.
     static let occurrenceFields = InputFields<OccurrenceDetails> {
         InputField("start", \.start, MeetingTimeRule(), "In the meeting's time zone.")
         InputField("durationMinutes", \.durationMinutes, duration)
@@ -137,7 +136,7 @@ enum AttendeeBodies {
 
     @Sendable private static func invitee(_ body: inout Body) -> MeetingInvitee {
         let username = body.alternative("username", .bytes(1...64), "For a user.")
-        let email = body.optional("email", .email, "For a guest without an account.")
+        let email = body.optional("email", .email, "For a guest, who needs no account.")
         let name = body.optional("name", .text(MeetingLimits.nameCharacters), "The guest's name. Defaults to `email`.")
         body.check(
             (username == nil) != (email == nil),

@@ -121,9 +121,9 @@ struct MeetingRoutes: SimpleRouteGroup {
                 details: """
                     A new time keeps the answers and marks them as `outdated`. Occurrences that have ended keep their \
                     agenda, location, link and duration. No occurrence loses its notes or files. Once the meeting has \
-                    begun, start, time zone and rule are fixed except for `COUNT` and `UNTIL`. After it has ended or was \
-                    cancelled, only `agenda`, `minutes` and `attachmentIds` change, unless the change adds a coming \
-                    occurrence or corrects a mistyped date.
+                    begun, start, time zone and rule are fixed except for `COUNT` and `UNTIL`. After it has ended or \
+                    was cancelled, only `agenda`, `minutes` and `attachmentIds` change. Unless it was cancelled, a \
+                    change can still add a coming occurrence or correct a mistyped start.
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,
@@ -292,7 +292,11 @@ struct MeetingRoutes: SimpleRouteGroup {
             Route(
                 .patch(path + "/{occurrence}"),
                 "Moves, changes, cancels or restores one occurrence.",
-                details: "Takes and returns the meeting's ETag. `null` makes a member follow the meeting again.",
+                details: """
+                    Takes and returns the meeting's ETag. In a series, `null` makes the time, location, link or agenda \
+                    follow the series again. For a meeting that does not repeat, the request changes the meeting \
+                    itself, and a cancellation is final.
+                    """,
                 for: .users(foreign: 404),
                 hasVersion: true,
                 texts: Self.occurrence,

@@ -118,7 +118,7 @@ package enum MeetingSchemas {
             $0.mail?.fate.name
         },
         .id("userId", .orAbsent) { $0.attendee.user },
-        .text("email", .orAbsent, "Of a guest.") { $0.attendee.email },
+        .text("email", .orAbsent, "Set if they were invited by address.") { $0.attendee.email },
         .text("occurrence", .orAbsent, "The occurrence that `answer` is for, if the request named one.") {
             $0.occurrence?.description
         },

@@ -11,9 +11,9 @@ import KVStore
 struct SupportCaseRoutes: PlatformRouteGroup {
     static let title = "Support cases"
     static let about = """
-        A case's requester is the user who raised it, or who has confirmed the address that it came from. The \
+        A case's requester is the user who raised it, or a user who is not an agent and has confirmed its address. The \
         requesters of an organization's case are its current managers and owners instead. Users with the role `agent` \
-        or `admin` handle all other cases. Requesters see no trace of internal messages.
+        or `admin` handle all cases but their own. Requesters see no trace of internal messages.
         """
     static let problems: [ProblemKind] = []
 
@@ -37,7 +37,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
     private static let order = QueryParameter(
         "order",
         .choice(SupportCaseFilter.Order.self),
-        "`newest` by default. `deadline` lists only new, open and pending cases, most urgent first."
+        "`newest` by default. `deadline` lists only new, open and pending cases, earliest deadline first."
     )
 
     let cases: SupportCases
@@ -161,7 +161,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
             case .claim: "Assigns an unassigned case to the calling agent."
             case .wait: "Sets an open case to `pending`, until its requester answers. For agents."
             case .close: "Closes a case."
-            case .reopen: "Reopens a pending or closed case."
+            case .reopen: "Reopens a pending or closed case, unless it was merged."
             }
         return Route(
             .caseStep(step),
@@ -251,7 +251,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
             },
             Route(
                 .get("/v1/support/cases/{case}/history"),
-                "Lists every change of a case, oldest first.",
+                "Lists the history of a case, oldest first.",
                 details: "For agents.",
                 for: .users(foreign: 404),
                 reply: .page(SupportSchemas.historyEntry)

@@ -70,8 +70,9 @@ struct SupportIntakeRoutes: PlatformRouteGroup {
                 .post("/v1/support/held/{mail}/release"),
                 "Adds a held mail to its case, or opens one. Idempotent.",
                 details: """
-                    For agents. A mail with a `caseId` is added in the caller's name. It is sent to the requester if \
-                    only its sender was in doubt and the requester has not changed, and is otherwise an internal message.
+                    For agents. A mail with a `caseId` is added in the caller's name. An answer that was held as \
+                    `unverified-agent` is sent to the requester if it passes the other checks of an emailed answer. \
+                    Any other such mail becomes an internal message.
                     """,
                 for: .users,
                 reply: .value(SupportSchemas.supportCase),

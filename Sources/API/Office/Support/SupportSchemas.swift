@@ -107,7 +107,7 @@ package enum SupportSchemas {
         .id("id") { $0.id },
         .integer("number") { Int64($0.number) },
         .text("subject") { $0.subject },
-        .id("requesterId", .orNull, "Null for a requester without an account.") { $0.requester.user },
+        .id("requesterId", .orNull, "Null if the case has a `requesterAddress` instead.") { $0.requester.user },
         .text("requesterAddress", .orAbsent, "Their mail address, chat handle or phone number.") {
             $0.requester.address
         },
@@ -134,7 +134,7 @@ package enum SupportSchemas {
         [
             .id("id") { $0.id },
             .id("caseId", "The case that it was written in.") { $0.caseID },
-            .id("authorId", .orNull, "Null for an author without an account.") { $0.author.user },
+            .id("authorId", .orNull, "Null if the message has an `authorAddress` instead.") { $0.author.user },
             .text("authorAddress", .orAbsent, "Their mail address or handle.") { $0.author.address },
             .text("text") { $0.text },
             .flag("internal") { $0.isInternal },
@@ -159,7 +159,7 @@ package enum SupportSchemas {
             .id("originalId", .orAbsent, "The attachment that holds the whole mail.") { $0.original },
             .text("sentBy", .orAbsent, "`From`, if the author is the address in `Reply-To`.") { $0.sentBy },
             .member("copies", ResponseSchema<[String]>.list(of: .text)) { $0.copies },
-            .text("omittedText", .orAbsent, "Quoted history, and alternative parts that differ.") { $0.omittedText },
+            .text("omittedText", .orAbsent, "The beginning of what `text` leaves out of the mail.") { $0.omittedText },
             .id("loggedBy", .orAbsent, "The agent who took the call.") { $0.loggedBy },
         ]
     )
@@ -200,7 +200,7 @@ package enum SupportSchemas {
             .integer("sequence") { Int64($0.sequence) },
             .choice("event", SupportCase.Event.allCases.map(\.name)) { $0.event.name },
             .choice("status", SupportCase.Status.allCases.map(\.name), "The status afterwards.") { $0.status.name },
-            .id("actorId", .orNull, "Null for an automatic change or a requester without an account.") { $0.actor },
+            .id("actorId", .orNull, "Null for an automatic change, or one by an address or handle.") { $0.actor },
             .member("changes", ResponseSchema<[SupportHistoryEntry.Change]>.list(of: change)) { $0.changes },
             .time("at") { $0.at },
         ]

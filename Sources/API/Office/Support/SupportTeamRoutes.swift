@@ -63,7 +63,7 @@ struct SupportTeamRoutes: SimpleRouteGroup {
             Route(
                 .delete("/v1/support/teams/{name}"),
                 "Deletes a team.",
-                details: "Its cases keep its name, and all agents are notified about them.",
+                details: "Its cases keep its name, and notifications for the team go to all agents.",
                 for: .admins,
                 texts: Self.texts,
                 reply: .nothing

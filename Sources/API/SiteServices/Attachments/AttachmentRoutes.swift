@@ -82,7 +82,7 @@ struct AttachmentRoutes: SimpleRouteGroup {
 }
 
 package enum AttachmentSchemas {
-    /// The rule for `attachmentIds`. The owner in `perOwner` is the meeting or message.
+    /// The rule for `attachmentIds`.
     package static var ids: ListRule<IdentifierRule<AttachmentID>> {
         .list(of: IdentifierRule<AttachmentID>(), 0...AttachmentLimits.perOwner, unit: "files")
     }

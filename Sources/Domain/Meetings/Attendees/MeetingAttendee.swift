@@ -34,7 +34,7 @@ package struct MeetingAttendee: Record, Hashable {
     /// The address that the organizer typed, or nil if they typed a username. Emails to a user go to the address in
     /// their profile.
     package var email: String?
-    /// The name at the time of the invitation. Empty after the user was erased. Organizers see it only through
+    /// The name at the time of the invitation. Empty after the attendee was erased. Organizers see it only through
     /// `Snapshot.disclosed(_:)`. For a user whom somebody else invited by username, that shows the username instead,
     /// except while ``isConfirmed`` holds. A rejection does not disclose the name.
     package var name: String

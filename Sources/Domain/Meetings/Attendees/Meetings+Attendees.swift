@@ -7,7 +7,7 @@ import KVStore
 /// Somebody to invite.
 package enum MeetingInvitee: Hashable, Sendable {
     case user(username: String)
-    /// A person without an account, who answers through the link in their email.
+    /// A person who is invited by address, whether or not an account has that address.
     case guest(email: String, name: String)
 }
 

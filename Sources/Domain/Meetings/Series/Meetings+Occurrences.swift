@@ -14,7 +14,7 @@ package struct OccurrenceView: Sendable {
     package let attachments: [AttachmentID]
 }
 
-/// The members in which an occurrence differs from its series. A nil member follows the meeting.
+/// The members in which an occurrence differs from its series. A nil time, place or agenda follows the series.
 package struct OccurrenceDetails: Hashable, Sendable {
     package var start: LocalDateTime?
     package var durationMinutes: Int?

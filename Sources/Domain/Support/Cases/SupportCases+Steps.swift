@@ -128,7 +128,7 @@ extension SupportCases {
 
     // MARK: Merging
 
-    /// Closes a case and continues it in another, which is reopened if it is closed, or if only it is pending.
+    /// Closes a case and continues it in another. A closed or pending target is reopened, unless both were pending.
     ///
     /// - Parameter changesRequester: Whether the case may pass to the other's requester, who can then read it. A case
     ///   that a user raised, or that belongs to an organization, never passes. The case of an address passes to the

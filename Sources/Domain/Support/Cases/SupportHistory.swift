@@ -8,7 +8,7 @@ package struct SupportHistoryEntry: Record, Hashable {
     package let event: SupportCase.Event
     /// The status afterwards.
     package let status: SupportCase.Status
-    /// Nil for a job, such as a timer or an erasure, and for a requester without an account.
+    /// Nil for a job, such as a timer or an erasure, and for a message from an address or a handle.
     package let actor: UserID?
     package let at: Instant
     package let changes: [Change]

@@ -56,7 +56,7 @@ package struct HeldMail: Record, Hashable {
     package let createdAt: Instant
     /// The case of an agent's reply. The original no longer has the token that names it.
     package private(set) var caseID: SupportCaseID?
-    /// Whether an agent's reply is meant for other agents.
+    /// Whether an agent's reply was written as a note, or had a ``SupportAnswerObjection`` when it arrived.
     package private(set) var isNote = false
     package var unknownFields = UnknownFields()
 
