@@ -9,7 +9,7 @@ import HTTPTypes
 struct DispatchAdminRoutes: SimpleRouteGroup {
     static let title = "Dispatch moderation"
     static let about =
-        "Admins can hide any service and waive any unpaid order. They never see an order's place or notes."
+        "Admins can hide any service, and waive other users' unpaid orders without seeing their place or notes."
     static let problems: [ProblemKind] = []
 
     let platform: Platform

@@ -31,7 +31,8 @@ package struct PositionRoutes: PlatformRouteGroup {
     package static let title = "Positions"
     package static let about = """
         Devices report their user's position every 5 to 60 seconds while the user is on shift or waits for a helper. \
-        A position is held in memory for 120 seconds and is never stored. It counts on every node within 2 seconds.
+        A position is held in memory for 120 seconds and is never stored. It normally reaches every node within 2 \
+        seconds.
         """
     package static let problems = [stale, future]
 

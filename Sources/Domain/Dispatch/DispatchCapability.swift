@@ -27,7 +27,7 @@ extension FeatureLevel {
 /// - An ``Order`` is one associate's work for one request. Its ``OrderBilling`` holds the ``OrderBill`` and the state
 ///   of the payment. A paid order has an ``Invoice``, and the parties of a closed order can give ``OrderFeedback``.
 ///
-/// An associate is held by at most one offer or order, because each commit that begins or ends one rewrites the
+/// An associate is held by at most one offer or order, because each commit that holds or frees them rewrites the
 /// ``Associate`` record. There is no central dispatcher: any node chooses an associate from a snapshot and the
 /// positions in its memory, and the commit of the offer checks that the request and the associate are still free.
 ///

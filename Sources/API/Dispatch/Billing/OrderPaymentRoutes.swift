@@ -10,7 +10,8 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
     static let title = "Order payments"
     static let about = """
         The requester pays an order after the work, from their wallet, by card or in cash. The commit that closes the \
-        order also books it and issues its invoice. An order whose total is 0 closes at once.
+        order also books it and issues its invoice. An order whose total is 0 closes at once, unless a manager must \
+        first state its minutes.
         """
     static let problems = [BillingRoutes.cashDisputed, BillingRoutes.requesterErased, BillingRoutes.billChanged]
 
@@ -61,9 +62,10 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
             .confirmCash,
             "Records whether an order was paid in cash. For its associate and managers.",
             details: """
-                `false` makes `payment.status` `disputed`. A manager then decides: `true` closes the order, and `false` \
-                leaves it to be paid anew. Commission and tax are taken from the balance of the one who sends `true`. \
-                If the seller owns the site, the associate always owes them, and may send `true` after `false`.
+                `false` makes `payment.status` `disputed`. A manager other than the associate then decides: `true` \
+                closes the order, and `false` leaves it to be paid anew. Commission and tax are taken from the balance \
+                of the one who sends `true`. If the seller owns the site, the associate always owes them, and may send \
+                `true` after `false`.
                 """,
             for: .users(foreign: 404),
             key: .required,

@@ -8,9 +8,9 @@ struct AssignmentRoutes: SimpleRouteGroup {
     static let title = "Assignments"
     static let about = """
         A manager offers a request to one associate, who may be offline. An accepted assignment becomes an order 30 \
-        minutes before the start, and leaves the associate free until then. If they are still on another order, the \
-        assignment waits for them, until 30 minutes after the start or after a later acceptance. Associates find \
-        theirs in `GET /v1/associates/me`. Every operation is idempotent.
+        minutes before the start, and until then leaves the associate free for work that does not overlap it. If they \
+        are still on another order, the assignment waits for them, until 30 minutes after the start or after a later \
+        acceptance. Associates find theirs in `GET /v1/associates/me`. Every operation is idempotent.
         """
     static let problems: [ProblemKind] = []
 

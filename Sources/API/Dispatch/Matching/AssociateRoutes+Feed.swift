@@ -20,7 +20,7 @@ extension AssociateRoutes {
             "Streams the caller's shift, offer and order.",
             details: """
                 Each `associate` event has the whole state. One is sent at once and one after each change, so a \
-                client that reconnects misses nothing that still matters.
+                client that reconnects misses nothing that still matters. The stream ends after 15 minutes.
                 """,
             for: .users,
             reply: Reply.events(AssociateSchemas.status),

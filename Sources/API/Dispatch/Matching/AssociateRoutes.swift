@@ -45,7 +45,7 @@ struct AssociateRoutes: PlatformRouteGroup {
             Route(
                 .put(Self.list + "/{user}"),
                 "Engages a user, or replaces their skills and zones. For managers.",
-                details: "A new associate is offline until they begin a shift.",
+                details: "A user who is on shift for another organization can get offers at once.",
                 for: .users(foreign: 404),
                 bodyBytesLimit: 128 << 10,
                 body: AssociateSchemas.Terms.read,
@@ -135,7 +135,7 @@ struct AssociateRoutes: PlatformRouteGroup {
             Route(
                 .declineOffer,
                 "Declines an offer.",
-                details: "The next associate is asked at once.",
+                details: "The request is offered to the next free associate.",
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(AssociateSchemas.offer, statuses: [200]),

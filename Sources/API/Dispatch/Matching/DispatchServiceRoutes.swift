@@ -9,9 +9,9 @@ import HTTPTypes
 struct DispatchServiceRoutes: SimpleRouteGroup {
     static let title = "Dispatch services"
     static let about = """
-        A service is a kind of help that an organization offers in some zones, with its prices and time limits. Anyone \
-        may read the services that no admin has hidden, and the organization's managers write services. A request \
-        keeps the terms that it began with.
+        A service is a kind of help that an organization offers in some zones, with its prices and time limits. The \
+        organization's managers write it. Anyone may read it, unless it is hidden or its organization is suspended. A \
+        request keeps the terms that it began with.
         """
     static let problems: [ProblemKind] = []
 

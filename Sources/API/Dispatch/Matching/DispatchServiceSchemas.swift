@@ -54,7 +54,7 @@ package enum DispatchServiceSchemas {
         Term("searchMeters", \.searchMeters, MatchingRules.meters, "How far from the place associates are asked."),
         Term("searchSeconds", \.searchSeconds, MatchingRules.searchSeconds, "How long associates are asked."),
         Term("offerSeconds", \.offerSeconds, MatchingRules.offerSeconds, "The time to accept an offer."),
-        Term("freeCancelSeconds", \.freeCancelSeconds, MatchingRules.graceSeconds, "Counted from the acceptance."),
+        Term("freeCancelSeconds", \.freeCancelSeconds, MatchingRules.graceSeconds, "From the order's creation."),
         Term("noShowSeconds", \.noShowSeconds, MatchingRules.graceSeconds, "How long an associate waits."),
         Term("paymentSeconds", \.paymentSeconds, MatchingRules.graceSeconds, "The time to pay after the work."),
     ]
@@ -101,7 +101,7 @@ package enum DispatchServiceSchemas {
         }
         let own: [Nearby] = [
             .text("zone", "The name of the first zone around the place.") { $0.zone.name },
-            .integer("free", "The free associates, up to 10.") { Int64($0.free) },
+            .integer("free", "The free associates nearby, up to 10, without invited ones.") { Int64($0.free) },
             .integer("arrivalMinutes", .orNull, "Of the nearest one, at 20 km/h.") {
                 $0.arrivalMinutes.map { Int64($0) }
             },

@@ -21,8 +21,9 @@ extension OrderRoutes {
             "Streams an order and the other party's position, until the order ends.",
             details: """
                 For the two parties. The events `order` and `position` are sent at once and at each change. The stream \
-                ends after the `order` event that has `endedAt`. `Last-Event-ID` resumes with the statuses that were \
-                missed; earlier positions are not kept. The requester's position is sent only while it is at the place.
+                ends after the `order` event that has `endedAt`, or after 15 minutes. `Last-Event-ID` resumes with the \
+                statuses that were missed; earlier positions are not kept. The requester's position is sent only while \
+                it is at the place.
                 """,
             for: .users(foreign: 404),
             reply: Reply.events(Self.event),

@@ -83,7 +83,8 @@ struct OrderRoutes: PlatformRouteGroup {
             route(
                 .arrive,
                 "Reports that the associate is at the place.",
-                "Needs a current position within \(OrderLimits.arrivalMeters) m of it, or the code. " + tries,
+                "Needs the code, or a current position whose distance and accuracy are both within "
+                    + "\(OrderLimits.arrivalMeters) m. " + tries,
                 problems: [.tooFar, .wrongOrderCode, .rateLimited]
             ) { .arrive(code: $0.optional("code", OrderSchemas.code, "The four digits that the requester sees.")) },
             route(.start, "Starts the work.", "For the associate. " + tries, problems: [.wrongOrderCode, .rateLimited])
@@ -117,7 +118,7 @@ struct OrderRoutes: PlatformRouteGroup {
             route(
                 .correct,
                 "Corrects an unpaid bill, or ends an ongoing order and bills its `minutes`.",
-                "For managers. `minutes` can be at most the time from the arrival, or from the acceptance if the "
+                "For managers. `minutes` can be at most the time from the arrival, or from `acceptedAt` if the "
                     + "arrival is missing or in doubt, to the end of the order. Work that was never started is also "
                     + "limited to the estimate, unless it is for a caller or the seller owns the site. "
                     + "Discount, tax and commission follow. A total of 0 closes the order.",
@@ -140,7 +141,7 @@ struct OrderRoutes: PlatformRouteGroup {
             details: """
                 For either party, and for managers. `at` can only lower the bill. It does so even if the work was \
                 stopped meanwhile, unless the bill is paid or being paid, cash is announced, or a manager has \
-                corrected it. A requester's `at` is ignored.
+                corrected it. A requester's `at` is ignored, and so is a former associate's.
                 """,
             for: .users(foreign: 404),
             key: .optional,

@@ -63,7 +63,7 @@ package enum OrderSchemas {
 
     private static let timeMembers: [ResponseSchema<Order>.Member] = [
         .time("arriveBy") { $0.arriveBy },
-        .time("acceptedAt") { $0.acceptedAt },
+        .time("acceptedAt", "When the order was created, even for an earlier assignment.") { $0.acceptedAt },
         .time("arrivedAt", .orNull) { $0.arrivedAt },
         .time("startedAt", .orNull) { $0.startedAt },
         .time("endedAt", .orNull) { $0.endedAt },
@@ -91,7 +91,7 @@ package enum OrderSchemas {
         },
         .text("correctionReason", .orAbsent, "Why a manager corrected the bill.") { $0.order.billing.correctionReason },
         .id("correctedById", .orAbsent, "That manager.") { $0.order.billing.correctedBy },
-        .integer("cancelFee", "The service's, up to the estimate, or 0 after a late assignment. Before tax.") {
+        .integer("cancelFee", "The service's, up to the estimate, before tax. 0 if reopened or assigned late.") {
             $0.order.terms.rules.cancelFee
         },
         .text("code", .orAbsent, "Four digits, for the requester. For managers if they act for a caller.") { $0.code },

@@ -114,7 +114,7 @@ extension OrderEditor {
 extension Order {
     /// Returns the most minutes that a manager can bill: those from the arrival to the end, by the cluster's clock.
     ///
-    /// If the arrival is missing or in doubt, the time counts from the acceptance. The estimate is a further limit if
+    /// If the arrival is missing or in doubt, the time counts from ``acceptedAt``. The estimate is a further limit if
     /// ``isLimitedToEstimate(hasTrustedSeller:)``.
     package func maxMinutes(at now: Instant, hasTrustedSeller: Bool) -> Int {
         let arrival = doubtsArrival(hasTrustedSeller: hasTrustedSeller) ? nil : arrivedAt

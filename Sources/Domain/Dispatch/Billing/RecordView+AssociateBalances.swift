@@ -9,7 +9,7 @@ extension RecordView {
         try await balance(of: .associate(user), currency)
     }
 
-    /// Returns the balances in all currencies in which the associate has had an order, sorted by currency.
+    /// Returns the balances in all currencies in which the user's account has had a transfer, sorted by currency.
     package func associateBalances(of user: UserID) async throws(TransactionError) -> [Money] {
         try await balances(of: .associate(user))
     }

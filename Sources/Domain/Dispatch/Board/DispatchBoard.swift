@@ -75,7 +75,7 @@ extension DispatchRequest {
 }
 
 extension Order {
-    /// The time by which managers know the order: the booked start, or else the acceptance.
+    /// The time by which managers know the order: the booked start, or else ``acceptedAt``.
     package var scheduledAt: Instant { details.startsAt ?? acceptedAt }
 
     fileprivate func concern(at now: Instant) -> DispatchBoard.Concern? {

@@ -2,8 +2,8 @@ package import DomainCore
 
 /// A helper's availability, over all organizations.
 ///
-/// Every commit that makes or ends an offer or an order rewrites this record, so two of them conflict. That is what
-/// keeps an associate from having two at once.
+/// Every commit that makes or ends an offer, begins an order, or releases the associate from one rewrites this record,
+/// so two of them conflict. That keeps an associate from being held by two offers or orders at once.
 package struct Associate: Record, Hashable {
     package let user: UserID
     package internal(set) var isOnline = false

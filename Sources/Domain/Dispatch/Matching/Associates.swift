@@ -16,8 +16,8 @@ package struct Associates: Sendable {
 
     // MARK: Engagements
 
-    /// Engages a user, or replaces their skills and zones. A new associate is offline until they begin a shift. Until
-    /// they accept the engagement they are *invited*: they get automatic offers, but no assignments.
+    /// Engages a user, or replaces their skills and zones. Until they accept the engagement they are *invited*: they
+    /// get no assignments, but automatic offers while they are on shift. One shift counts for all organizations.
     ///
     /// - Parameter zones: Names of zones, or nil for all.
     /// - Throws: ``DomainError`` (`invalid`, `not-found`, `unknown-user`, `engagement-refused`,

@@ -114,7 +114,7 @@ package struct DispatchServices: Sendable {
 
     // MARK: By place
 
-    /// Returns whether a service is offered at any place. True if there are too many hidden ones to tell.
+    /// Returns whether a service is offered at any place. True if too many are hidden or paused to tell.
     package func isAnyOffered() async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         let page = try await snapshot.page(DispatchService.byCell, under: MatchingKeys.cells, PageRequest(limit: 100))
@@ -193,7 +193,7 @@ package struct DispatchServices: Sendable {
 package struct NearbyService: Sendable {
     package let service: DispatchService
     package let zone: ServiceZone
-    /// The number of free associates, up to 10.
+    /// The number of free, qualified associates within the search radius, up to 10. Invited ones are not counted.
     package let free: Int
     /// The time that the nearest of them needs at 20 km/h, rounded up. Nil if nobody is free.
     package let arrivalMinutes: Int?

@@ -9,8 +9,8 @@ import Synchronization  // impure: a briefly held lock around a count, which onl
 /// Associates are chosen in a snapshot. The commit of an offer reads the request and the associate again, and skips
 /// a pair that is no longer free, so any number of nodes may match at once. Two things start a round:
 ///
-/// - An operation that leaves a request or an associate free calls ``follow(request:associate:)`` after its commit.
-/// - A ``MatchingPass``, which that commit has scheduled, serves all waiting requests and repeats while any is left.
+/// - A new request, a declined offer, a shift change or a dismissal is followed by ``follow(request:associate:)``.
+/// - A request that begins to wait schedules a ``MatchingPass``, which repeats until no request waits.
 struct Matcher: Sendable {
     let services: Services
     let settings: ClusterSettings

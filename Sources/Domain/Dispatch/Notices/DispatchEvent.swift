@@ -15,7 +15,7 @@ struct DispatchEvent: Job {
     static let kind = JobKind(214, "dispatch-event")
 
     enum Kind: UInt64 {
-        /// A request was made for a later time.
+        /// A request was made for a start that is more than 30 minutes ahead.
         case booked = 1
         case offered = 2
         case searchResumed = 3

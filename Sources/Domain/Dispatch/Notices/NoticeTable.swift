@@ -145,7 +145,7 @@ enum NoticeTable {
     }
 
     /// Returns the managers' notices about an order that awaits its minutes, an unanswered door, or a caller's order
-    /// that has ended. Only a manager can finish a caller's order, or cancel its request without reporting a no-show.
+    /// that has ended. A caller's order that a manager has finished or cancelled needs no notice.
     private static func managersRowsOfEnding(_ context: EventContext) -> [Row] {
         guard let order = context.order, let event = context.event.change?.event else { return [] }
         if order.awaitsMinutes, event != .released {

@@ -85,10 +85,11 @@ extension Order {
         /// The name used in the API, such as `no-show`.
         package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
 
+        /// Whether the event is a step of the life cycle. That includes `billed`, although the order stays `unpaid`.
         var changesStatus: Bool { self == .accepted || Order.lifeCycle.steps.contains { $0.event == self } }
     }
 
-    /// Events that are not listed here keep any status.
+    /// Events that are not listed here leave the status unchanged.
     static let lifeCycle = LifeCycle<Status, Event>([
         .init(.accepted, .arrived, .arrived), .init(.arrived, .started, .started), .init(.started, .stopped, .unpaid),
         .init(.accepted, .cancelled, .cancelled), .init(.arrived, .cancelled, .cancelled),
@@ -165,7 +166,7 @@ extension Order {
 }
 
 package enum OrderLimits {
-    /// The time from acceptance until `arriveBy`.
+    /// The time from the creation of an order until its `arriveBy`.
     static let travelTime = Duration.minutes(30)
     /// How long the start may be missing after a no-show could have been reported, before managers are alerted.
     static let startDelay = Duration.minutes(10)

@@ -7,7 +7,7 @@ package struct OrderID: HomedIdentifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// The work of one associate for one request, from the acceptance of an offer or assignment until it is paid.
+/// The work of one associate for one request, from the time that they set out until it is closed or cancelled.
 ///
 /// Every change of its status goes through ``OrderEditor``.
 package struct Order: Record, Hashable {
@@ -20,6 +20,7 @@ package struct Order: Record, Hashable {
     package internal(set) var billing: OrderBilling
     /// Four digits that the requester tells the associate, who needs them to start work. See ``OrderView/code``.
     package internal(set) var code: String
+    /// When the order was created. An assignment may have been accepted days earlier.
     package let acceptedAt: Instant
     package internal(set) var status = Status.accepted
     /// Set together with ``endedAt``.

@@ -2,7 +2,7 @@ package import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Reports a change of an order to the ``DispatchNotifier`` and, if the status has changed, to the organization's
+/// Reports a change of an order to the ``DispatchNotifier`` and, for a step of its life cycle, to the organization's
 /// webhooks. It is committed with the change. The facts of one order run in sequence.
 struct OrderFact: Job {
     static let kind = JobKind(218, "order-fact")

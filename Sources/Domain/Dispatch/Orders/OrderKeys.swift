@@ -6,7 +6,7 @@ package enum OrderList: UInt8, Hashable, Sendable, CaseIterable {
     case completed = 2
     /// Includes the no-shows.
     case cancelled = 3
-    /// Orders move here automatically some time after their end, whatever their outcome.
+    /// Closed and cancelled orders move here automatically some time after their end.
     case archived = 4
 
     package var name: String { "\(self)" }
