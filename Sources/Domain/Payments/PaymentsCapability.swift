@@ -20,7 +20,7 @@ package import DomainNotifications
 ///
 /// The gateway is never called inside a transaction. A payment or card refund is committed first, together with its
 /// pending transfers and a job. The gateway is called next, and a later commit records its decision. The job repeats
-/// these steps after a crash, and a missing response never counts as a decline.
+/// these steps after a crash, and a charge that may have been made is never declined for lack of a response.
 ///
 /// Requests, callbacks, jobs and ``Reconciliation`` may all report the same gateway object, in any order and on any
 /// node. Each object is booked once. A charge that matches no payment is rebuilt from its ``ChargeMemo``, or is booked

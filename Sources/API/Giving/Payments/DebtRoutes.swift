@@ -126,7 +126,7 @@ package struct DebtRoutes: PlatformRouteGroup {
             .integer("amount") { $0.money.amount },
             .currency("currency") { $0.money.currency },
             .text("reason", .orAbsent) { $0.reason },
-            .id("createdBy", .orAbsent, "The administrator. Absent for a reversal.") { $0.author },
+            .id("createdBy", .orAbsent, "The administrator. Absent if Gala made it automatically.") { $0.author },
             .time("createdAt") { $0.made },
         ]
     )

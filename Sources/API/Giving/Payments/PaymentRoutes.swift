@@ -9,9 +9,9 @@ import NIOCore
 struct PaymentRoutes: SimpleRouteGroup {
     static let title = "Payments"
     static let about = """
-        A payment charges a card for a top-up, a donation or tickets. It stays `processing` until the payment gateway \
-        decides. If the payer must enter their card on the gateway's page, or confirm with their bank, `nextAction` \
-        has the URL, which is valid for 30 minutes.
+        A payment charges a card for a top-up, a donation, tickets or an order. It stays `processing` until its \
+        outcome is certain. If the payer must enter their card on the gateway's page, or confirm with their bank, \
+        `nextAction` has the URL, which is valid for about 30 minutes, or until a ticket hold ends.
         """
     static let problems = [ProblemKind.gatewayUnavailable]
 

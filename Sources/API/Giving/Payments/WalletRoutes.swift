@@ -49,7 +49,7 @@ struct WalletRoutes: SimpleRouteGroup {
                 .topUpWallet,
                 "Tops up the caller's wallet from a card.",
                 details: """
-                    Returns 202 while the payment is pending. The top-up then settles automatically.
+                    Returns 202 while the payment is pending. The payer must then open `nextAction.url`, if present.
                     """,
                 for: .users,
                 key: .required,

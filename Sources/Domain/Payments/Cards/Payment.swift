@@ -188,7 +188,7 @@ public struct Payment: Record, Hashable {
     /// Whether the outcome or the fee must still be fetched from the gateway.
     var isOpen: Bool { status == .processing || status == .succeeded && fee == nil }
 
-    /// The error returned for a declined payment.
+    /// The `payment-declined` error for a declined payment. A request gets `failure` instead, if that is set.
     public var refusal: DomainError {
         DomainError(.declined, "payment-declined", reason ?? "The payment was declined.")
     }

@@ -16,7 +16,7 @@ public import KVStore
 ///            // Maps a refusal by the store to an error, as in every idempotent request.
 ///        } answer: { payment, txn in
 ///            // Builds the response if the payment has succeeded or is still processing. It sees the writes of
-///            // the same commit. A declined payment gets a 402 response instead.
+///            // the same commit. A declined payment gets an error response instead.
 ///        }
 ///
 /// The decision may come milliseconds or days after the first commit, and the node may crash in between. The first to
@@ -36,7 +36,7 @@ public protocol PaymentPurpose: Sendable {
     /// closure voids any remaining holds and returns ``MoneyUse/tooLate``. The payer is then refunded in full.
     func succeeded(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> MoneyUse
 
-    /// Called when the gateway has declined for good. The closure voids the held transfers.
+    /// Called when the payment has ended without a charge, for any reason. The closure voids the held transfers.
     func declined(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void
 
     /// Returns the events that received a payment, each with its unrefunded share. A chargeback is taken from these

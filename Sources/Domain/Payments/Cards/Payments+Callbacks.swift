@@ -2,7 +2,8 @@ public import DomainCore
 import DomainLedger
 import KVStore
 
-/// A callback cannot be processed now because the gateway is not responding.
+/// Work that needs the gateway cannot be done now: for example, the gateway does not respond, refuses the key, or does
+/// not have the ledger's mode.
 public struct GatewayUnavailable: Error {
     public let reason: String
 }

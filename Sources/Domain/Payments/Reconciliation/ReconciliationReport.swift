@@ -8,9 +8,9 @@ package struct ReconciliationReport: Hashable, Sendable {
 
     /// When a run last reached the end of the gateway's list; nil if none has.
     package let completedAt: Instant?
-    /// Why the latest run failed, or nil if it did not.
+    /// The gateway's error that ended the latest run, or nil. Other errors, such as the store's, are not recorded.
     package let failure: String?
-    /// Whether the run that made this report stopped at its limit.
+    /// Whether the run that made this report has left work for another run. False if no run made the report.
     package var hasMore = false
     package let totals: EntryTotals
     /// When `balances` were read; nil if they never were.

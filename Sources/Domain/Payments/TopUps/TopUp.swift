@@ -27,7 +27,7 @@ public struct TopUp: Record, Hashable {
         case processing = 1
         /// The wallet was credited. A later refund or chargeback does not change this status.
         case succeeded = 2
-        /// The gateway declined the charge, or the card payment has expired.
+        /// The charge was declined, or the card payment has expired or was cancelled.
         case declined = 3
 
         /// The name used in the API.
