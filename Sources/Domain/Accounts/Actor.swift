@@ -33,7 +33,7 @@ public struct Actor: Hashable, Sendable {
     }
 }
 
-/// The id of a session, which lasts from login until logout or until it expires without a refresh.
+/// The id of a session, which lasts from a login until it is ended or expires.
 public struct SessionID: Identifier {
     public let rawValue: UInt64
 

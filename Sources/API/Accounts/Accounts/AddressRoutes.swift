@@ -8,7 +8,7 @@ struct AddressRoutes: PlatformRouteGroup {
     static let about = """
         Sign-up and a change of address send a confirmation link, and a new phone number gets a code. Until then, an \
         address or number gets only a few messages a day, apart from confirmations, password resets and receipts for \
-        money paid. A change of address also sends the old one a link that undoes it for seven days.
+        money paid. A change of address normally sends the old one a link that undoes it for seven days.
         """
     static let problems = [expired, noPhone]
 
@@ -73,12 +73,14 @@ struct AddressRoutes: PlatformRouteGroup {
                 try await sessions.verifyPassword(call.body.password, ofLinked: user.id, address: call.address)
                 try await users.accounts.confirm(user.address, of: user.id)
             },
-            // The password stays. Under strict staff logins, the organizations' API keys that the user has created end
-            // too.
             // No limit per client address: the token cannot be guessed, and an intruder must not be able to block this.
             Route(
                 .post("/v1/email-changes/undo"),
                 "Restores the address that a change replaced, and ends all of the user's sessions.",
+                details: """
+                    The password stays. With `security.staffLogins: strict`, the organizations' API keys that the user \
+                    has created end too.
+                    """,
                 for: .nobody,
                 body: Self.token,
                 reply: .nothing,

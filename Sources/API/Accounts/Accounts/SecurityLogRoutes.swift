@@ -31,7 +31,7 @@ struct SecurityLogRoutes: RouteGroup {
             Route(
                 .get("/v1/security-log"),
                 "Lists sensitive actions or refusals, newest first.",
-                details: "Actions are kept for 400 days, and refusals for 30. Refusals on other nodes take a minute.",
+                details: "Actions are kept for 400 days, and refusals for 30. Some entries appear a minute late.",
                 for: .admins,
                 query: [Self.list, Self.user],
                 reply: .page(Self.entry)

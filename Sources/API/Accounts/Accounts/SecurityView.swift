@@ -19,6 +19,7 @@ struct SecurityView: Sendable {
     /// The time until which password resets go to a former address.
     let resetsUntil: String?
     let hasSecondFactor: Bool
+    /// Whether the user's admin role depends on a second factor. It stays true once they have one.
     let needsSecondFactor: Bool
 
     init(

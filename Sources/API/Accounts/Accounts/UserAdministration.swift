@@ -3,8 +3,7 @@ import APISiteServices
 import HTTPTypes
 import KVStore
 
-/// `/v1/users` for admins: listing users, setting roles and revoking sessions. Under strict staff logins, revoking a
-/// user's sessions also ends the organizations' API keys that the user has created.
+/// `/v1/users` for admins: listing users, setting roles and revoking sessions.
 extension UserRoutes {
     private static let username = QueryParameter("username", .bytes(0...4_096), "Only the user with this name.")
 
@@ -55,11 +54,13 @@ extension UserRoutes {
             Route(
                 .delete("/v1/users/{id}/sessions"),
                 "Ends all sessions of a user.",
-                details: "Takes effect immediately on this node, and within seconds on the others.",
+                details: """
+                    Takes effect immediately on this node, and within seconds on the others. With \
+                    `security.staffLogins: strict`, the organizations' API keys that the user has created end too.
+                    """,
                 for: .admins,
                 reply: .nothing
             ) { call in
-                // Applies immediately on this node, and on others once they read the revocation.
                 users.revocations.note(try await users.accounts.endSessions(of: call.id("id"), call.actor()))
             },
         ]

@@ -74,7 +74,8 @@ package struct PersonalDataRequests: Sendable {
 
     /// Erases the caller.
     ///
-    /// - Returns: Whether all their data is gone. If not, their account is deleted, and a job erases the rest.
+    /// - Returns: Whether the first pass over the account's data has ended. The account is deleted either way, and jobs
+    ///   erase the rest, including the data of its guest users.
     /// - Throws: `wrong-password`, and the errors of ``PersonalData/beginErasure(of:by:passwordHash:)``.
     package func erase(_ user: UserID, password: String, address: String) async throws -> Bool {
         let hash = try await sessions.verifyPassword(password, of: user, address: address).passwordHash

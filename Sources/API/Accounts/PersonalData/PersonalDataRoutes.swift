@@ -8,8 +8,8 @@ import Hummingbird
 struct PersonalDataRoutes: RouteGroup {
     static let title = "Personal data"
     static let about = """
-        Users can download their data and delete their account, and admins can do both for any user. An erasure keeps \
-        the books, which name users by id only, and the receipts that were issued.
+        Users can download their data and delete their account, and admins can do both for any user. Some records \
+        outlast an erasure, such as the books, paid payouts and issued receipts.
         """
     static let problems = [balanceRemains, debtRemains, openPayment, unfulfilledSales]
 
@@ -32,8 +32,8 @@ struct PersonalDataRoutes: RouteGroup {
         [
             Route(
                 .get("/v1/users/me/export"),
-                "Returns all data about the caller.",
-                details: "One consistent snapshot. Password hashes, tokens and other secrets are omitted.",
+                "Exports the caller's data.",
+                details: "One consistent snapshot. It omits secrets, and the caller's work on other people's records.",
                 for: .sessions,
                 reply: Self.download(requests)
             ) { call in
@@ -57,7 +57,7 @@ struct PersonalDataRoutes: RouteGroup {
             },
             Route(
                 .get("/v1/users/{id}/export"),
-                "Returns all data about a user, except their anonymous donations and what they did as a guest.",
+                "Exports a user's data, except their anonymous donations and what they did as a guest.",
                 for: .admins,
                 reply: Self.download(requests)
             ) { call in
@@ -102,7 +102,7 @@ struct PersonalDataRoutes: RouteGroup {
     }
 
     static let erased = Reply<Bool>([
-        ResponseDescription(status: 204, about: "The account is deleted and its data is erased."),
+        ResponseDescription(status: 204, about: "The account is erased. A job erases what it did as a guest."),
         ResponseDescription(status: 202, about: "The account is deleted. A job erases the rest of its data."),
     ]) { isComplete, _ in Response(status: isComplete ? .noContent : .accepted) }
 

@@ -85,6 +85,7 @@ struct ModerationPages: PlatformPageGroup {
         let isOpen: Bool
         /// Whether the page offers to cancel the event, which is possible even after it is closed.
         let canEnd: Bool
+        /// Whether the event has ticket types, even if nothing was sold.
         let hasTickets: Bool
     }
 

@@ -156,7 +156,7 @@ struct UserModerationPages: PlatformPageGroup {
     private func changeRoles(of id: UserID, _ actor: Actor, _ change: (Roles) -> Roles) async throws {
         let user = try await users.accounts.user(id)
         let roles = change(user.record.roles)
-        // Setting roles ends the user's sessions, which a repeated submission must not do again.
+        // Setting roles revokes the user's access tokens, which a repeated submission must not do again.
         guard roles != user.record.roles else { return }
         let changed = try await users.accounts.setRoles(roles, of: id, ifVersion: user.version, actor)
         users.revocations.note(changed.revocation)

@@ -9,7 +9,7 @@ package enum GuestAccess: Hashable, Sendable {
     case creating
     /// Addresses the object whose id is in the path. For every token that opens it.
     case object(GuestObject.Kind)
-    /// Like `object`, but only for a token that came by email.
+    /// Like `object`, but only for a token whose holder has proved the address with an emailed link.
     case confirmedObject(GuestObject.Kind)
     /// Addresses all records of the guest user. For the token of a sign-in link.
     case address

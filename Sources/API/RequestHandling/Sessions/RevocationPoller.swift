@@ -5,7 +5,7 @@ import Logging
 import NIOConcurrencyHelpers
 public import ServiceLifecycle
 
-/// Follows the revocation log, so that this node rejects a token within a second of its revocation on any node.
+/// Follows the revocation log, so that this node rejects a token about a second after its revocation on any node.
 ///
 /// If the log could not be read for ``maxStaleness``, the node stops trusting its view and checks each token against
 /// the store. If that fails too, it rejects the request, which the same store could not have served anyway.

@@ -14,8 +14,8 @@ package struct ActivityAction: Hashable, Sendable {
     }
 }
 
-/// One action of a user on behalf of an organization. It names people only by id, so an erasure leaves it as it is. The
-/// organization's managers and owners, and the site's admins, can read the log.
+/// One action of a user on behalf of an organization. It names people only by id, so an erasure deletes only the log of
+/// the user's personal organization. The organization's managers and owners, and the site's admins, can read the log.
 package struct ActivityEntry: Record, Hashable {
     package let action: ActivityAction
     package let actor: UserID

@@ -23,7 +23,7 @@ package struct RoleChanged: Job {
     package var subject: UInt64 { user.rawValue }
     package var unknownFields = UnknownFields()
 
-    /// Whether the user became a manager or an owner.
+    /// Whether the user's role has risen to manager or owner.
     package var isPromotion: Bool { (newRole ?? .member) > (oldRole ?? .member) }
     /// Whether the user was a manager or an owner, and is now neither.
     package var isDismissal: Bool { (oldRole ?? .member) >= .manager && (newRole ?? .member) < .manager }

@@ -4,8 +4,8 @@ import Synchronization  // impure: the tasks of one request share its findings
 
 /// How the caller of the current request has authenticated, and what the request has to report to the log.
 package final class ActingLogin: Sendable {
-    /// Bound for every authenticated request that does not run as a guest user. It is nil in jobs, which act on a right
-    /// that was checked earlier.
+    /// Bound while a page or a route runs for a caller who is not a guest user. It is nil on the fast path, and in
+    /// jobs, which act on a right that was checked earlier.
     @TaskLocal package static var current: ActingLogin?
 
     package enum Credential: Sendable {

@@ -42,7 +42,7 @@ extension Services {
         }
     }
 
-    /// Checks the caller's login for an action, and writes nothing.
+    /// Checks the caller's login for an action if staff logins are strict, and writes nothing.
     package func requireLogin(for action: SensitiveAction) async throws {
         guard let login = ActingLogin.current, login.isStrict else { return }
         _ = try await database.transact { try await login.require(action.proof, for: nil, $0) }
