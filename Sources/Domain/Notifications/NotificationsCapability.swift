@@ -89,7 +89,7 @@ extension NotificationProvider {
 
 /// A capability that adds to the emails of other capabilities.
 package protocol MailDecorator: Capability {
-    /// Called before each attempt to send any email, after the template's own capability has provided the content.
+    /// Called before each attempt to send a queued email, after the template's own capability has provided the content.
     static func decorate(_ content: inout MailContent, for mail: MailContext) async throws
 }
 

@@ -3,12 +3,12 @@ import APISiteServices
 import HTTPTypes
 import Hummingbird
 
-/// `/v1/deliveries`: all outbound deliveries, for administrators.
+/// `/v1/deliveries`: the delivery log, for administrators.
 struct DeliveryRoutes: SimpleRouteGroup {
     static let title = "Deliveries"
     static let about = """
         The log of mail, text message, push and webhook deliveries, without their content. Deliveries are kept for 90 \
-        days.
+        days. Mail to an address and not to a user, such as a team invitation, is not listed.
         """
     static let problems: [ProblemKind] = []
 

@@ -70,7 +70,7 @@ extension Reply where Result == MailLinkPage? {
 }
 
 extension MailLinkPage {
-    /// Asks the user to confirm unsubscribing from a topic. The form has no action, so it posts to the page's own URL.
+    /// Asks the user to confirm unsubscribing. The form has no action, so it posts to the page's own URL.
     static var unsubscribe: MailLinkPage { MailLinkPage("unsubscribe", title: tr("Unsubscribe from these emails?")) }
 
     static var unsubscribed: MailLinkPage {

@@ -5,13 +5,12 @@ import Hummingbird
 
 /// The pages that emails link to for resetting a password and for unsubscribing. They need no login.
 ///
-/// An unsubscribe token names a user or a mailbox, and either a topic or one sender's emails of one kind. It does not
-/// expire.
+/// An unsubscribe token names a user or a mailbox, and either a topic or one sender. It does not expire.
 struct MailLinkRoutes: SimpleRouteGroup {
     static let title = "Links in mails"
     static let about = """
-        Optional mails carry a `List-Unsubscribe` header. A mail client that uses it (RFC 8058) unsubscribes the user \
-        from that topic. A user who opens the link is asked to confirm.
+        Optional mails carry a `List-Unsubscribe` header. A mail client that uses it (RFC 8058) unsubscribes the \
+        recipient from the mail's topic or from its sender. A recipient who opens the link is asked to confirm.
         """
     static let problems: [ProblemKind] = []
 
@@ -28,7 +27,7 @@ struct MailLinkRoutes: SimpleRouteGroup {
             },
             Route(
                 .get("/v1/unsubscribe/{token}"),
-                "Serves the page that confirms unsubscribing from a topic.",
+                "Serves the page that confirms unsubscribing.",
                 for: .nobody,
                 texts: Self.token,
                 usesStore: false,
@@ -38,7 +37,7 @@ struct MailLinkRoutes: SimpleRouteGroup {
             },
             Route(
                 .post("/v1/unsubscribe/{token}"),
-                "Unsubscribes from mail on a topic. Idempotent.",
+                "Unsubscribes from the topic or the sender that the token names. Idempotent.",
                 for: .nobody,
                 texts: Self.token,
                 takesForm: true,

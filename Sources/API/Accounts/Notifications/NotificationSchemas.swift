@@ -40,7 +40,7 @@ package enum NotificationSchemas {
         "DeliveryTry",
         [
             .time("at") { $0.at },
-            .text("error", .orAbsent, "The remote error. Absent if the message was accepted.") { $0.error },
+            .text("error", .orAbsent, "Why the attempt failed. Absent if the message was accepted.") { $0.error },
         ]
     )
 

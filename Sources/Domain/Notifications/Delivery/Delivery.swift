@@ -21,13 +21,13 @@ public struct Delivery: Record, Hashable {
     public let target: Target
     public let createdAt: Instant
     public internal(set) var status: Status
-    /// Whether an earlier attempt may have arrived.
+    /// Whether the delivery was redelivered, or had an unanswered attempt that may have arrived.
     public internal(set) var isRepeat = false
     /// The most recent attempts, oldest first.
     public internal(set) var tries: [Try] = []
     /// The time of the next attempt, or nil if none is scheduled.
     public internal(set) var nextTry: Instant?
-    /// The body of a webhook request. It is the same in every attempt.
+    /// The body of a webhook request. It is the same in every attempt, unless an erasure removes a donor's message.
     public internal(set) var body: [UInt8]?
     /// Whether the target's device is a ``PushSubscription``, and not a ``Device``.
     var isWebPush = false

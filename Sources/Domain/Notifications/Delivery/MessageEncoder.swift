@@ -25,9 +25,10 @@ package struct MessageEncoder: Sendable {
 ///
 /// A payload's fields are stored among those of ``WebhookDispatch``, so it must not use the numbers 1, 2 and 6.
 package protocol WebhookPayload: Record {
-    /// The id of the entity that the message is about. Messages with the same subject are delivered in order.
+    /// The id of the entity that the message is about. Messages with the same subject share a serial queue.
     var subject: UInt64 { get }
-    /// Whether a subject can have several messages. If not, scheduling skips the read that orders them.
+    /// Whether the ``WebhookDispatch`` joins its subject's queue. If not, that saves a read, and a later message about
+    /// the subject can overtake this one.
     static var needsOrdering: Bool { get }
 }
 

@@ -134,7 +134,7 @@ public struct Inbox: Sendable {
 
     /// Returns a user's notifications since `cursor`. Render them with ``item(_:in:)``.
     ///
-    /// - Throws: ``TransactionError`` `snapshotTooOld` if the cursor is older than about an hour.
+    /// - Throws: ``TransactionError`` `snapshotTooOld` if the cursor is older than `store.retentionSeconds`.
     public func news(of user: UserID, after cursor: Timestamp, wait: Duration) async throws -> ChangeBatch<Notification>
     {
         let key = NotificationKeys.inbox(of: user)

@@ -25,10 +25,10 @@ public struct Bounces: Sendable {
 
     /// Processes an email that was sent to the cluster. Idempotent.
     ///
-    /// - Returns: True if it is a valid bounce, in which case email to the user, except password resets, is suppressed
-    ///   until the mark is cleared or the address changes. The mark of an address without an account expires after 30
-    ///   days. False for any other email. A failure other than an unknown mailbox changes only the fate of a tracked
-    ///   email. Also true for a valid complaint, which stops optional email.
+    /// A report of an unknown mailbox marks the address as bounced, and a complaint stops optional email to it. A
+    /// report of any other failure changes only the fate of a tracked email.
+    ///
+    /// - Returns: Whether the email is a complaint or a report of an unknown mailbox, with a valid proof.
     /// - Throws: ``TransactionError``.
     public func take(_ mail: [UInt8]) async throws -> Bool {
         guard let report = BounceReport(mail) else { return false }
@@ -86,12 +86,12 @@ public struct Bounces: Sendable {
         }.value
     }
 
-    /// Returns whether a bounce suppresses email to an address without an account.
+    /// Returns whether a bounce suppresses every ``AddressMail`` to an address. A user's own mark is separate.
     package func isBlocked(_ address: String, in view: some RecordView) async throws -> Bool {
         try await view.record(MailboxStatus.self, at: key(of: address))?.record.isBounced(at: services.now) == true
     }
 
-    /// Removes the bounce mark from an address without an account. Idempotent.
+    /// Removes the bounce mark that ``isBlocked(_:in:)`` reads. Idempotent.
     package func unblock(_ address: String, in txn: Transaction) async throws {
         guard var status = try await txn.record(MailboxStatus.self, at: key(of: address))?.record,
             status.bouncedAt != nil

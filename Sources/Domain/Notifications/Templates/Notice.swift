@@ -162,7 +162,7 @@ public enum Topic: UInt64, Hashable, Sendable, CaseIterable {
     /// The name used in the API.
     public var name: String { "\(self)" }
 
-    /// Whether users cannot turn off email for this topic.
+    /// Whether users cannot turn off email for the whole topic. They can still stop one sender: see ``SenderOptOut``.
     public var isAlwaysMailed: Bool { self == .account || self == .receipts }
 }
 

@@ -17,7 +17,7 @@ public struct Webhook: Record, Hashable {
     package private(set) var key: [UInt8]
     /// The previous key, which also signs until it expires.
     private(set) var previousKey: PreviousKey?
-    /// The time of the last successful request, accurate to an hour.
+    /// The time of the last successful request, accurate to an hour. Enabling the webhook again also sets it.
     var lastSuccess: Instant?
     /// The manager who last chose the URL or enabled the webhook. Nil in webhooks of earlier releases.
     package internal(set) var author: UserID?

@@ -3,8 +3,8 @@ package import KVStore
 
 /// Publishes a domain event to an organization's webhooks by writing one delivery for each subscriber.
 ///
-/// The job is stored in the organization's home. Events about one object share a serial queue, so they are delivered in
-/// order.
+/// The job is stored in the organization's home. Events about one object share a serial queue and are delivered in
+/// order, unless ``WebhookPayload/needsOrdering`` is false.
 package struct WebhookDispatch: Job {
     package static let kind = JobKind(8, "webhook-news")
 
@@ -103,7 +103,6 @@ extension Transaction {
     {
         let job = WebhookDispatch(WebhookEventType(type), payload, to: organization, at: now)
         let home = Home(of: organization)
-        // A donation has only one webhook event, so it needs no queue and its commit needs no read.
         if !Payload.needsOrdering { return try schedule(job, at: home, due: now) }
         try await schedule(job, inLine: job.subject, at: home, due: now)
     }
