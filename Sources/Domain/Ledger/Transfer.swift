@@ -47,11 +47,12 @@ public struct Transfer: Record, Hashable {
         /// Back to the payer: to gateway-clearing or a wallet, or to bank if an admin has repaid a guest.
         case refund = 17
         /// gateway-clearing → suspense: money that matches nothing or arrived too late. A loss that matches nothing,
-        /// and a correction, go the other way.
+        /// and a correction, go the other way. In an adjustment, bank or dispute-loss may take the place of suspense.
         case unmatched = 18
         /// cause, event-sales or associate → bank. The gateway's payouts have this kind too, with ``Label/settlement``.
         case payout = 19
-        /// wallet → event-sales. Also any transfer that pays for an order or repays an associate's debt.
+        /// wallet or, by card, gateway-clearing → event-sales. Also any transfer that pays for an order or repays an
+        /// associate's debt.
         case ticketSale = 20
         /// The recipient or dispute-loss → gateway-clearing: a chargeback by the payer's bank.
         /// ``Label/writeOffReversal`` has this kind too.

@@ -129,8 +129,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
             Route(
                 .payCommitmentsOffline,
                 "Records an offline gift that pays commitments of one promiser. For organizers of the event.",
-                details:
-                    "It is a gift even if a card has paid meanwhile. If it bounces, the commitments are open again.",
+                details: "It is a gift even if a card has paid meanwhile. If it bounces, it no longer pays them.",
                 for: .users(foreign: 404),
                 key: .required,
                 body: CommitmentSchemas.offlinePayment,
@@ -205,7 +204,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
             },
             Route(
                 .get(path + "/{promiser}/likely-gifts"),
-                "Returns recent gifts with the promiser's address, name or amount. For organizers of the event.",
+                "Suggests up to five gifts with the promiser's email, name or amount. For organizers of the event.",
                 for: .users(foreign: 404),
                 reply: .value(CommitmentSchemas.likelyGifts)
             ) { call in

@@ -132,7 +132,7 @@ package enum CommitmentSchemas {
         [
             .integer("paddle") { $0.commitment.paddle },
             .integer("amount") { $0.commitment.amount },
-            .text("name", .orAbsent, "Present if the guest chose to show it.") { $0.name },
+            .text("name", .orAbsent, "Only if the guest chose to show it.") { $0.name },
         ]
     )
 
@@ -213,9 +213,9 @@ package enum CommitmentSchemas {
         payment.amount = body.alternative(
             "amount",
             amount,
-            "Defaults to what is due of each commitment, or to its whole amount if nothing is due."
+            "Defaults to the unpaid rest of each commitment, or to its whole amount if its status is `paid`."
         )
-        payment.promiser = body.alternative("promiserId", .id(), "Pays this person's oldest open commitments.")
+        payment.promiser = body.alternative("promiserId", .id(), "Selects this person's open commitments.")
         payment.settles = !body.optional(
             "keepRestDue",
             .rareFlag,

@@ -20,7 +20,7 @@ struct DonorListRoutes: SimpleRouteGroup {
         "Use the indexes, as the pages do: `q` matches parts of names, beginnings of other words, and a gift's numbers."
     )
     private static let event = QueryParameter("eventId", .id(EventID.self), "Only gifts to this event.")
-    private static let donor = QueryParameter("donorId", .id(UserID.self), "Only gifts from this user or contact.")
+    private static let donor = QueryParameter("donorId", .id(UserID.self), "This donor's gifts, except void ones.")
     private static let source = QueryParameter("source", .choice(ReceivedGift.Source.self), "Only these gifts.")
     private static let from = QueryParameter("from", .date, "The first day, in the organization's time zone.")
     private static let to = QueryParameter("to", .date, "The last day.")
@@ -131,7 +131,7 @@ struct DonorListRoutes: SimpleRouteGroup {
         [
             .member("id", .id, "Of the user or the contact. Each further name of a guest has its own.") { $0.id },
             .choice("kind", ListedDonor.Kind.allCases.map(\.rawValue)) { $0.kind.rawValue },
-            .text("name", .orNull, "Null for a deleted account.") { $0.name },
+            .text("name", .orNull, "Null for a deleted account or an operator's.") { $0.name },
             .text("email", .orNull) { $0.email },
             .text("address", .orAbsent, "The postal address.") { $0.address },
             .flag("allowContact", "Whether they agreed to messages, and have not unsubscribed.") { $0.allowsContact },
@@ -179,14 +179,16 @@ struct DonorListRoutes: SimpleRouteGroup {
 
     private static let giftNumbers: [ResponseSchema<ReceivedGift>.Member] = [
         .text("receiptNumber", .orAbsent, "An anonymous donation has no number but `id`.") { $0.receiptNumber },
-        .text("gatewayId", .orAbsent, "The gateway's id of the charge.") { $0.gatewayID },
+        .text("gatewayId", .orAbsent, "The gateway's id of the payment, such as `pi_…`.") { $0.gatewayID },
         .id("donationId", .orAbsent) { $0.donation },
         .id("paymentId", .orAbsent) { $0.payment },
     ]
 
     private static let giftDetails: [ResponseSchema<ReceivedGift>.Member] = [
         .flag("anonymous") { $0.isAnonymous },
-        .member("donor", listedDonor, .orAbsent, "`allowContact` is about this gift.") { $0.donor },
+        .member("donor", listedDonor, .orAbsent, "`allowContact` is false for an online gift made without consent.") {
+            $0.donor
+        },
         .member("recurring", recurring, .orAbsent, "The status of its recurring gift.") { $0.recurring?.name },
         .text("message", .orAbsent, "Or the note of an offline gift.") { $0.message },
         .text("tribute", .orAbsent) { $0.tribute },

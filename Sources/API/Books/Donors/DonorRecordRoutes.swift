@@ -6,8 +6,8 @@ struct DonorRecordRoutes: SimpleRouteGroup {
     static let title = "Donor records"
     static let about = """
         An organization has a record for each account, each name given with a guest's address, and each contact. \
-        Records with the same name and e-mail address are merged automatically, except two accounts. Managers and \
-        owners merge others. A merged record's id keeps working, and stands for the whole donor. These operations are \
+        Records with the same name and e-mail address are merged automatically, unless both have an account or staff \
+        have separated them. A merged record's id keeps working, and stands for the whole donor. These operations are \
         idempotent. Except for stopping a recurring gift, they change only what the organization sees and sends.
         """
     static let problems = [donorErased, mergeLimit]
@@ -145,7 +145,9 @@ private enum DonorSchemas {
         .text("lastName", .orAbsent) { $0.summary.whole.details.lastName },
         .flag("company") { $0.summary.whole.details.isCompany },
         .text("language", .orAbsent, "The one that staff have recorded.") { $0.summary.whole.details.language?.name },
-        .time("consentAt", .orAbsent, "When they last agreed to messages, or withdrew.") { $0.summary.whole.consentAt },
+        .time("consentAt", .orAbsent, "The last change of consent, other than unsubscribing.") {
+            $0.summary.whole.consentAt
+        },
         .flag("emailCorrected") { $0.summary.whole.isEmailCorrected },
         .flag("bounced") { $0.isBounced },
     ]

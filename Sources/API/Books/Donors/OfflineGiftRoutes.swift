@@ -8,8 +8,8 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
     static let title = "Offline gifts"
     static let about = """
         Cash, cheques and transfers that an organization received itself. They count in `offline` of an event's totals, \
-        and never in `raised`, `count` or the balance. They are never matched or paid out. \
-        Their donors are contacts of the organization: two gifts have the same contact if name and e-mail address agree \
+        and never in `raised`, `count` or the balance. Sponsors do not match them, and Gala does not pay them out. \
+        A gift's `donor` finds or creates a contact: two gifts have the same contact if name and e-mail address agree \
         and, without an e-mail address, the postal addresses do not differ.
         """
     static let problems = [contactExists, .dailyLimitReached]
@@ -63,7 +63,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
             }.allowingKeys(.readGifts),
             Route(
                 .post(path + "/void"),
-                "Takes an offline gift out of all sums. It stays in the list. Idempotent.",
+                "Takes an offline gift out of its cause's and its donor's totals. It stays in the list. Idempotent.",
                 details: """
                     A deposited gift bounces today. Any other gift is removed or, if staff have recorded a refund, \
                     bounces on the day on which it was received, so that the refund stays in the books.

@@ -50,7 +50,7 @@ struct ReconciliationRoutes: SimpleRouteGroup {
             },
             Route(
                 .post("/v1/ledger/reconciliation/accept"),
-                "Accepts a difference, and leaves its money in `suspense`.",
+                "Accepts a difference. A charge stays in `suspense`, and a difference of the balances is booked there.",
                 details: "Idempotent. A difference of the kind `unbooked` cannot be accepted.",
                 for: .admins,
                 body: Self.differenceID,
@@ -175,8 +175,8 @@ struct ReconciliationRoutes: SimpleRouteGroup {
             .time("completedAt", .orAbsent, "When a run last reached the end of the gateway's list.") {
                 $0.completedAt
             },
-            .text("failure", .orAbsent, "Why the latest run failed.") { $0.failure },
-            .flag("hasMore", "Whether this run stopped before the end of the list.") { $0.hasMore },
+            .text("failure", .orAbsent, "The gateway's error that ended the latest run.") { $0.failure },
+            .flag("hasMore", "Whether this run has left work for another. Always false for a GET.") { $0.hasMore },
             .integer("transactions", "All balance transactions read so far.") { $0.totals.count },
             .integer("foreign", "Those of other systems or a minimum balance, which are not booked.") {
                 $0.totals.foreignCount

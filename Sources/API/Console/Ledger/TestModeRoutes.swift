@@ -9,8 +9,8 @@ import KVStore
 package struct TestModeRoutes: PlatformRouteGroup {
     package static let title = "Test mode"
     package static let about = """
-        With the built-in gateway, the sandbox or a test key, a cluster is in test mode. The first payment fixes the \
-        mode for good. A node whose gateway has the other mode refuses card payments and top-ups with 503 \
+        With the built-in gateway, the sandbox or a test key, a cluster is in test mode. The first attempt to pay \
+        fixes the mode for good. A node whose gateway has the other mode refuses card payments and top-ups with 503 \
         `gateway-unavailable`.
         """
     package static let problems = [noTestMoney]
@@ -141,7 +141,9 @@ package struct TestModeRoutes: PlatformRouteGroup {
             },
             .flag("fixed", "Whether the mode is stored.") { $0.stored != nil },
             .choice("gatewayMode", modes) { $0.gateway.rawValue },
-            .flag("hasMoney", "Whether a top-up or a card payment was ever begun.") { $0.hasMoney },
+            .flag("hasMoney", "Whether the mode is stored, or the ledger has a top-up or a card payment.") {
+                $0.hasMoney
+            },
             .member("testMoney", testMoney, .orAbsent, "In a live ledger.") { $0.testMoney },
         ]
     )

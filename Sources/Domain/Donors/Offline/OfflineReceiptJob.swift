@@ -5,7 +5,7 @@ import DomainNotifications
 package import KVStore
 
 /// Emails the receipt of an offline gift to its donor or to another user. The job does nothing if the gift, its donor
-/// or the email address no longer exists. It still sends the email if the gift was voided in the meantime.
+/// or the email address no longer exists. The queued email is dropped if the gift is void when it is sent.
 struct OfflineReceiptJob: Job {
     static let kind = JobKind(187, "offline-gift-receipt")
     let gift: OfflineGiftID
