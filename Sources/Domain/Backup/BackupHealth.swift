@@ -8,7 +8,7 @@ package struct BackupHealth: Hashable, Sendable {
         /// nothing back, and counts as verified while it has a recent restorable checkpoint.
         case verified
         /// The destination is neither late nor damaged, but its continuous backup is silent or failing, or has no
-        /// complete or recent read-back.
+        /// complete or recent read-back. A failed attempt at a further full backup does not count.
         case unverified
         /// The destination is too far behind the cluster.
         case late

@@ -34,7 +34,7 @@ package struct ContinuousBackupRecord: Record, Hashable {
     package var destination: String?
     /// Nil for a continuous backup that reads nothing back.
     package var intervalSeconds: UInt64?
-    /// When the latest complete read-back of this run began.
+    /// When the latest complete read-back of this run began. Nil again once the run stops, or while it fails.
     package var verified: Timestamp?
     /// The newest full backup that was read back.
     package var full: Timestamp?
@@ -42,7 +42,7 @@ package struct ContinuousBackupRecord: Record, Hashable {
     package var isCopying = false
     /// Set from the discovery of damage until a new full backup is read back.
     package var damage: String?
-    /// Why the last checkpoint or full backup was not stored.
+    /// Why the last checkpoint or full backup was not stored, or why the backup could not replace the machine.
     package var error: String?
     /// When an operator last requested a full backup.
     package var fullRequested: Timestamp?

@@ -4,7 +4,7 @@ package import KVStore
 /// A destination that the cluster expects to be backed up to.
 package struct BackupDestination: Hashable, Sendable {
     package let record: ContinuousBackupRecord
-    /// Whether its history describes this cluster's data. After a restore or a recovery it does not.
+    /// Whether its history describes this cluster's data. A restore, a recovery or a ``DataGap`` can end the history.
     package let continues: Bool
 
     package func health(at now: Timestamp) -> BackupHealth { record.health(at: now, continues: continues) }

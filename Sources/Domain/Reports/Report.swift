@@ -32,7 +32,7 @@ package struct Report: Record, Hashable {
     package internal(set) var schedule: ReportScheduleID?
     /// The occurrence of the schedule for which the report was made. Nil for a requested report.
     package internal(set) var slot: LocalDateTime?
-    /// The members who may read it without being organizers.
+    /// The schedule's recipients when the report was queued. ``isShared(with:)`` says which of them may read it.
     package internal(set) var recipients: [UserID] = []
     package let createdAt: Instant
     package internal(set) var status = Status.queued
@@ -43,7 +43,8 @@ package struct Report: Record, Hashable {
     package internal(set) var progress = ReportProgress()
     /// Counts the slices. Only the slice with this number may write, which fences off a node that was given up on.
     var generation: UInt64 = 0
-    /// The due time of its ``lifetimeTimer``. While it runs, this is the end of the current slice's lease.
+    /// The due time of its ``lifetimeTimer``. Until it finishes, this is the end of a slice's lease, or nil if no slice
+    /// holds one.
     var timer: Instant?
     /// The number of leases that ran out since rows were last stored.
     var interruptions = 0
@@ -214,7 +215,7 @@ package enum ReportFailure: String, Error, CaseIterable {
     case tooLarge = "too-large"
     case storageQuotaExceeded = "storage-quota-exceeded"
     case tooManyColumns = "too-many-columns"
-    /// Several nodes in a row stopped while working on it, so it may be the cause.
+    /// Six leases in a row ran out without progress. The report may have crashed the nodes that held them.
     case interrupted
     case noFonts = "no-fonts"
     case internalError = "internal-error"

@@ -7,7 +7,7 @@ package struct ReportPreview: Sendable {
     package let columns: [QueryColumn]
     package let rows: [[String]]
     package let warnings: [QueryWarning]
-    /// Whether the result may have more rows.
+    /// Whether the result has more rows than these.
     package let isPartial: Bool
 }
 

@@ -12,7 +12,7 @@ package import DomainNotifications
 /// - A ``ReportSchedule`` makes a report at each *slot*, an occurrence of its recurrence rule.
 /// - The ``ReportQueue`` lists an organization's unfinished reports.
 ///
-/// A request only queues the report. A chain of ``ReportSlice`` jobs then writes the file, a few seconds of work at a
+/// A request only queues the report. A chain of ``ReportSlice`` jobs then writes the file, about 15 seconds at a
 /// time. If a node stops, a timer hands the report to a new slice. Every commit checks the slice's generation, so the
 /// old slice cannot write afterwards. The commit that finishes the report also writes its notifications.
 ///

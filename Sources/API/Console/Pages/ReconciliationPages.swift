@@ -22,7 +22,9 @@ struct ReconciliationPages: SimplePageGroup {
     private struct View: Sendable {
         let isSupported: Bool
         let completed: String?
+        /// The gateway's error that ended the latest run.
         let failure: String?
+        /// Whether the run that the admin has just started has left work for another run.
         let hasMore: Bool
         let counts: [ConsoleFact]
         let compared: String?

@@ -20,7 +20,7 @@ struct ReportLookup: Sendable {
         try await platform.services.database.snapshot().reportingZone(of: organization)
     }
 
-    /// Returns the possible recipients of a schedule, by name.
+    /// Returns the possible recipients of a schedule, sorted by name.
     func members(of organization: OrganizationID, _ call: PageCall) async throws -> [DisclosedUser] {
         do {
             let members = ListCursor { try await organizations.members(of: organization, $0, call.actor()) }

@@ -5,7 +5,7 @@ import DomainQueries
 import DomainReports
 import KVStore
 
-/// Requests reports, and shows their progress and their files. A schedule's recipients may read its reports, but only
+/// Requests reports, and shows their progress and their files. A scheduled report's recipients may read it, but only
 /// the organization's managers and owners may delete one.
 struct ReportPages: PageGroup {
     private static let pageSize = 20
@@ -71,7 +71,9 @@ struct ReportPages: PageGroup {
         /// Nil unless it is queued or running.
         let percent: String?
         let isQueued: Bool
+        /// The size of the file. Nil unless the report is ready.
         let download: String?
+        /// Why the report has failed, and what to do.
         let failure: String?
         let warnings: [String]
         let isExpired: Bool

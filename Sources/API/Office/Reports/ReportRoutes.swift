@@ -7,7 +7,7 @@ struct ReportRoutes: SimpleRouteGroup {
     static let title = "Reports"
     static let about = """
         A report runs a query in the background, at one snapshot, and stores the result as a CSV, JSON or PDF file. \
-        Managers and owners of the organization request reports; the recipients of a schedule can read its reports \
+        Managers and owners of the organization request reports; the recipients of a scheduled report can read it \
         while they are members. A result is never truncated: beyond a limit, the report fails with a `reason`.
         """
     static let problems = [notReady, expired, tooMany]

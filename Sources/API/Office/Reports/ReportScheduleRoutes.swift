@@ -7,8 +7,8 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
     static let about = """
         A schedule makes one report for each future occurrence of a recurrence, and notifies each recipient once. \
         After an outage, the last 31 missed occurrences are caught up. It pauses itself if its owner is no longer a \
-        manager or owner of the organization, if an admin hides the organization, and after five failed reports in a \
-        row.
+        manager or owner of the organization, if its owner is blocked or the organization is hidden when an \
+        occurrence is due, and after five failed reports in a row.
         """
     static let problems = [tooMany]
 
@@ -61,7 +61,7 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
                 "Changes, pauses or resumes a schedule.",
                 details: """
                     A caller who changes anything becomes its owner. Occurrences that passed during a pause get no \
-                    report. After `owner-left`, only an owner of the organization can resume it.
+                    report. After `owner-left`, a manager can resume it only if the organization has no active owner.
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,

@@ -15,7 +15,7 @@ struct EventSummary: Sendable {
     var gifts = 0
     /// Whether the event's sales have paid for refunds. Read only for `tickets` and `all_sales`.
     var hasRefunds = false
-    /// Whether the event's sales bear chargebacks.
+    /// Whether the event's sales bear chargebacks. Read only together with ``hasRefunds``.
     var hasChargebacks = false
 
     init(_ event: Event) {

@@ -1,7 +1,7 @@
 import DomainCore
 import KVStore
 
-/// A few seconds of work on a report.
+/// Up to about 15 seconds of work on a report. Rendering a PDF file can take longer.
 ///
 ///     slice 0   lease ─ parts ─ parts ─ parts ─ hand over
 ///     slice 1                                   lease ─ parts ─ ✗ the node dies

@@ -32,7 +32,7 @@ package struct ReportSchedule: Record, Hashable {
     package internal(set) var period: ReportPeriod
     /// The members who are notified of each report and can read it, even if they are only door staff.
     package internal(set) var recipients: [UserID]
-    /// Nil while it is active.
+    /// Nil unless it is paused. A schedule whose last slot has passed is not paused, but has no ``nextAt``.
     package internal(set) var pauseReason: PauseReason?
     /// The time of the next slot, and the due time of the timer. Nil while paused, and after the last slot.
     package internal(set) var nextAt: Instant?
