@@ -75,13 +75,19 @@ enum WebhookSchemas {
         .donationDisputed: ("A dispute about a gift began, or was won or lost.", donationBalance.schema),
         .recurringStarted: ("The first donation of a recurring gift was paid.", recurringGift.schema),
         .recurringUpdated: ("A recurring gift was paused or resumed, or its amounts changed.", recurringGift.schema),
-        .recurringEnded: ("A recurring gift was ended, or its donor was erased.", recurringGift.schema),
+        .recurringEnded: (
+            "A recurring gift was ended or no longer goes to this organization, or its donor was erased.",
+            recurringGift.schema
+        ),
         .payoutRequested: ("A manager requested a payout.", payout.schema),
         .payoutApproved: ("An administrator approved a payout.", payout.schema),
         .payoutPaid: ("An administrator recorded a payout as paid.", payout.schema),
         .payoutStopped: ("A payout was rejected or cancelled, or has failed.", payout.schema),
-        .init(.eventUpdated): ("An event was edited, published, closed or moved.", EventSchemas.event.schema),
-        .init(.eventCancelled): ("An event was cancelled.", EventSchemas.event.schema),
+        .init(.eventUpdated): (
+            "An event was published, or was later edited, closed or moved to this organization.",
+            EventSchemas.event.schema
+        ),
+        .init(.eventCancelled): ("A published event was cancelled.", EventSchemas.event.schema),
         .init(.reservationPaid): (
             "A reservation was paid, or confirmed if free.", ReservationSchemas.reservation.schema
         ),

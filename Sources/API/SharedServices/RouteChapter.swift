@@ -12,7 +12,8 @@ package protocol RouteChapter: Sendable {
 
     var routes: [Route] { get }
 
-    /// Checks the routes' dependencies, for `galactl doctor`. It may call an external service, with a short timeout.
+    /// Checks the routes' dependencies, for `galactl doctor` and the periodic search for incidents. A group that calls
+    /// an external service here must use a short timeout, and be a ``ProbesProvider``.
     func setupChecks() async -> [SetupCheck]
 
     /// Returns the group's part of `/metrics`, promptly and from memory.

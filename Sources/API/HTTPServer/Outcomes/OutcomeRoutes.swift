@@ -47,9 +47,11 @@ struct OutcomeRoutes: Sendable {
     private static let outcome = ResponseSchema<Outcome>(
         "Outcome",
         [
-            .choice("status", Outcome.names, "`absent`: no record of the request. A retry takes effect once.") {
-                $0.name
-            },
+            .choice(
+                "status",
+                Outcome.names,
+                "`absent`: the request has had no effect so far, or its record has expired after at least 48 hours."
+            ) { $0.name },
             .member("response", response, .orAbsent, "The response that was sent, or would have been.") {
                 $0.response
             },

@@ -7,7 +7,7 @@ import NIOCore
 
 /// Decides what a caller gets of a stored response, for both replays and `/v1/outcomes`.
 ///
-/// A response is stored for two days, and its caller may lose a role in that time. Before the response is returned,
+/// A response is stored for at least two days, in which its caller may lose a role. Before the response is returned,
 /// this type runs the `GET` route of the resource that the response shows, as the same caller:
 ///
 ///     the read succeeds   →  the stored bytes, with their placeholders filled

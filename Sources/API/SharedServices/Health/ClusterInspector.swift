@@ -1,6 +1,6 @@
 public import APIRequestHandling
 
-/// Provides the HTTP layer with the status of the node and its cluster. All methods return promptly from memory.
+/// Provides the HTTP layer with the status of the node and its cluster. All methods return promptly.
 public protocol ClusterInspector: Sendable {
     /// Returns this node's view of the cluster.
     func report() async -> ClusterReport

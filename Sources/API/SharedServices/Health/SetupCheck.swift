@@ -2,7 +2,7 @@
 package struct SetupCheck: Hashable, Sendable {
     package enum Status: String, CaseIterable, Sendable {
         case ok
-        /// Acceptable for a trial, but not for a cluster that takes real money.
+        /// Something needs attention, such as a disk that is filling up, or a setting that suits only a trial.
         case warning
         /// Something does not work.
         case failed

@@ -25,7 +25,8 @@ package actor Incidents {
     /// Sets the function that logs incidents.
     package func onRaise(_ log: @escaping @Sendable (Incident) -> Void) { self.log = log }
 
-    /// Opens or extends an incident. A repetition within a minute is neither logged nor stored again.
+    /// Opens or extends an incident. A repetition within a minute is neither logged nor stored again, unless
+    /// ``open()`` has reloaded the incident in between.
     package func raise(_ kind: Incident.Kind, subject: String = "", _ detail: String) async {
         let now = services.now
         let incident = Incident(kind, subject: subject, detail, at: now)

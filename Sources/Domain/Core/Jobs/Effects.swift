@@ -6,8 +6,8 @@ extension Table {
 }
 
 /// A stored operator switch that controls whether call jobs (see ``JobHandler``) run. They send emails, text and push
-/// messages and webhook requests, and call the payment gateway. Imports and reports also run as call jobs. The switch
-/// does not stop the gateway calls that a user's request makes itself.
+/// messages and webhook requests, and call the payment gateway. Imports and reports also run as call jobs. A hold
+/// also stops reconciliation, but not what a request sends itself, such as a payer's charge or an admin's test email.
 ///
 /// A cluster that runs on a copy of the data must not contact users, because the original may still be running or may
 /// already have done so. The switch therefore records the cluster it was set for. In a cluster with a different

@@ -74,11 +74,12 @@ public struct JobHandler: Sendable {
     ///
     /// - Parameters:
     ///   - limit: The maximum number of concurrent calls of this kind per node. Other kinds are not affected.
-    ///   - isPutOff: Returns the time until which to defer a job because its destination is unresponsive, or nil to run
-    ///     it now. It is called before the claim and needs no commit.
+    ///   - isPutOff: Returns the time until which to defer a job, for example because its destination is unresponsive,
+    ///     or nil to run it now. It is called before the claim and needs no commit.
     ///   - claimed: Records the start of a call, in the commit that claims the job.
     ///   - call: Makes the call, outside any transaction. A thrown error counts as a temporary failure.
-    ///   - conclude: Records the result, in the commit that ends or reschedules the job.
+    ///   - conclude: Records the result, in the commit that ends or reschedules the job. A job can become dead without
+    ///     it: after three lost claims, or if `conclude` keeps throwing.
     public static func call<J: Job>(
         _ type: J.Type = J.self,
         limit: Int,

@@ -228,7 +228,7 @@ public struct JobCounts: Hashable, Sendable {
 
 /// The health of the jobs in a node's homes.
 public struct JobHealth: Hashable, Sendable {
-    /// The number of dead jobs that await an operator.
+    /// The number of dead jobs that await an operator, counting at most 1,000 in each home.
     public let dead: Int
     /// How long the oldest due commit job has been due, or zero if none is.
     public let overdue: Duration

@@ -1,6 +1,6 @@
 import KVStore
 
-/// The operator interface to waiting and dead jobs.
+/// The operator interface to waiting and dead jobs. It sees only the first job of each serial queue.
 public struct Jobs: Sendable {
     private let services: Services
     private let handlers: JobHandlers
@@ -112,7 +112,7 @@ public struct Jobs: Sendable {
         }
     }
 
-    /// Deletes a job without running it.
+    /// Deletes a job. A call that is already in flight may still take effect, and its result is not recorded.
     ///
     /// - Throws: ``DomainError`` `not-found`, also if the job has completed in the meantime, or ``TransactionError``.
     public func drop(_ id: JobID) async throws {

@@ -1,6 +1,6 @@
 package import KVStore
 
-/// A capability's part in exporting and erasing a user's data. Every capability conforms, in a file of its own.
+/// A capability's part in exporting and erasing a user's data. Every capability conforms.
 package protocol PersonalDataProvider: Capability {
     /// Steps run in the order of this list, and before those of the capabilities that this one depends on.
     static var personalData: [PersonalDataPart] { get }
@@ -29,7 +29,8 @@ package enum PersonalDataPart: Sendable {
     case step(String, @Sendable (inout ErasureContext) async throws -> [UInt8]?)
     /// Deletes the key that the closure returns, and all keys with that prefix.
     case delete(under: @Sendable (UserID) -> DomainKey)
-    /// Deletes the waiting and dead jobs of a kind that the closure selects. See ``ErasureContext/homes``.
+    /// Deletes the waiting and dead jobs of a kind that the closure selects. It searches ``ErasureContext/homes``, and
+    /// sees only the first job of each serial queue.
     case jobs(JobKind, @Sendable (_ content: [UInt8], ErasureContext) async throws -> Bool)
 }
 

@@ -39,7 +39,7 @@ package struct GuestMark: Record, Hashable {
 }
 
 extension UserID {
-    /// The high 16 bits of a guest user's id. Minted ids reach them 68 years after their epoch.
+    /// The high 16 bits of a guest user's id. Minted ids reach them 69 years after their epoch.
     private static let guestPrefix: UInt64 = 0x7F47
 
     /// Whether this is the id of a guest user: the owner of all that was given or bought with one address and no account.

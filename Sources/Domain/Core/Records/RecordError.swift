@@ -1,4 +1,4 @@
-/// Stored bytes cannot be decoded. This indicates corruption or a bug; no caller input can cause it.
+/// Stored data cannot be decoded or is inconsistent, as when a job's record is missing. It means corruption or a bug.
 public struct RecordError: Error, Hashable, Sendable, CustomStringConvertible {
     public let description: String
 
