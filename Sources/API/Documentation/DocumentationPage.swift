@@ -162,7 +162,7 @@ extension Access {
         case .nobody: "No token required."
         case .optional: "No token required. If one is sent, it must be valid."
         case .users(let role?, _): "For admins and users with the role \(role.names.joined(separator: ", "))."
-        case .users: "For any authenticated user."
+        case .users: "Requires an authenticated user."
         case .sessions: "For authenticated users, but not operator accounts."
         case .admins: "For admins."
         }

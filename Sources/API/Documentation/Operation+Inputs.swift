@@ -67,7 +67,7 @@ extension Operation {
             )
         }
         if isFeed {
-            add("Last-Event-ID", .string(), "The `id` of the last event received. The feed resumes after it.")
+            add("Last-Event-ID", .string(), "The last event's `id`. A feed of changes resumes after it.")
         }
         return inputs
     }

@@ -28,9 +28,9 @@ enum Overview {
             text: """
                 Bodies are JSON in UTF-8. IDs are 64-bit numbers encoded as strings. Money is an integer number of \
                 minor units with an ISO 4217 currency code: `{"amount": 1250, "currency": "USD"}` is 12.50 dollars. \
-                Times are RFC 3339 and are returned in UTC. Unknown and duplicate members are rejected. `null` counts \
-                as absent, except in an update, where it removes the member. A later release may add members to a \
-                response, and values to a member such as `status`.
+                Times are RFC 3339 and are returned in UTC. Unknown and duplicate members are rejected. A member may \
+                be `null` only if its schema allows that. It then counts as absent, but most `PATCH` routes remove \
+                the member. A later release may add members to a response, and values to a member such as `status`.
                 """
         ),
         Section(
@@ -51,8 +51,8 @@ enum Overview {
             text: """
                 A 4xx or 503 problem means that the request had no effect and never will. The exceptions are \
                 `request-in-flight`, which means that an earlier attempt is still being processed, and routes that \
-                describe a partial effect. After a 503, retry after \
-                `Retry-After` seconds. A 504 `outcome-unknown` means that the request may have taken effect, or may \
+                describe a partial effect. After a 503 with `Retry-After`, retry after that \
+                many seconds. A 504 `outcome-unknown` means that the request may have taken effect, or may \
                 do so later: retry with the same `Idempotency-Key`, or check `Location`. Treat a dropped connection \
                 like a 504, and also any error whose `type` does not begin with `urn:gala:problem:`, such as a proxy's 503.
                 """
@@ -63,7 +63,7 @@ enum Overview {
                 Choose a new `Idempotency-Key` of 1 to \(RequestKey.keyBytesLimit) bytes for each action, and reuse \
                 it for every retry. The request then takes effect once, and each retry gets the original response \
                 with `Idempotent-Replayed: true`. A key is scoped to the caller and the route, and is kept for at \
-                least 48 hours. Reusing it with a different body fails with `idempotency-key-reused`. Routes that \
+                least 48 hours. Reusing it with a different body fails with `idempotency-key-reused`. Most routes that \
                 move money require a key. If the caller may no longer read the resource, a retry has the original \
                 status and `Location`, but placeholders in its body, except for `id` and `status`.
                 """

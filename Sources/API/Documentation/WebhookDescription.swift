@@ -39,7 +39,7 @@ package struct WebhookDescription: Sendable {
         let content = JSON.object([("application/json", .object([("schema", body.json)]))])
         let responses = [
             ("2XX", "The request is delivered."), ("410", "The webhook is disabled."),
-            ("default", "The request is sent again later."),
+            ("default", "The request is sent again later, for up to three days."),
         ]
         return .object([
             ("operationId", .string(id)), ("summary", .string(summary)), ("tags", .array([.string(chapter.title)])),

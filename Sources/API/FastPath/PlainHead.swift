@@ -58,8 +58,8 @@ struct PlainHead {
         guard end <= Self.bytesLimit, !isChunked || bodyBytes == nil else { throw .unclear }
     }
 
-    /// Whether the request may take the fast path: it is an authorized `GET`, `PUT` or `POST` without a query, and
-    /// without a header that requires special handling.
+    /// Whether the request may take the fast path: it is a `GET`, `PUT` or `POST` with an `Authorization` header,
+    /// without a query, and without a header that requires special handling. The token is not checked here.
     var isSimple: Bool { isOrdinary && !hasQuery && !authorization.isEmpty && method != .other }
 
     /// The length of the whole request, unless it is chunked.

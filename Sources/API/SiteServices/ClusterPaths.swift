@@ -1,6 +1,7 @@
 /// The routes and pages that a node serves without the site: the key-value service, and the cluster's administration.
 ///
-/// Anything that is not listed belongs to the site, so a new capability is off there by default.
+/// A group's route or page that is not listed belongs to the site, so a new capability is off there by default. Routes
+/// outside the groups, such as `/openapi.json` and the assets, are served without being listed.
 package enum ClusterPaths {
     /// Paths that are served with everything below them.
     private static let trees = [

@@ -1,6 +1,6 @@
 // Progressive enhancements. Every page works without them.
 
-// Prevents double submission. The server deduplicates submissions regardless.
+// Prevents double submission. The server also deduplicates the forms that move money or stock.
 // A GET form may be a download, after which the page stays and its other buttons must work.
 document.addEventListener("submit", event => {
   if (event.defaultPrevented || event.target.getAttribute("method") !== "post") return;

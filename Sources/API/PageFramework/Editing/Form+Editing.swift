@@ -40,6 +40,7 @@ extension Form {
     // MARK: Displaying and merging
 
     /// Whether the user has changed a field. In a merged form, that is whether it differs from the stored value.
+    /// Without a baseline, every field counts as changed.
     package func isChanged(_ name: String) -> Bool { baseline?.matches(text(name), in: name) != true }
 
     /// The sorted names for which ``isChanged(_:)`` is true, including unticked boxes and fields that are not stored.

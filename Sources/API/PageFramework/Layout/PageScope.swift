@@ -46,7 +46,7 @@ package struct PageScope: Sendable {
         self.host = host
     }
 
-    /// Nil for UTC. The site's owner is its charity, or the operator of a platform.
+    /// The zone of the page's organization, or else that of the site's charity or operator. Nil means UTC.
     package var timeZone: String? {
         workspace?.identity?.profile.timeZone ?? host?.timeZone ?? site.owner?.profile.timeZone
     }

@@ -8,7 +8,7 @@ package struct PageCall: Sendable {
     package let request: Request
     package let context: APIContext
     package let visitor: Visitor
-    /// The submitted fields and their errors. For a GET request, the fields prefilled from the query.
+    /// The submitted fields and their errors. For a GET request, the query's fields that the route keeps.
     package var form: Form
     /// The query parameters.
     package let query: [String: String]

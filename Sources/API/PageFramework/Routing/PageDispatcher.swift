@@ -19,6 +19,7 @@ import NIOCore
 /// - Only the forms of a signed-in visitor need a CSRF token. For other visitors, the check of the origin suffices.
 /// - If an action needs a recent login, ``LoginConfirmation`` asks for the password.
 /// - If a form is refused (``FormRejection``), `show` renders the page again with the visitor's entries and the errors.
+///   A route without `show` responds with a 403 problem page instead, which does not list the errors.
 /// - Any other error is rendered as a problem page, which shows nothing that the handler has read.
 ///
 /// The JSON API does not pass through here: see `Route`.

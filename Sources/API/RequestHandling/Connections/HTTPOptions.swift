@@ -24,7 +24,7 @@ public struct HTTPOptions: Sendable {
     /// The rate limit per user and node. It does not apply to the API keys of namespaces. The cluster setting
     /// `http.userRequestsPerSecond` replaces it while that is set.
     public var userRequestsPerSecond = 200
-    /// The sign-up rate limit per client address and node.
+    /// The limit per client address and node, unless the cluster setting `http.signUpsPerMinute` is set.
     public var signUpsPerMinute = 600
     /// The reverse proxies that may name a request's client.
     package var trustedProxies = TrustedProxies()

@@ -8,7 +8,7 @@ package enum Access: Hashable, Sendable {
     case nobody
     /// Public, but an authenticated caller may see more. An invalid token is rejected.
     case optional
-    /// Any authenticated user. A guest's token or an API key is refused, unless the route declares that it accepts it.
+    /// An authenticated user. A guest's token or an API key is refused, unless the route declares that it accepts it.
     ///
     /// - Parameters:
     ///   - role: An additional required role. Admins have all roles.

@@ -2,7 +2,7 @@ import NIOCore
 
 /// Serialized events. Any number of clients can share them, and each gets them in one write.
 package struct FeedUpdate: Sendable {
-    /// The least time between two updates of a feed.
+    /// The usual pause between two updates. Sending does not enforce it: see ``FeedClient/pace(sleep:)``.
     package static let interval = Duration.seconds(1)
 
     private(set) var text = ByteBuffer()

@@ -189,7 +189,7 @@ extension Reply {
     package static func events<Event>(_ responseSchema: ResponseSchema<Event>) -> Reply where Result == Feed {
         let success = ResponseDescription(
             status: 200,
-            about: "A stream of events. Each has this JSON in `data`, and an `id` to resume from.",
+            about: "A stream of events. Each has this JSON in `data`, and an `id`.",
             schema: responseSchema.schema,
             mediaType: "text/event-stream"
         )
