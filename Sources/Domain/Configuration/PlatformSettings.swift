@@ -80,8 +80,8 @@ extension Setting where Value == Int {
         default: 10,
         in: 0...1_000_000,
         summary: """
-            Messages per day to an unconfirmed address or phone number. Messages about payments, and emails that count \
-            against an account's quota, are exempt.
+            Messages per day to an unconfirmed address or phone number. Messages about payments are exempt. Beyond the \
+            limit, an email that counts against an account's quota is delayed.
             """
     )
     package static let firstRetrySeconds = Setting(
@@ -133,6 +133,6 @@ extension Setting where Value == Int {
         "tickets.offerSeconds",
         default: .secondsPerDay,
         in: 1...2_592_000,
-        summary: "Seconds for which places offered to the waiting list are held."
+        summary: "The longest time, in seconds, for which places offered to the waiting list are held."
     )
 }

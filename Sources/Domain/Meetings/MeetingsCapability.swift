@@ -66,7 +66,7 @@ extension Setting where Value == Int {
         "meetings.guestsPerDay",
         default: 5_000,
         in: 0...1_000_000,
-        summary: "Guests without an account that one user can invite to meetings in a day."
+        summary: "Guests that one user can invite to meetings by email address in a day."
     )
 }
 

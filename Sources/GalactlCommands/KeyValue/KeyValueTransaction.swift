@@ -14,7 +14,7 @@ struct KeyValueTransaction: AsyncParsableCommand {
             1,000 operations, and reads at most 4 MiB.
 
             In a namespace it also has "ranges", range checks and deletions, checks of locks, and leases, as in the \
-            HTTP API. There it gets an id if it has none, and is retried until its outcome is known.
+            HTTP API. There it gets an id if it has none, and is retried for up to --timeout seconds.
 
             EXAMPLES
               galactl kv txn '{"id": "move-17", "adds": [{"key": "a", "delta": -5, "floor": 0}, {"key": "b", "delta": 5}]}'

@@ -76,7 +76,7 @@ struct NamespaceCommands: AsyncParsableCommand {
 
         @OptionGroup var target: Target
         @OptionGroup var limits: Limits
-        @Flag(help: "Keep what the etcd gateway needs for each key. Puts then cost a read. This cannot be changed.")
+        @Flag(help: "Keep what the etcd gateway needs for each key. This cannot be changed.")
         var keyMetadata = false
 
         func run() async throws {

@@ -6,8 +6,8 @@ package struct Namespace: Hashable, Sendable {
     package let name: String
     package internal(set) var quotaBytes: Int64
     package internal(set) var maxLeaseSeconds: Int64
-    /// Whether each key keeps its creation, its number of writes and its lease; see ``KeyRecord``. That costs a read
-    /// before each put. It is fixed when the namespace is created.
+    /// Whether each key keeps its creation, its number of writes and its lease; see ``KeyRecord``. It is fixed when the
+    /// namespace is created.
     package let hasKeyMetadata: Bool
     /// The epoch for which the wait after a restore or recovery has ended, or in which the namespace was created.
     var resumedEpoch: Timestamp

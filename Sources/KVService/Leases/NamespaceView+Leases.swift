@@ -23,7 +23,7 @@ extension NamespaceView {
         }
     }
 
-    /// Restarts a lease's TTL. It works over the quota and on full disks, and is never shed.
+    /// Restarts a lease's TTL. It works over the quota, and does not wait for admission.
     package func renewLease(_ id: LeaseID) async throws -> Lease {
         guard id.isValid(in: namespace.epoch) else { throw ServiceError.leaseNotFound }
         let lease = try await runtime.renewals.renew(id, for: scope.prefix)

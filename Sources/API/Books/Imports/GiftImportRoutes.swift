@@ -22,7 +22,7 @@ struct GiftImportRoutes: SimpleRouteGroup {
     private static let changedSince = ProblemKind(
         "import-changed-since",
         409,
-        "A later change prevents undoing the import."
+        "A later change prevents undoing the import or changing the decision."
     )
     private static let selection = QueryParameter(
         "select",

@@ -131,8 +131,8 @@ package struct NamespaceRoutes: CoreRouteGroup {
                 "keyMetadata",
                 .flag,
                 """
-                Whether keys keep their creation, number of writes and lease, which the etcd gateway needs. Each put \
-                then reads its key first, and there are no counters. It cannot be changed.
+                Whether keys keep their creation, number of writes and lease, which the etcd gateway needs. Such a \
+                namespace has no counters. The choice cannot be changed.
                 """
             )
         )

@@ -14,7 +14,7 @@ struct LedgerAssign: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "The gateway's id of the charge.")
+    @Argument(help: "The gateway's id, as galactl ledger reconcile lists it.")
     var charge: String
     @Option(help: ArgumentHelp("The event that gets the money.", valueName: "id"))
     var event: String
@@ -43,7 +43,7 @@ struct LedgerRefund: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "The gateway's id of the charge.")
+    @Argument(help: "The gateway's id, as galactl ledger reconcile lists it.")
     var charge: String
     @OptionGroup var connection: ConnectionOptions
 
