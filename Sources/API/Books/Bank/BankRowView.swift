@@ -42,6 +42,7 @@ struct BankRowView: Sendable {
     /// Why the decision is preselected. Nil if there is no preselection, or if staff have chosen something else.
     let reason: String?
     let doubt: String?
+    /// Whether the bank's own text is not stored, so that the page asks for the file again.
     let hasSubstituteText: Bool
 
     init(_ row: StatementRow, _ visit: DonorsVisit, _ form: Form) {

@@ -33,7 +33,7 @@ package struct ResultView: Sendable {
     let headline: String
     let lead: String
     let links: [Link]
-    /// An external link that the browser follows automatically when the page is first opened.
+    /// An external link. The browser follows it automatically, once, if the redirect to this page ends in `#go`.
     private(set) var elsewhere: Link?
     private let isWaiting: Bool
 

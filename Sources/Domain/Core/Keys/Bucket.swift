@@ -2,7 +2,7 @@
 /// partition.
 ///
 /// An entity's bucket depends only on its id: the upper 16 bits of FNV-1a over the id's bytes, finalized with
-/// SplitMix64's mixer. The bucket is part of every key, so this function must never change.
+/// SplitMix64's mixer. The bucket is part of every ``DomainKey``, so this function must never change.
 public struct Bucket: Hashable, Comparable, Sendable {
     public let rawValue: UInt16
 

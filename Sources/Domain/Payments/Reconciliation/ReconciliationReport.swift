@@ -1,7 +1,7 @@
 package import DomainCore
 import KVStore
 
-/// The state of reconciliation. It names only the gateway's ids, so it does not reveal anonymous donors.
+/// The state of reconciliation. It names no payer and no donation, so it does not reveal anonymous donors.
 package struct ReconciliationReport: Hashable, Sendable {
     /// The maximum number of listed differences of each kind.
     package static let listLimit = 500

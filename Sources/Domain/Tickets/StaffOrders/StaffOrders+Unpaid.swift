@@ -49,7 +49,7 @@ extension StaffOrders {
     /// event's organizers. An order that only holds its places has no tickets, and is refused with `already-paid`.
     ///
     /// - Parameter payBy: A new due date, or nil to keep the present one. Staff are notified again when it passes.
-    /// - Returns: The outcome. Refusals: `already-paid`, `event-closed`.
+    /// - Returns: The outcome. Refusals: `already-paid`, and `event-closed` if the event is cancelled.
     /// - Throws: ``DomainError`` `not-found` or `invalid`.
     package func remind(
         _ id: ReservationID,

@@ -55,7 +55,8 @@ package struct StaffOrders: Sendable {
 
     /// Creates an order for a guest. The event may be a draft or closed, but not cancelled or hidden by an admin.
     ///
-    /// - Returns: The outcome. Refusals: `sold-out`, `event-closed`, `upgrade-not-finished`.
+    /// - Returns: The outcome. Refusals: `sold-out`, `upgrade-not-finished`, and `event-closed` if the event is
+    ///   cancelled.
     /// - Throws: ``DomainError`` `not-found`, also if the caller is not an organizer, or `invalid`.
     package func add(
         _ draft: Draft,
@@ -119,7 +120,8 @@ package struct StaffOrders: Sendable {
     /// cancellation, this method records only the money. With ``OfflineSale/Entry/allowsExcess``, it also records money
     /// for a sale that is already paid, or for an order whose hold has ended.
     ///
-    /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `event-closed`.
+    /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, and `event-closed` if the event is
+    ///   cancelled.
     /// - Throws: ``DomainError`` `not-found`, `hold-expired` or `invalid`.
     package func recordPayment(
         _ entry: OfflineSale.Entry,
