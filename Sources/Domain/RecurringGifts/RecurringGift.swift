@@ -62,7 +62,7 @@ public struct RecurringGift: Record, Hashable {
     /// The time of the next attempt, or nil if none is scheduled.
     public var next: Instant? { status == .active ? nextTry : nil }
 
-    /// Whether the gift is active after a failed payment. ``next`` is a retry or, if that comes first, the next date.
+    /// Whether the gift is active after a failed payment. ``next`` is the earlier of a retry and the next renewal.
     public var isTriedAgain: Bool { status == .active && failures > 0 && undecided == nil }
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {

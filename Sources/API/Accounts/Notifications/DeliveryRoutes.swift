@@ -8,7 +8,7 @@ struct DeliveryRoutes: SimpleRouteGroup {
     static let title = "Deliveries"
     static let about = """
         The log of mail, text message, push and webhook deliveries, without their content. Deliveries are kept for 90 \
-        days. Mail to an address and not to a user, such as a team invitation, is not listed.
+        days. Mail to an address rather than a user, such as a team invitation, is not listed.
         """
     static let problems: [ProblemKind] = []
 

@@ -8,8 +8,8 @@ import KVStore
 struct NotificationRoutes: SimpleRouteGroup {
     static let title = "Notifications"
     static let about = """
-        Users choose the channels for each topic: inbox, mail, text message and push. The topics `account` and \
-        `receipts` always have mail. A notification produces at most one mail. It is resent only if the mail server's \
+        Users choose the channels for each topic: inbox, mail, text message and push. They cannot turn off mail for \
+        `account` and `receipts`. A notification produces at most one mail. It is resent only if the mail server's \
         response was lost or an admin asks for it, with the same `Message-ID` and a `Gala-Repeat` header.
         """
     static let problems: [ProblemKind] = []

@@ -11,7 +11,7 @@ struct WebhookRoutes: SimpleRouteGroup {
         A webhook receives activity in an organization's events as signed requests that follow Standard Webhooks: \
         `POST {type, timestamp, data}` with `webhook-id`, `webhook-timestamp` and `webhook-signature`. A request is \
         retried with the same ID until it gets a 2xx response, for up to three days. Requests about the same object \
-        arrive in order, but a redelivery does not, and an immediate refund can overtake its payment. Respond quickly, \
+        arrive in order, except for redeliveries and for a refund that overtakes its donation. Respond quickly, \
         and deduplicate by `webhook-id`. A webhook that returns 410, or fails for three days, is disabled, and the \
         organization's owners are notified.
         """

@@ -213,7 +213,7 @@ package enum CommitmentSchemas {
         payment.amount = body.alternative(
             "amount",
             amount,
-            "Defaults to the unpaid rest of each commitment, or to its whole amount if its status is `paid`."
+            "Defaults to the unpaid part of each commitment, or to its whole amount if its status is `paid`."
         )
         payment.promiser = body.alternative("promiserId", .id(), "Selects this person's open commitments.")
         payment.settles = !body.optional(

@@ -11,7 +11,7 @@ package enum GiftAidSchemas {
             .id("donorId") { $0.donor },
             .choice("status", GiftAidDeclaration.Status.allCases.map(\.rawValue)) { $0.status.rawValue },
             .choice("method", GiftAidDeclaration.Method.allCases.map(\.name)) { $0.method.name },
-            .flag("verified", "False if the donor's email was unconfirmed. It then covers only their payments.") {
+            .flag("verified", "If false, the donor's email was unconfirmed, and only their own payments are covered.") {
                 $0.isVerified
             },
             .text("charity") { $0.charity },

@@ -54,7 +54,7 @@ package enum DispatchServiceSchemas {
         Term("searchMeters", \.searchMeters, MatchingRules.meters, "How far from the place associates are asked."),
         Term("searchSeconds", \.searchSeconds, MatchingRules.searchSeconds, "How long associates are asked."),
         Term("offerSeconds", \.offerSeconds, MatchingRules.offerSeconds, "The time to accept an offer."),
-        Term("freeCancelSeconds", \.freeCancelSeconds, MatchingRules.graceSeconds, "From the order's creation."),
+        Term("freeCancelSeconds", \.freeCancelSeconds, MatchingRules.graceSeconds, "Counted from `acceptedAt`."),
         Term("noShowSeconds", \.noShowSeconds, MatchingRules.graceSeconds, "How long an associate waits."),
         Term("paymentSeconds", \.paymentSeconds, MatchingRules.graceSeconds, "The time to pay after the work."),
     ]

@@ -91,9 +91,11 @@ package enum OrderSchemas {
         },
         .text("correctionReason", .orAbsent, "Why a manager corrected the bill.") { $0.order.billing.correctionReason },
         .id("correctedById", .orAbsent, "That manager.") { $0.order.billing.correctedBy },
-        .integer("cancelFee", "The service's, up to the estimate, before tax. 0 if reopened or assigned late.") {
-            $0.order.terms.rules.cancelFee
-        },
+        .integer(
+            "cancelFee",
+            "The service's fee before tax, up to the estimate. 0 if the request was reopened, or if the order was "
+                + "created after the booked start."
+        ) { $0.order.terms.rules.cancelFee },
         .text("code", .orAbsent, "Four digits, for the requester. For managers if they act for a caller.") { $0.code },
         .member("nextAction", PaymentSchemas.nextAction, .orAbsent, "Only in the response to a card payment.") {
             $0.order.billing.payment?.nextAction

@@ -33,7 +33,7 @@ struct ModerationRoutes: PlatformRouteGroup {
         [
             Route(
                 .get("/v1/moderation/events"),
-                "Lists events and where they appear, newest first. Drafts need `listing=draft`.",
+                "Lists events and where they appear, newest first. Drafts are listed only with `listing=draft`.",
                 details: "With a filter, a page may be short or empty and still have a `nextCursor`.",
                 for: .admins,
                 query: [Self.state],

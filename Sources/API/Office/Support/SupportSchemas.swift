@@ -200,7 +200,7 @@ package enum SupportSchemas {
             .integer("sequence") { Int64($0.sequence) },
             .choice("event", SupportCase.Event.allCases.map(\.name)) { $0.event.name },
             .choice("status", SupportCase.Status.allCases.map(\.name), "The status afterwards.") { $0.status.name },
-            .id("actorId", .orNull, "Null for an automatic change, or one by an address or handle.") { $0.actor },
+            .id("actorId", .orNull, "Null if the change was automatic, or from an address or handle.") { $0.actor },
             .member("changes", ResponseSchema<[SupportHistoryEntry.Change]>.list(of: change)) { $0.changes },
             .time("at") { $0.at },
         ]

@@ -15,7 +15,7 @@ package struct EventCopyRoutes: PlatformRouteGroup {
         @Sendable static func read(_ body: inout Body) -> Self {
             Self(
                 name: body.optional("name", .text(1...200), "Defaults to the same name."),
-                starts: body.optional("startsAt", .time, "Other dates move with it. Without both starts, none is kept.")
+                starts: body.optional("startsAt", .time, "Other dates are kept and moved if both events have a start.")
             )
         }
     }

@@ -28,7 +28,7 @@ package enum ReservationSchemas {
             .member("complimentary", .flag, .orAbsent, "Present if given away, invoiced or paid offline.") {
                 $0.reservation.isComplimentary ? true : nil
             },
-            .money("paidOffline", .orAbsent, "All offline payments, even void or returned ones. Not in `total`.") {
+            .money("paidOffline", .orAbsent, "Offline payments, even void or returned ones. `total` omits them.") {
                 $0.reservation.paidOffline
             },
             .money("due", .orAbsent, "What an order still owes although it has its tickets, and so the status `paid`.")

@@ -122,7 +122,7 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
         let name = body.required("name", .text(1...TicketAttendee.nameLimit), "The guest, or the host of a table.")
         let email = body.optional("email", EmailRule.email, "Gets the tickets. Without it, the organizers keep them.")
         let method = body.required("payment", .choice(Method.self))
-        let amount = body.alternative("amount", amount, "What was paid offline. Defaults to the price, or replaces it.")
+        let amount = body.alternative("amount", amount, "What was paid offline. If given, it replaces the price.")
         let date = body.alternative("date", .date, "When it was paid offline.")
         let reference = body.alternative("reference", reference, "Such as the cheque's number.")
         let postmark = body.alternative("postmarkedOn", .date, aboutPostmark)

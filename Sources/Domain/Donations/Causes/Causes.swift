@@ -41,7 +41,7 @@ public struct Causes: Sendable {
         /// The cause's matching pledges, oldest first.
         package var pledges: [MatchingPledge] = []
 
-        /// The minor units that pledges have matched, paid or not. ``raised`` has only the sponsors' own donations.
+        /// The minor units that pledges have matched, paid or not. ``raised`` omits them until a sponsor donates.
         package var matched: Int64 { pledges.reduce(0) { $0 + $1.matched } }
     }
 

@@ -85,7 +85,7 @@ package struct ReceivedGift: Sendable {
     package var gatewayMethod: GatewayMethod? { online?.gatewayMethod }
     package var exactMethod: String { gatewayMethod?.name ?? method }
     package var fulfillsPledge: Bool { online?.options.fulfillsPledge ?? false }
-    /// Whether the donor made this online gift to pay promises. False for a gift that staff have attached to a promise.
+    /// Whether the donor made this online gift to pay promises. False if it is anonymous, or if staff only attached it.
     package var paysCommitments: Bool { namedDonation?.options.party != nil }
     package var donation: DonationID? { namedDonation?.id }
     package var payment: PaymentID? { namedDonation?.payment }
