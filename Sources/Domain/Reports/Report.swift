@@ -32,7 +32,8 @@ package struct Report: Record, Hashable {
     package internal(set) var schedule: ReportScheduleID?
     /// The occurrence of the schedule for which the report was made. Nil for a requested report.
     package internal(set) var slot: LocalDateTime?
-    /// The schedule's recipients when the report was queued. ``isShared(with:)`` says which of them may read it.
+    /// The schedule's recipients who were still members when the report was queued. ``isShared(with:)`` says which of
+    /// them may read it without being organizers.
     package internal(set) var recipients: [UserID] = []
     package let createdAt: Instant
     package internal(set) var status = Status.queued

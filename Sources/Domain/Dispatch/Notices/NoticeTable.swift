@@ -145,7 +145,7 @@ enum NoticeTable {
     }
 
     /// Returns the managers' notices about an order that awaits its minutes, an unanswered door, or a caller's order
-    /// that has ended. A caller's order that a manager has finished or cancelled needs no notice.
+    /// that has ended. No notice is needed when a manager finishes a caller's order or cancels its request.
     private static func managersRowsOfEnding(_ context: EventContext) -> [Row] {
         guard let order = context.order, let event = context.event.change?.event else { return [] }
         if order.awaitsMinutes, event != .released {
