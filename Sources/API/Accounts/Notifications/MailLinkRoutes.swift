@@ -5,7 +5,8 @@ import Hummingbird
 
 /// The pages that emails link to for resetting a password and for unsubscribing. They need no login.
 ///
-/// An unsubscribe token names a user or a mailbox, and either a topic or one sender. It does not expire.
+/// An unsubscribe token names a user or a mailbox, and either a topic or one sender. If a user cannot turn the topic
+/// off, the token covers only that sender's emails of one kind. It does not expire.
 struct MailLinkRoutes: SimpleRouteGroup {
     static let title = "Links in mails"
     static let about = """

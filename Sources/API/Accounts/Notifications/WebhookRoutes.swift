@@ -10,10 +10,10 @@ struct WebhookRoutes: SimpleRouteGroup {
     static let about = """
         A webhook receives activity in an organization's events as signed requests that follow Standard Webhooks: \
         `POST {type, timestamp, data}` with `webhook-id`, `webhook-timestamp` and `webhook-signature`. A request is \
-        retried with the same ID until it gets a 2xx response, for up to three days. Requests about the same object \
-        arrive in order, except for redeliveries and for a refund that overtakes its donation. Respond quickly, \
-        and deduplicate by `webhook-id`. A webhook that returns 410, or fails for three days, is disabled, and the \
-        organization's owners are notified.
+        retried with the same ID until it gets a 2xx response, for up to three days. Its body stays the same, unless \
+        an erasure removes personal data from it. Requests about the same object arrive in order, except for \
+        redeliveries and for a refund that overtakes its donation. Respond quickly, and deduplicate by `webhook-id`. \
+        A webhook that returns 410, or fails for three days, is disabled, and the organization's owners are notified.
         """
     static let problems = [tooMany]
 

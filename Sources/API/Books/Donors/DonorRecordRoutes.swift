@@ -7,8 +7,9 @@ struct DonorRecordRoutes: SimpleRouteGroup {
     static let about = """
         An organization has a record for each account, each name given with a guest's address, and each contact. \
         Records with the same name and e-mail address are merged automatically, unless both have an account or staff \
-        have separated them. A merged record's id keeps working, and stands for the whole donor. These operations are \
-        idempotent. Except for stopping a recurring gift, they change only what the organization sees and sends.
+        have separated them. Managers and owners can merge other records. A merged record's id keeps working, and \
+        stands for the whole donor. These operations are idempotent. Except for stopping a recurring gift, they \
+        change only what the organization sees and sends.
         """
     static let problems = [donorErased, mergeLimit]
 

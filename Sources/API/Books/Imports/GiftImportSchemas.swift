@@ -125,7 +125,11 @@ package enum GiftImportSchemas {
     ]
 
     private static let preview: [ResponseSchema<GiftImport>.Member] = [
-        .integer("rows", "The rows that read as gifts, even if they are already booked.") { Int64($0.preview.rows) },
+        .integer(
+            "rows",
+            "The rows that read as gifts, even if they are already booked. Rows that depend on one of the `questions` "
+                + "are not counted."
+        ) { Int64($0.preview.rows) },
         .member("sum", .money) { Money($0.preview.sum, $0.currency) },
         .member("questions", .list(of: question)) { $0.preview.questions },
         .integer("errorCount", "The rows with errors, including those with a status such as `failed`.") {
