@@ -1,7 +1,6 @@
 package import DomainAccounts
 package import DomainCore
 
-/// Declares the lasting access that this capability grants. Only tests read the list; it enforces nothing.
 extension AnalyticsCapability: RightsProvider {
     package static let grants = [
         Grant("dashboard-feeds", endsWith: [.removal])

@@ -199,8 +199,8 @@ package struct RequestDetails: Record, Hashable {
     package var contactPhone: String?
     /// The name of a client without an account, for whom a manager makes the request.
     package var callerName: String?
-    /// The manager who made the request for a caller. The manager is not the requester, so they do not owe the bill,
-    /// and their access ends with their role.
+    /// The manager who made the request for a client without an account. The manager is not the requester, so they do
+    /// not owe the bill, and their access ends with their role.
     package internal(set) var enteredBy: UserID?
     package var unknownFields = UnknownFields()
 

@@ -114,7 +114,8 @@ package struct DispatchServices: Sendable {
 
     // MARK: By place
 
-    /// Returns whether a service is offered at any place. True if too many are hidden or paused to tell.
+    /// Returns whether any service takes requests, in any zone. It reads only the first page of the index. If that page
+    /// has no such service and more pages follow, it assumes that one exists.
     package func isAnyOffered() async throws -> Bool {
         let snapshot = try await services.database.snapshot()
         let page = try await snapshot.page(DispatchService.byCell, under: MatchingKeys.cells, PageRequest(limit: 100))

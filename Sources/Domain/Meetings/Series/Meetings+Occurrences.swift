@@ -14,7 +14,8 @@ package struct OccurrenceView: Sendable {
     package let attachments: [AttachmentID]
 }
 
-/// The members in which an occurrence differs from its series. A nil time, place or agenda follows the series.
+/// The members in which an occurrence differs from its series. If its start, duration, location, link or
+/// agenda is nil, the occurrence uses that of the series.
 package struct OccurrenceDetails: Hashable, Sendable {
     package var start: LocalDateTime?
     package var durationMinutes: Int?
