@@ -24,6 +24,8 @@ public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByInteger
 
     /// The level of the first release, and of any node that advertises no levels.
     public static let first: FeatureLevel = 1
+    /// The lowest level at which this program serves. Data of an earlier level is migrated first.
+    public static let oldest: FeatureLevel = 8
     /// The newest level that this program supports.
     public static let newest: FeatureLevel = 8
     /// The level from which a primary commits without preparing, prepared parts are packed, and cleanup is batched.

@@ -7,6 +7,9 @@ public final class CountingIDs: IdentifierSource {
 
     public init() {}
 
+    /// Makes all further ids greater than `id`.
+    package func skip(past id: UInt64) { last.withLockedValue { $0 = max($0, id) } }
+
     public func mint(_ count: Int) async throws -> [UInt64] {
         last.withLockedValue { last in
             defer { last += UInt64(count) }

@@ -70,6 +70,11 @@ public final class ModelBackend: TransactionBackend, RecoveryWitness {
     /// Adds a key of a backup, with its version.
     package func restore(_ key: [UInt8], _ entry: StoredEntry) { locked { $0.restore(key, entry) } }
 
+    /// Replaces all keys with those of another model, whose clock had run for `elapsedNanoseconds`.
+    package func replaceContents(with entries: [EntryPage.Entry], elapsedNanoseconds: UInt64) {
+        locked { $0.replaceContents(with: entries, elapsed: elapsedNanoseconds) }
+    }
+
     // MARK: The contract
 
     /// Time since the model began.

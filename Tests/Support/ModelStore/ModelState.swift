@@ -173,6 +173,17 @@ struct ModelState {
         versions[key] = [Version(timestamp: entry.version, content: entry.content)]
     }
 
+    /// Replaces all keys and their history, and advances the clock to at least `elapsed` nanoseconds.
+    mutating func replaceContents(with entries: [EntryPage.Entry], elapsed: UInt64) {
+        versions = [:]
+        keys = []
+        for row in entries {
+            restore(row.key, row.entry)
+            lastTimestamp = max(lastTimestamp, row.entry.version)
+        }
+        elapsedNanoseconds = max(elapsedNanoseconds, elapsed)
+    }
+
     /// Returns the key's index or insertion point.
     private func index(of key: [UInt8]) -> Int {
         var low = 0

@@ -11,9 +11,15 @@ extension Table {
 ///     no state     writers keep the rows up to date,      readers use them
 ///                  and a scan adds those of older records
 ///
-/// A node learns of a new feature level late, and could skip an index after the scan has passed. Writers therefore
-/// follow the stored state, which they read in their transaction until their node has seen it. The scan's cursor has
-/// another key, so that progress conflicts with no writer.
+/// A backfill of a level up to `FeatureLevel.oldest` is a *migration*. A node completes all migrations before it
+/// serves, so writers always keep their rows up to date, and readers always use them.
+///
+/// A backfill of a later level runs while the cluster serves. A node learns of that level late, and could skip an index
+/// after the scan has passed. Writers therefore follow the stored state, which they read in their transaction until
+/// their node has seen it. The scan's cursor has another key, so that progress conflicts with no writer.
+///
+/// A stored state is never deleted or rewritten once it is complete: other nodes read it, and its commit time decides
+/// which gifts and invoices count as those of an earlier release.
 package struct Backfill: Hashable, Sendable {
     package enum State: String, Hashable, Sendable, CaseIterable {
         case disabled
@@ -27,31 +33,23 @@ package struct Backfill: Hashable, Sendable {
     package let level: FeatureLevel
     package let stateKey: DomainKey
     private let completionField: Int
-    fileprivate let isWrittenFromLevel: Bool
 
     package init(_ name: String, since level: FeatureLevel) {
-        precondition(level >= .declaredTables, "the table of states needs feature level 4")
         self.init(name, since: level, stateKey: DomainKey(.backfillStates, in: Bucket(0)).appending(name))
     }
 
-    /// A backfill of an earlier release, whose nodes read the same state.
+    /// A backfill whose state an earlier release has stored outside the table of states.
     ///
-    /// - Parameters:
-    ///   - completionField: The field of the state's record that says whether the backfill is complete.
-    ///   - isWrittenFromLevel: Whether that release writes the rows as soon as it knows the level, even without a state.
-    package init(
-        _ name: String,
-        since level: FeatureLevel,
-        stateKey: DomainKey,
-        completionField: Int = 2,
-        isWrittenFromLevel: Bool = false
-    ) {
+    /// - Parameter completionField: The field of the state's record that says whether the backfill is complete.
+    package init(_ name: String, since level: FeatureLevel, stateKey: DomainKey, completionField: Int = 2) {
         self.name = name
         self.level = level
         self.stateKey = stateKey
         self.completionField = completionField
-        self.isWrittenFromLevel = isWrittenFromLevel
     }
+
+    /// Whether the backfill is complete before any node serves.
+    package var isMigration: Bool { level <= .oldest }
 
     var progressKey: DomainKey { DomainKey(.backfillProgress, in: Bucket(0)).appending(name) }
 
@@ -86,7 +84,7 @@ extension RecordView {
 extension Transaction {
     /// Whether this transaction must keep a backfill's rows up to date. If not, it commits only before the scan begins.
     package func maintains(_ backfill: Backfill) async throws(TransactionError) -> Bool {
-        if backfill.isWrittenFromLevel, level >= backfill.level { return true }
+        if backfill.isMigration { return true }
         return try await exists(permanentKey: backfill.stateKey.bytes)
     }
 }

@@ -67,7 +67,7 @@ package struct IndexDefinition: Sendable {
 extension RecordView {
     /// Whether an index has the entries of all records. Until then, readers must take another path.
     package func isReadable(_ index: TableIndex<some Record>) async throws(TransactionError) -> Bool {
-        guard let backfill = index.definition.backfill else { return true }
+        guard let backfill = index.definition.backfill, !backfill.isMigration else { return true }
         return try await state(of: backfill) == .readable
     }
 }

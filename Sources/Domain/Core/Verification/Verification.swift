@@ -86,6 +86,7 @@ public struct Verification: Sendable {
         _ snapshot: Snapshot
     ) async throws(TransactionError) -> Set<String> {
         let indexes = catalog.indexes.compactMap { index in index.backfill.map { (name: index.name, backfill: $0) } }
+            .filter { !$0.backfill.isMigration }
         let states = try await Snapshot.retrying { () throws(TransactionError) in
             try await snapshot.entries(at: indexes.map(\.backfill.stateKey))
         }

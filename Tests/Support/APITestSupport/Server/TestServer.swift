@@ -123,6 +123,7 @@ final class TestServer: Sendable {
             )
         }
         service = makeService()
+        try await Backfills(services.database, capabilities: Capabilities.all).complete()
     }
 
     var now: Int64 { clock.now }
@@ -135,9 +136,9 @@ final class TestServer: Sendable {
     /// Polls the revocation log once, as a running node does periodically.
     func readRevocations() async throws { try await users.revocations.read() }
 
-    /// Adds the existing records to the indexes of some capabilities, as a running node does after it starts.
-    func backfill(_ capabilities: [any Capability.Type] = Capabilities.all) async throws {
-        try await Backfills(platform.services.database, capabilities: capabilities).complete()
+    /// Replaces the store's contents with ``FrozenRows``, and migrates them as a starting node does.
+    func migrate(_ name: String) async throws {
+        try await FrozenRows(name).migrate(in: backend, platform.services)
     }
 
     /// Expects that the store breaches no rule.
