@@ -53,7 +53,7 @@ finds it in `Capabilities.all`. See [Add a capability](../../CONTRIBUTING.md#add
 
 ## Other types
 
-A released protocol cannot gain requirements, so several of these extend one. Types in `Tests/Support` are included.
+Types in `Tests/Support` are included.
 
 {table(["protocol", "purpose", "types"], (row(name) for name in points if name not in of_capabilities))}
 """

@@ -58,7 +58,7 @@ done
 
 cp cluster/package/{node.json,new-cluster} "$tree/share"
 cp cluster/package/{prepare,backup,verify} "$tree"
-cp -r docs/* "$tree/docs"
+cp -r docs/* CHANGELOG.md "$tree/docs"
 cp -r cluster/monitoring/{rules.yaml,dashboard.json} "$tree/examples"
 cp -r cluster/package/debian "$tree/debian"
 cp cluster/systemd/gala.service "$tree/debian/gala.service"
