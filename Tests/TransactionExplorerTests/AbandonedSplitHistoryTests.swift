@@ -7,7 +7,7 @@ import Testing
 /// A split hides the intents of its right half, and its abandonment brings them back. V has an intent in the left half.
 /// W has one in the right half, and has committed after its coordinator died.
 @Suite struct AbandonedSplitHistoryTests {
-    private var script = Script(.abandonedSplit.at(4))
+    private var script = Script(.abandonedSplit.withPrimaryCommits)
 
     @Test(arguments: ["R scans P2\nP2 splits", "P2 splits\nR scans P2"])
     mutating func aWaitingReadAlsoWaitsForIntentsThatComeBack(order: String) throws {

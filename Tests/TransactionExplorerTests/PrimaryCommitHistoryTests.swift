@@ -7,7 +7,7 @@ import Testing
 /// The dangerous event orders of a primary that commits without preparing.
 @Suite struct PrimaryCommitHistoryTests {
     @Test func theTimestampIsFetchedAfterAllPreparesAndUnderThePrimarysLatches() throws {
-        var script = Script(.slowPrimary.at(4))
+        var script = Script(.slowPrimary.withPrimaryCommits)
         try script.play("V prepare at P2")
         expect(!script.isPossible("V commit at P1"))
         expect(!script.isPossible("V prepare at P1"))
@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test func aTimestampFromAnotherTermDoesNotCommit() throws {
-        var script = Script(.lostPrimary.at(4))
+        var script = Script(.lostPrimary.withPrimaryCommits)
         try script.play(
             """
             V prepare at P2
@@ -51,7 +51,7 @@ import Testing
     }
 
     @Test func aReaderDoesNotTakeAMissingRecordForARollbackBeforeTheExpiry() throws {
-        var script = Script(.slowPrimary.at(4))
+        var script = Script(.slowPrimary.withPrimaryCommits)
         try script.play(
             """
             V prepare at P2
@@ -69,7 +69,7 @@ import Testing
     }
 
     @Test func aReadersTombstoneStopsALateCommit() throws {
-        var script = Script(.slowPrimary.at(4))
+        var script = Script(.slowPrimary.withPrimaryCommits)
         try script.play(
             """
             V prepare at P2
@@ -89,7 +89,7 @@ import Testing
     }
 
     @Test func waitDieCoversThePrimary() throws {
-        var scenario = Scenario.writeSkew.at(4)
+        var scenario = Scenario.writeSkew.withPrimaryCommits
         scenario.faults.pauses = 1
         var script = Script(scenario)
         try script.play(
@@ -121,7 +121,7 @@ import Testing
     }
 
     @Test func noParticipantIsRolledBackWhileACopyMayCommit() throws {
-        var script = Script(.unknownCommit.at(4))
+        var script = Script(.unknownCommit.withPrimaryCommits)
         try script.play(
             """
             V prepare at P2
@@ -144,7 +144,7 @@ import Testing
     }
 
     @Test func aRecordIsSettledOnlyAfterItsResolutionsAreDurable() throws {
-        var script = Script(.lostBatch.at(4))
+        var script = Script(.lostBatch.withPrimaryCommits)
         try script.play(
             """
             V prepare at P2
@@ -168,7 +168,7 @@ import Testing
     }
 
     @Test func readLocksSurviveALeaderChange() throws {
-        var script = Script(.newLeader.at(4))
+        var script = Script(.newLeader.withPrimaryCommits)
         try script.play(
             """
             time for V to begin

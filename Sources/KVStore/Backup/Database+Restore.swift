@@ -10,9 +10,6 @@ extension Database {
     ///     key that was deleted since: either the tombstone is still there, or `start` is below the safe point.
     /// - Throws: `refused` if a key has another version, or if `origin` is not in this cluster's past.
     package func restore(_ entries: [EntryPage.Entry], from origin: Timestamp, start: Timestamp) async throws {
-        guard level >= Self.levelOfRestores else {
-            throw TransactionError.invalid(FieldError("level", "must be at least \(Self.levelOfRestores)"))
-        }
         while true {
             let drafts = drafts(of: entries, from: origin, start: start)
             let ranges = drafts.map { partitionRange(of: $0.primary) }
@@ -37,7 +34,6 @@ extension Database {
         }
     }
 
-    private static let levelOfRestores: FeatureLevel = 3
     private static let concurrentRestores = 8
     /// Leaves space in a command for one more entry of the greatest size.
     private static let restoreBatchBytes = 1 << 20

@@ -3,7 +3,7 @@
 ///
 ///     7 │ the backup's timestamp │ how many versions │ version …          before the rest of the draft
 ///
-/// Such a draft has only changes, in key order and within one partition. It requires feature level 3.
+/// Such a draft has only changes, in key order and within one partition.
 struct DraftOrigin: Hashable, Sendable {
     /// The backup's timestamp.
     let timestamp: Timestamp

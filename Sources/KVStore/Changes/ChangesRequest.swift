@@ -13,12 +13,11 @@ struct ChangesRequest: Hashable, Sendable {
     var limit: ScanLimit
     /// The last entry of the previous response, if that could not hold all entries up to ``through``.
     var from: Position?
-    /// If false, a key that was written several times is reported once. Requires feature level 5.
+    /// If false, a key that was written several times is reported once.
     var includesEveryWrite = false
     /// If true, the response is the ``CommitBounds`` around ``after``, with its keys if ``includesEveryWrite`` is set.
-    /// Requires feature level 6.
     var findsBounds = false
-    /// If set, the response is a ``SizeChangePage`` with these ``TableSizes/boundaries``. Requires feature level 7.
+    /// If set, the response is a ``SizeChangePage`` with these ``TableSizes/boundaries``.
     var sizeBoundaries: [Timestamp]?
 
     /// A write: a key and its commit.

@@ -87,8 +87,6 @@ extension Transactions {
         send(.changes(part.request), to: part.partition, until: lastTick) { [unowned self] response, _ in
             guard case .changes(let page) = response else {
                 if response.isWrongPartition { merger.isMisrouted = true }
-                // A leader running an older version does not support this request.
-                if case .invalid(let error) = response, error.field == "request" { return completion(.noLeader) }
                 return completion(TransactionError(response, part.request.range.lower))
             }
             guard merger.take(page, at: index) else { return completion(nil) }

@@ -74,7 +74,7 @@ extension Database {
     package var direct: (any DirectBackend)? { backend as? any DirectBackend }
 
     /// Like ``changes(in:after:limit:wait:)-(KeyRange,_,_,_)``, but reports every write of a key, and responds as soon as
-    /// there is one. Requires feature level 5.
+    /// there is one.
     ///
     /// - Parameter limit: The maximum number of writes, unless the first commit has more.
     package func history(

@@ -6,7 +6,7 @@ enum StoredRecord {
     /// Live entries copied from an old segment. They do not truncate the log.
     case relocated(EntriesHeader, [PlacedConfiguration])
     case created(PartitionID)
-    /// Creates a replica of a generation above zero. Requires feature level 3.
+    /// Creates a replica of a generation above zero.
     case createdGeneration(PartitionID, UInt32)
     case hardState(PartitionID, HardState)
     case installed(PartitionID, SnapshotMetadata)

@@ -31,8 +31,3 @@ package enum WriteCount {
         bytes.withUnsafeBytes { UInt64(bigEndian: $0.loadUnaligned(fromByteOffset: offset, as: UInt64.self)) }
     }
 }
-
-extension FeatureLevel {
-    /// The level of ``Transaction/putCounted(_:at:)``.
-    package static let countedPuts: FeatureLevel = 6
-}

@@ -9,7 +9,7 @@ extension StoreLoop {
     /// Starts a comparison in every partition, and replies once all have begun.
     package func orderComparison(timeout: Duration, reply: @escaping (AdminOutcome) -> Void) {
         guard let topology else {
-            return reply(.refused("Replicas are compared from feature level \(Topology.level) on."))
+            return reply(.refused("This node has no records of the cluster's replicas yet. Try again."))
         }
         var waiting = topology.groups.count
         var outcome = AdminOutcome.done

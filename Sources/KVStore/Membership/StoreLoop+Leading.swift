@@ -8,9 +8,8 @@ extension StoreLoop {
         timeoutTicks: Int,
         reply: @escaping (Result<NodeID, OrderFailure>) -> Void
     ) {
-        guard membership != nil, level >= Topology.level else {
-            let reason = "Nodes can be changed from feature level \(Topology.level) on. Finalize the upgrade first."
-            return reply(.failure(.refused(reason)))
+        guard membership != nil else {
+            return reply(.failure(.refused("This store keeps no records of its members and partitions.")))
         }
         attempt(order, until: ticks + timeoutTicks, reply: reply)
     }
@@ -124,7 +123,7 @@ extension StoreLoop {
         }
     }
 
-    /// Records the nodes and replicas of a cluster that has just begun, or has just reached the level.
+    /// Records the nodes and replicas of a cluster that has just begun, or whose earlier release kept no such records.
     private func writeFirstTopology(_ health: [NodeID: NodeHealth], _ membership: Membership) {
         let cluster = upgrade.record
         guard cluster.level >= Topology.level, cluster.revision == membership.readRevision, !membership.isWriting,

@@ -62,7 +62,7 @@ extension StartFailure: CustomStringConvertible {
     /// The problem and its remedy, for an operator.
     public var description: String {
         let advice =
-            "from feature level 3 on, it is rebuilt from the other replicas as long as they are a majority. An older "
+            "it is rebuilt from the other replicas as long as they are a majority. An older "
             + "copy of the node's directory must not replace this one"
         return switch self {
         case .logDamaged(.position(let end)):

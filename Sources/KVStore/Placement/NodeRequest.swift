@@ -28,7 +28,7 @@ enum NodeRequest: Hashable, Sendable {
     case topology(Topology)
     /// Makes the oracle follow the nodes' clocks if they are within these milliseconds since 1970.
     case confirmClocks(within: ClosedRange<UInt64>)
-    /// Makes the oracle issue only later timestamps. Needs ``FeatureLevel/timeSteps``.
+    /// Makes the oracle issue only later timestamps.
     case stepTime(past: Timestamp)
     /// Measures the node's replica of a partition. The response is a ``PartitionSurvey``, or empty.
     case survey(PartitionID)

@@ -1,10 +1,5 @@
 import Raft
 
-extension FeatureLevel {
-    /// Busy partitions are placed by their load, and automatic splits are recorded as such.
-    static let placementByLoad: FeatureLevel = 4
-}
-
 /// The load that moves with a partition's leadership or replica.
 ///
 /// A move for load needs a clear gain, and a move for any other balance must not add to the imbalance of load. The two

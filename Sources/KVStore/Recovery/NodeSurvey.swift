@@ -15,9 +15,7 @@ struct NodeSurvey: Hashable, Sendable {
     let clock: UInt64
     /// Its running replicas.
     let replicas: [ReplicaSurvey]
-    /// Whether its topology has a split or merge, of which its replicas have no step. Later field 1, empty.
-    var isChangeOnlyOrdered = false
-    /// See ``Store/hasDependentStep(of:)``. Later field 2, empty.
+    /// See ``Store/hasDependentStep(of:)``. Later field 2, empty. Field 1 is retired.
     var hasDependentStep = false
     /// The ranges that the unapplied entries of its meta replica record. Later field 3.
     var loggedRanges: [PartitionDescriptor] = []
@@ -36,7 +34,6 @@ struct NodeSurvey: Hashable, Sendable {
         bytes.appendNumber(clock)
         bytes.appendNumber(replicas.count)
         for replica in replicas { replica.encode(into: &bytes) }
-        if isChangeOnlyOrdered { bytes += [1, 0] }
         if hasDependentStep { bytes += [2, 0] }
         if !loggedRanges.isEmpty {
             var field: [UInt8] = []
@@ -72,7 +69,6 @@ extension NodeSurvey {
             replicas.append(try ReplicaSurvey(from: &reader))
         }
         self.replicas = replicas
-        isChangeOnlyOrdered = try Self.field(1, of: reader) != nil
         hasDependentStep = try Self.field(2, of: reader) != nil
         var field = FieldReader(try Self.field(3, of: reader) ?? [])
         while field.remaining > 0 { loggedRanges.append(try PartitionDescriptor(from: &field)) }

@@ -134,10 +134,6 @@ struct RecoveryPlan {
         let right = change.right
         let whole = change.whole
         let hasDependentStep = surveys.contains { $0.hasDependentStep }
-        guard topology.cluster.level >= .abandonment else {
-            let isUnchanged = ranges.contains(change.kind == .split ? whole : left)
-            return isUnchanged && surveys.allSatisfy(\.isChangeOnlyOrdered) ? epochs : nil
-        }
         switch change.kind {
         case .split where topology.group(right.id) != nil: break
         case .split:

@@ -12,13 +12,6 @@ struct LoggedState: Hashable {
 
 /// The steps of splits and merges that a survivor has. A takeover commits the whole log, so unapplied ones count too.
 extension Store {
-    /// Whether no replica has applied a step of a split or merge, or has one in its log. False if a log is unreadable.
-    func hasNoStep(of change: PartitionChange) -> Bool {
-        [change.left.id, change.right.id].allSatisfy { partition in
-            machine(of: partition)?.facts.isRepartitioning != true && unappliedSteps(of: partition)?.isEmpty == true
-        }
-    }
-
     /// Whether the left partition has a step that relies on the right one: the release of a child's rows, or a page of a
     /// merge. True if its log is unreadable.
     func hasDependentStep(of change: PartitionChange) -> Bool {

@@ -23,7 +23,7 @@ extension StoreLoop {
         reply: @escaping (Result<RecoveryReport, OrderFailure>) -> Void
     ) {
         guard let topology else {
-            let reason = "Recovery needs feature level \(Topology.level). Restore a backup into a new cluster instead."
+            let reason = "This node has no records of the cluster's members. Restore a backup into a new cluster."
             return reply(.failure(.refused(reason)))
         }
         if let unknown = lost.first(where: { topology.node($0) == nil }) {

@@ -45,7 +45,6 @@ extension StoreLoop {
             time: max(clusterTime, transactions.clock.greatest, store.newestStoredTime),
             clock: environment.calendar.milliseconds,
             replicas: replicas,
-            isChangeOnlyOrdered: topology?.change.map { store.hasNoStep(of: $0) } ?? false,
             hasDependentStep: topology?.change.map { store.hasDependentStep(of: $0) } ?? false,
             loggedRanges: store.loggedRanges,
             partitionsWithUncertainStep: states.filter(\.1.mayBeVoid).map(\.0),

@@ -1,10 +1,5 @@
 import Raft
 
-extension FeatureLevel {
-    /// The level from which a split or merge can be abandoned.
-    static let abandonment: FeatureLevel = 4
-}
-
 extension PartitionDescriptor {
     /// The partition after a split or merge of it was abandoned. Its epoch is above the one that a split or a fence gives
     /// it, so all late steps are void.
@@ -45,9 +40,6 @@ extension Topology {
 
     /// Records the order to abandon a partition's split or merge.
     mutating func order(abandoning partition: PartitionID) throws(OrderFailure) -> PartitionChange {
-        guard cluster.level >= .abandonment else {
-            throw .refused("This needs feature level \(FeatureLevel.abandonment). Finalize the upgrade first.")
-        }
         guard let change, [change.left.id, change.right.id].contains(partition) else {
             throw .refused("No split or merge of partition \(partition) is under way.")
         }
@@ -59,8 +51,7 @@ extension Topology {
     }
 
     mutating func abandonChangeIfPossible() {
-        guard cluster.level >= .abandonment, let change, !isAbandoningChange,
-            change.kind == .merge || group(change.right.id) == nil
+        guard let change, !isAbandoningChange, change.kind == .merge || group(change.right.id) == nil
         else { return }
         partitionChanges.abandonment = .ordered
     }

@@ -95,7 +95,7 @@ extension StoreLoop {
         guard hasSpaceToSplit(own.id) else { return }
         orderAutomatically(changing: [own]) { [unowned self] topology throws(OrderFailure) in
             _ = try topology.order(splitting: own, at: cut, maxPartitions: options.placement?.maxPartitions ?? 0)
-            topology.partitionChanges.isAutomatic = level >= .placementByLoad
+            topology.partitionChanges.isAutomatic = true
         }
     }
 

@@ -40,8 +40,7 @@ extension StoreLoop {
         ask(holder, about: Self.nodeItself, request, patienceTicks: 50) { response in
             var reader = FieldReader(response ?? [])
             guard var page = try? MergePage(from: &reader) else { return reply(nil) }
-            // Earlier releases send no epoch, and abandon no merge.
-            guard reader.remaining == 0 || (try? reader.number("epoch")) == epoch,
+            guard (try? reader.number("epoch")) == epoch,
                 let timeline = try? Timeline(laterField: reader.laterField(RepartitionStep.timelineField))
             else { return reply(nil) }
             page.timeline = timeline

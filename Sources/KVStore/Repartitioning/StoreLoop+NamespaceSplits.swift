@@ -4,7 +4,6 @@ import Raft
 /// hundreds of megabytes would otherwise hold up the neighbouring namespaces.
 extension StoreLoop {
     func considerNamespaceSplit(of own: PartitionDescriptor, _ options: PlacementOptions) {
-        guard level >= .namespaceSplits else { return }
         let limit = options.largeNamespaceBytes
         // The other half of the partitions is left for splits by size.
         guard 2 * routing.descriptors.count < options.maxPartitions, NamespaceCut.isPossible(in: own.range),
@@ -22,11 +21,6 @@ extension StoreLoop {
             if let cut, !isEnding { orderSplit(of: own, at: cut) }
         }
     }
-}
-
-extension FeatureLevel {
-    /// Earlier releases would merge a large namespace with its neighbours again.
-    fileprivate static let namespaceSplits: FeatureLevel = 7
 }
 
 /// A cut at the first key of a namespace.

@@ -34,10 +34,8 @@ extension StoreLoop {
         timeoutTicks: Int,
         reply: @escaping (Result<PartitionChange, OrderFailure>) -> Void
     ) {
-        guard membership != nil, level >= Topology.level else {
-            let reason =
-                "Partitions can be changed from feature level \(Topology.level) on. Finalize the upgrade first."
-            return reply(.failure(.refused(reason)))
+        guard membership != nil else {
+            return reply(.failure(.refused("This store keeps no records of its members and partitions.")))
         }
         guard order.partition != Self.metaPartition else {
             return reply(.failure(.refused("The meta partition has no range of keys, and cannot be changed.")))

@@ -1,8 +1,3 @@
-extension FeatureLevel {
-    /// The level of ``Database/sizeChange(in:after:through:boundaries:)``.
-    package static let sizeChanges: FeatureLevel = 7
-}
-
 extension Database {
     /// Returns the difference between the sizes of a namespace's rows in two snapshots. The cost follows the writes in
     /// between, and not the size of the range.

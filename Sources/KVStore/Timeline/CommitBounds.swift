@@ -48,7 +48,7 @@ package struct CommitBounds: Hashable, Sendable {
 
 extension Database {
     /// Finds the commits around a timestamp, with one request to each partition. The first call starts the partitions'
-    /// index by time. Requires feature level 6.
+    /// index by time.
     ///
     /// - Parameters:
     ///   - range: All keys and locks of one namespace.

@@ -59,8 +59,3 @@ enum Timeline: Hashable, Sendable {
         try reader.expectEnd("timeline")
     }
 }
-
-extension FeatureLevel {
-    /// The level of the index of namespaces' writes by time, and of their compaction.
-    package static let timelines: FeatureLevel = 6
-}

@@ -43,7 +43,6 @@ extension Transactions {
             return .invalid(FieldError("range", "must be within the keys and locks of one namespace"))
         }
         if let found = try machine.reader.commits(of: namespace, for: request, machine.facts) { return .bounds(found) }
-        // The request proves the feature level, even if this node has not learned of it yet.
         if machine.facts.timeline == .off { loop.propose(.timeline(.recording, epoch: machine.facts.epoch), own) }
         return .moved(to: nil, mayHappen: false)
     }

@@ -15,9 +15,9 @@ public struct TransactionDraft: Hashable, Sendable {
     public var changes: [Change]
     /// Set if the changes come from a backup.
     var origin: DraftOrigin?
-    /// See ``Transaction/allowDiskReserve()``. Requires feature level 3.
+    /// See ``Transaction/allowDiskReserve()``.
     var mayUseReserve = false
-    /// See ``Transaction/allowExpiryReserve()``. Requires feature level 7.
+    /// See ``Transaction/allowExpiryReserve()``.
     var isExpiry = false
 
     /// A condition on a key, evaluated at commit.
@@ -45,9 +45,9 @@ public struct TransactionDraft: Hashable, Sendable {
         public var key: [UInt8]
         public var kind: Kind
         /// Whether this inserts a key that can never have existed, as proven by another insert in the same transaction
-        /// whose key has the same new id. The store then skips the lookup. Requires feature level 2.
+        /// whose key has the same new id. The store then skips the lookup.
         public var isNew = false
-        /// Whether this puts a value that begins with a ``WriteCount``. Requires feature level 6.
+        /// Whether this puts a value that begins with a ``WriteCount``.
         package var isCounted = false
 
         public enum Kind: Hashable, Sendable {
@@ -110,8 +110,7 @@ public enum TransactionLimits {
     public static let keyBytes = (4 << 10) + 64
     /// The maximum value size, in bytes.
     public static let valueBytes = 1 << 20
-    /// The maximum value size in a namespace: etcd's 1.5 MiB, and the key's metadata. Programs below feature level 6
-    /// cannot decode more than ``valueBytes``, so the writer must check the level.
+    /// The maximum value size in a namespace: etcd's 1.5 MiB, and the key's metadata.
     package static let largeValueBytes = (3 << 19) + 64
     /// The maximum timeout of a transaction.
     public static let longestPatience = Duration.seconds(60)

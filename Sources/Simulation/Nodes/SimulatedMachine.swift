@@ -27,7 +27,7 @@ final class SimulatedMachine {
     private(set) var engine: MemoryEngine?
     var process: SimulatedProcess?
     /// The newest feature level that the installed binary supports.
-    var program = FeatureLevel.newest
+    var program = FeatureLevel.simulatedNewest
     /// The highest feature level that its processes have read from or written to its log.
     private(set) var logLevel = FeatureLevel.first
     var chance: Chance

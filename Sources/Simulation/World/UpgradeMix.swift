@@ -1,7 +1,13 @@
-import KVStore
+package import KVStore
 
-/// A rolling upgrade from the first release, concurrent with all other faults. Drawn independently of the seed's other
-/// choices.
+extension FeatureLevel {
+    /// The level of the simulator's newer program. It is above ``oldest`` even while no release has such a level, so
+    /// that the protocol of rolling upgrades, and backfills beside writers, are always tested.
+    package static let simulatedNewest = max(newest, FeatureLevel(oldest.rawValue + 1))
+}
+
+/// A rolling upgrade from ``FeatureLevel/oldest``, concurrent with all other faults. Drawn independently of the seed's
+/// other choices.
 struct UpgradeMix {
     /// The mean interval between restarts of a node with the other binary.
     var change: Duration

@@ -52,7 +52,7 @@ extension World {
         guard nodes.casualty == nil else { return }
         let machine = anyMachine()
         let kind = chance.pick(Casualty.Kind.allCases)
-        if levelInForce < .newest {
+        if levelInForce < .simulatedNewest {
             if options.upgrade != nil, machines.count >= 3, kind == .dead { strike(machine, .dead) }
             return
         }
@@ -85,7 +85,7 @@ extension World {
         nodes.casualty = Casualty(machine: machine, kind: kind, ticket: chance.bits())
         machine.losses.append(kind)
         if kind == .unheard { return }
-        machine.program = .newest
+        machine.program = .simulatedNewest
         end(machine, power: anyPower())
         switch kind {
         case .dead, .unheard: return retire(machine)
@@ -123,7 +123,7 @@ extension World {
 
     /// The nodes that the operator declares lost when finalizing an upgrade.
     var lostNodes: [NodeID] {
-        guard let casualty = nodes.casualty, casualty.kind == .dead, levelInForce < .newest else { return [] }
+        guard let casualty = nodes.casualty, casualty.kind == .dead, levelInForce < .simulatedNewest else { return [] }
         return [casualty.machine.id]
     }
 }

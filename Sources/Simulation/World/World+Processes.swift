@@ -97,7 +97,8 @@ extension World {
         noteCounts(of: process)
         let watermark = process.loop.flatMap { dependsOnPeers($0) ? $0.watermark : nil }
         machine.endProcess(power: power)
-        if options.membership?.casualty != nil, machine.losses.isEmpty, machine.logLevel == .newest, let watermark,
+        if options.membership?.casualty != nil, machine.losses.isEmpty, machine.logLevel == .simulatedNewest,
+            let watermark,
             machine.copy == nil || chance.percent(30)
         {
             machine.takeCopy(at: watermark)

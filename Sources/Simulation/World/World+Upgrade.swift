@@ -15,9 +15,9 @@ extension World {
 
     /// Rolls a node back to the old binary just while the others write the new level to their logs.
     private func rollBackDuringFinalize(polls: Int = 400) {
-        guard isFaultPhase, polls > 0, levelInForce < .newest else { return }
+        guard isFaultPhase, polls > 0, levelInForce < .simulatedNewest else { return }
         if machines.contains(where: { $0.process?.loop?.nextLevel != nil }),
-            let late = machines.first(where: { $0.process?.loop.map { $0.levels.log < .newest } ?? false })
+            let late = machines.first(where: { $0.process?.loop.map { $0.levels.log < .simulatedNewest } ?? false })
         {
             return changeProgram(of: late, rollbackPercent: 100)
         }
@@ -25,7 +25,7 @@ extension World {
     }
 
     private func changeProgram(of machine: SimulatedMachine, rollbackPercent: Int) {
-        let program: FeatureLevel = chance.percent(rollbackPercent) ? .first : .newest
+        let program: FeatureLevel = chance.percent(rollbackPercent) ? .oldest : .simulatedNewest
         // An empty disk cannot refuse an old program. Only a handshake does, which is not simulated.
         guard program != machine.program, machine.isFounder, machine.losses.isEmpty else { return }
         trace.note(.program, machine.id.rawValue, UInt64(program.rawValue), text: "\(machine.id), level \(program)")
@@ -35,14 +35,14 @@ extension World {
     }
 
     private func finalizeUpgrade(at machine: SimulatedMachine) {
-        guard let process = machine.process, machine.program == .newest else { return }
+        guard let process = machine.process, machine.program == .simulatedNewest else { return }
         process.run { [unowned self] in
             guard let loop = process.loop else { return }
             trace.note(.finalize, machine.id.rawValue, text: "asked of \(machine.id)")
             loop.orderUpgrade(lost: lostNodes, timeoutTicks: 500) { [unowned self] outcome in
                 guard !process.isDead else { return }
                 trace.note(.finalize, machine.id.rawValue, text: "\(machine.id) says \(outcome)")
-                if outcome == .done, loop.level < .newest {
+                if outcome == .done, loop.level < .simulatedNewest {
                     fail("\(machine.id) says that the newest level is in force, and has \(loop.level)")
                 }
             }
@@ -51,8 +51,8 @@ extension World {
 
     /// Upgrades a node whose data requires a newer binary than the one that was started.
     func programRefused(_ machine: SimulatedMachine) {
-        guard machine.program < .newest else { return fail("\(machine.id) cannot open its own data") }
-        machine.program = .newest
+        guard machine.program < .simulatedNewest else { return fail("\(machine.id) cannot open its own data") }
+        machine.program = .simulatedNewest
         end(machine, power: nil)
         startSoon(machine)
     }
@@ -77,8 +77,8 @@ extension World {
     /// After the fault phase, upgrades every node and requests finalization until the newest level is active.
     func finishUpgrade() {
         guard !systemPartitions.isEmpty else { return }
-        for machine in machines where machine.program < .newest {
-            machine.program = .newest
+        for machine in machines where machine.program < .simulatedNewest {
+            machine.program = .simulatedNewest
             end(machine, power: nil)
             startSoon(machine)
         }
@@ -91,6 +91,6 @@ extension World {
 
     /// True if every node knows that the newest level is active, or if this run has no feature levels.
     var isRaised: Bool {
-        systemPartitions.isEmpty || machines.allSatisfy { $0.process?.loop?.level == .newest }
+        systemPartitions.isEmpty || machines.allSatisfy { $0.process?.loop?.level == .simulatedNewest }
     }
 }

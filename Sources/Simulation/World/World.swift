@@ -146,7 +146,7 @@ final class World {
         machine.peers = peers
         machine.coldRows = options.coldRows
         machine.isFounder = isFounder
-        if isFounder, options.upgrade != nil { machine.program = .first }
+        if isFounder, options.upgrade != nil { machine.program = .oldest }
         allMachines.append(machine)
         machines.append(machine)
         return machine

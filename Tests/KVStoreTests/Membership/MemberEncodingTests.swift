@@ -12,7 +12,7 @@ import Testing
     private let disk = SimulatedDisk(seed: 1)
 
     init() throws {
-        let cluster = ClusterRecord(revision: 9, level: 3).declaringLost([NodeID(3)])
+        let cluster = ClusterRecord(revision: 9, level: .oldest).declaringLost([NodeID(3)])
         var topology = Topology(
             founders: [(NodeID(1), "a:1"), (NodeID(3), "")],
             partitions: [PartitionID(1)],

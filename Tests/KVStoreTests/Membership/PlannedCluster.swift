@@ -22,7 +22,11 @@ struct PlannedCluster {
     init(sizes: [Int], zones: Int = 0, founders: UInt64 = 3) {
         let founders = (1...founders).map { (id: NodeID($0), address: "host-\($0):1") }
         let partitions = (0...sizes.count).map { PartitionID(UInt64($0 + 1)) }
-        topology = Topology(founders: founders, partitions: partitions, cluster: ClusterRecord(revision: 1, level: 3))
+        topology = Topology(
+            founders: founders,
+            partitions: partitions,
+            cluster: ClusterRecord(revision: 1, level: .oldest)
+        )
         self.sizes = Dictionary(uniqueKeysWithValues: zip(partitions, [0] + sizes))
         for (id, _) in founders {
             let location = NodeLocation(zone: zones > 0 ? "\((Int(id.rawValue) - 1) % zones)" : "")

@@ -15,7 +15,11 @@ import Testing
     init() {
         let founders = (1...3).map { (id: NodeID($0), address: "host-\($0):1") }
         let partitions = (1...6).map { PartitionID($0) }
-        topology = Topology(founders: founders, partitions: partitions, cluster: ClusterRecord(revision: 1, level: 3))
+        topology = Topology(
+            founders: founders,
+            partitions: partitions,
+            cluster: ClusterRecord(revision: 1, level: .oldest)
+        )
         for partition in partitions { usage.partitionBytes[partition] = 0 }
         for (id, _) in founders { health[id] = NodeHealth(isAvailable: true, disk: id.rawValue) }
     }

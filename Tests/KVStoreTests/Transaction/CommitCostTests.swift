@@ -10,13 +10,9 @@ import Testing
     private static let primary: [UInt8] = [KeySpace.domain, 0x20, 0]
     private static let other: [UInt8] = [KeySpace.domain, 0xE0, 0]
 
-    private func started(at level: FeatureLevel = .newest) throws -> StartedCluster {
-        var options = StoreLoopOptions()
-        options.log.newestLevel = level
-        let started = try StartedCluster(options: options)
-        started.cluster.loop(1).orderUpgrade(patienceTicks: 500) { _ in }
+    private func started() throws -> StartedCluster {
+        let started = try StartedCluster(options: StoreLoopOptions())
         started.cluster.run(milliseconds: 10_000)
-        try require(started.cluster.ids.allSatisfy { started.cluster.loop($0.rawValue).level == level })
         return started
     }
 
@@ -35,9 +31,8 @@ import Testing
     }
 
     /// In each partition, the transaction checks one key and inserts four. The applied state's row is not counted.
-    @Test(arguments: [(FeatureLevel(3), UInt64(5), 32), (FeatureLevel(4), UInt64(3), 13)])
-    func entriesAndRowsOfATransaction(level: FeatureLevel, entries expected: UInt64, rows expectedRows: Int) throws {
-        let started = try started(at: level)
+    @Test func entriesAndRowsOfATransaction() throws {
+        let started = try started()
         func commit(_ number: UInt8) throws {
             var draft = TransactionDraft()
             for prefix in [Self.primary, Self.other] {
@@ -60,8 +55,8 @@ import Testing
         }
         let before = try entries(started)
         for number: UInt8 in 2...6 { try commit(number) }
-        try expectEqual(entries(started) - before, 5 * expected)
-        expectEqual(rows, 5 * expectedRows)
+        try expectEqual(entries(started) - before, 5 * 3)
+        expectEqual(rows, 5 * 13)
         started.cluster.run(milliseconds: 3_000)
         try expectEqual(unsettled(started), 0)
         started.cluster.end()

@@ -20,7 +20,14 @@ import Testing
         var coordinator = Coordinator(draft, attempt)
         let shares = TwoPartitions().shares(of: draft, attempt) ?? []
         let home = TwoPartitions().descriptor(of: Coordinator.primary(of: draft, attempt))?.id ?? Self.left
-        let actions = coordinator.begin(shares, home: home, mintedAt: LogIndex(3), expires: 50, deadline: 1_000)
+        let actions = coordinator.begin(
+            shares,
+            home: home,
+            mintedAt: LogIndex(3),
+            expires: 50,
+            deadline: 1_000,
+            primaryPrepares: true
+        )
         return (coordinator, actions)
     }
 

@@ -7,8 +7,7 @@ import Testing
     private static let range = KeyRange([KeySpace.namespaces], [KeySpace.domain + 1])
 
     /// The values exceed the budget of a read on the loop, and the last key is in another partition.
-    @Test(arguments: [5, 6] as [FeatureLevel])
-    func valuesStayAtTheirPartitionFromLevel6(level: FeatureLevel) throws {
+    @Test func valuesStayAtTheirPartition() throws {
         let cluster = try MeteredCluster()
         let database = Database(cluster)
         let keys = (0..<6).map { [KeySpace.namespaces, $0] } + [[KeySpace.domain, 0xFF]]
@@ -17,7 +16,6 @@ import Testing
             for key in keys { _ = try await database.transact { $0.put(value, at: key) } }
             let snapshot = try await database.snapshot()
             _ = try await database.transact { $0.delete(keys[1]) }
-            cluster.loop.level = level
             let before = cluster.responseBytes
 
             let entries = try await snapshot.get(keys, valueBytes: 2)
@@ -26,8 +24,8 @@ import Testing
             expectEqual([size.keys, size.keyBytes, size.valueBytes], [7, 14, 7 * value.count])
             let page = try await snapshot.scan(Self.range, ScanLimit(entries: 9, valueBytes: 2, isReversed: true))
             expect(entries.reversed().starts(with: page.entries.map(\.entry)))
-            expectEqual(page.entries.count == keys.count, level == 6)
-            expectEqual(cluster.responseBytes - before < 2_000, level == 6)
+            expectEqual(page.entries.count, keys.count)
+            expectComparison(cluster.responseBytes - before, <, 2_000)
         }
     }
 

@@ -8,10 +8,10 @@ import Testing
 /// Joining, replacing and decommissioning nodes.
 @Suite struct MembershipTests {
     @Test func anUpgradeThatIsFinalizedBeforeTheFirstPartitionsExistDoesNotPreventThem() {
-        let cluster = ScriptedCluster(nodes: 1, program: .first, waitsForStart: false)
+        let cluster = ScriptedCluster(nodes: 1, program: .oldest, waitsForStart: false)
         cluster.run { cluster[1].process?.loop?.store.leader(of: StoreLoop.metaPartition) != nil }
         cluster.kill(1)
-        cluster[1].program = .newest
+        cluster[1].program = .simulatedNewest
         cluster.start(1)
         cluster.run { cluster[1].process?.loop?.store.leader(of: StoreLoop.metaPartition) != nil }
         expectEqual(cluster[1].process?.loop?.placementRecords.isEmpty, true)
@@ -161,13 +161,15 @@ import Testing
         cluster.finish()
     }
 
-    @Test func anUpgradeIsFinalizedWithoutANodeThatIsLostAndANewNodeTakesItsPlace() throws {
-        let cluster = ScriptedCluster(nodes: 3, program: .first)
+    /// Level 2 has no records of members, and level 8 needs no migration.
+    @Test(arguments: [2, 7, 8] as [FeatureLevel])
+    func anUpgradeIsFinalizedWithoutANodeThatIsLostAndANewNodeTakesItsPlace(from level: FeatureLevel) throws {
+        let cluster = ScriptedCluster(nodes: 3, program: level)
         expect(try cluster.write(7, at: 1))
         cluster.world.retire(cluster[3])
         for node: UInt64 in [1, 2] {
             cluster.kill(node)
-            cluster[node].program = .newest
+            cluster[node].program = .simulatedNewest
             cluster.start(node)
         }
         cluster.run(seconds: 3)
@@ -177,14 +179,13 @@ import Testing
             cluster.run { outcome != nil }
             return outcome
         }
-        expectEqual(cluster.join(1).refusal?.contains("Finalize the upgrade"), true)
         try expectEqual(
             finalize(lost: []),
-            .refused("The cluster cannot go to level \(FeatureLevel.newest): node 3 is down: start it.")
+            .refused("The cluster cannot go to level \(FeatureLevel.simulatedNewest): node 3 is down: start it.")
         )
         try expectEqual(finalize(lost: [2]), .refused("Node 2 is running, so it is not lost."))
-        try expectEqual(cluster.loop(1).level, .first)
-        expectAll(cluster[1].disk.fileNames("log")) { $0 != "members" }
+        try expectEqual(cluster.loop(1).levels.log, level)
+        expectEqual(cluster[1].disk.fileNames("log").contains("members"), level >= Topology.level)
         try expectEqual(finalize(lost: [3]), .done)
         try expectEqual(finalize(lost: [3]), .done)
         cluster.finish()

@@ -16,7 +16,7 @@ final class ScriptedCluster {
     init(
         nodes: Int,
         seed: UInt64 = 1,
-        program: FeatureLevel = .newest,
+        program: FeatureLevel = .simulatedNewest,
         waitsForStart: Bool = true,
         adjust: (inout WorldOptions) -> Void = { _ in }
     ) {
@@ -42,7 +42,7 @@ final class ScriptedCluster {
         for machine in world.machines { machine.program = program }
         world.begin()
         guard waitsForStart else { return }
-        if program == .newest { settle() } else { run(seconds: 3) }
+        if program == .simulatedNewest { settle() } else { run(seconds: 3) }
     }
 
     deinit {

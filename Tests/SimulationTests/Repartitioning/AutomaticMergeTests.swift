@@ -9,8 +9,8 @@ import Testing
     private let keys = [ScriptedCluster.leftKey, ScriptedCluster.rightKey]
 
     /// Returns a cluster whose second partition has just been split for its load.
-    private func splitCluster(program: FeatureLevel = .newest, mergeTicks: Int = 200) throws -> ScriptedCluster {
-        let cluster = ScriptedCluster(nodes: 3, program: program) { options in
+    private func splitCluster(mergeTicks: Int = 200) throws -> ScriptedCluster {
+        let cluster = ScriptedCluster(nodes: 3) { options in
             options.clients = 0
             options.loop.placement?.splitRequestsPerSecond = 80
             options.loop.placement?.splitBytes = 20_000
@@ -72,9 +72,5 @@ import Testing
 
     @Test func mergesCanBeTurnedOff() throws {
         try expectEqual(partitionsAfterRest(splitCluster(mergeTicks: 0)), [1, 2, 3, 4])
-    }
-
-    @Test func splitsAreNotMarkedBelowFeatureLevel4() throws {
-        expect(try splitCluster(program: 3).topology.groups.allSatisfy { !$0.isSplitAutomatically })
     }
 }

@@ -6,9 +6,8 @@ import Testing
 @testable import Simulation
 
 @Suite struct BusyLeaderTests {
-    @Test(arguments: [3, 4] as [FeatureLevel])
-    func busyPartitionsOfOneLeaderAreSpreadOnceFromFeatureLevel4(program: FeatureLevel) throws {
-        let cluster = ScriptedCluster(nodes: 3, program: program) { options in
+    @Test func busyPartitionsOfOneLeaderAreSpreadOnce() throws {
+        let cluster = ScriptedCluster(nodes: 3) { options in
             options.clients = 0
             options.loop.placement?.partitions = 8
             options.loop.placement?.busyRequestsPerSecond = 20
@@ -20,7 +19,7 @@ import Testing
         try requireComparison(busy.count, ==, 2)
         let keys = busy.map { $0.range.lower + [1, 1, 1] }
         try cluster.load(keys, seconds: 14)
-        expectEqual(Set(busy.map { loop.leader(of: $0.id) }).count, program == 4 ? 2 : 1)
+        expectEqual(Set(busy.map { loop.leader(of: $0.id) }).count, 2)
         let terms = loop.store.partitions.map(loop.store.term)
         try cluster.load(keys, seconds: 8)
         expectEqual(loop.store.partitions.map(loop.store.term), terms)

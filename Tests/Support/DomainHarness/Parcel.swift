@@ -1,7 +1,11 @@
 package import Domain
+package import KVStore
 
 /// A record for tests of the table mechanism, with an index of each kind and a timer.
 package struct Parcel: TableRecord, Hashable {
+    /// The level of the backfills. It is above `FeatureLevel.oldest`, so they run beside writers.
+    package static let level: FeatureLevel = 9
+
     package let id: UInt64
     package var shelf: UInt64?
     package var weight: UInt8 = 0
@@ -69,7 +73,7 @@ package struct Parcel: TableRecord, Hashable {
         "parcel-shelves",
         key: "shelf │ parcel",
         value: .bytes("weight"),
-        backfill: Backfill("parcel-shelves", since: .declaredTables),
+        backfill: Backfill("parcel-shelves", since: level),
         entries: { parcel in
             parcel.shelf.map { [IndexEntry(shelf($0).appending(parcel.id), bytes: [parcel.weight])] } ?? []
         },
@@ -80,7 +84,7 @@ package struct Parcel: TableRecord, Hashable {
         .extended(902),
         "parcel-words",
         key: "term │ parcel",
-        backfill: Backfill("parcel-words", since: .declaredTables),
+        backfill: Backfill("parcel-words", since: level),
         entries: { SearchTerms(texts: [$0.label]).entries(in: words, position: $0.id) },
         record: { entry in
             var reader = entry.key

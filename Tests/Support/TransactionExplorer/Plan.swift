@@ -23,8 +23,9 @@ struct Plan: Hashable {
     var retries = 0
     /// Until when it may commit.
     var deadline = Timestamp(milliseconds: 1_000)
-    /// The feature level that its coordinator, and the leaders that prepare it, have learned.
-    var level: FeatureLevel = 3
+    /// Whether its primary prepares even without locks, and its intents are rows of their own even if they are small.
+    /// Small worlds thus cover the paths of transactions that have locks or large parts.
+    var takesLongPath = true
 
     /// True if it has no changes or checks, and so ends after reading.
     var isRead: Bool { latest != nil || (changes.isEmpty && checks.isEmpty && appends.isEmpty && locks.isEmpty) }

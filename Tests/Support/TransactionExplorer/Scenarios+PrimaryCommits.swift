@@ -2,7 +2,7 @@ import Raft
 
 @testable import KVStore
 
-/// The worlds in which primaries commit without preparing, alone and beside coordinators of level 3.
+/// The worlds in which primaries commit without preparing.
 extension Scenario {
     static var primaryCommits: [Scenario] {
         let repeated = [
@@ -14,18 +14,14 @@ extension Scenario {
             slowPrimary, lostPrimary, refusedCopy, dyingCopy, preparedEscrow, lockAndCommit, sharedBatch, lostBatch,
             packedReads, crossedPrimaries, abandonedSplit,
         ]
-        let mixed = [
-            twoWriters, olderWaits, writeSkew, counterRead, soldOut, scanAndAbsence, dyingCopy, sharedBatch,
-            crossedPrimaries,
-        ]
-        return (own + repeated).map { $0.at(4) } + mixed.flatMap { [$0.at(3, others: 4), $0.at(4, others: 3)] }
+        return (own + repeated).map(\.withPrimaryCommits)
     }
 
-    /// Returns the scenario with these feature levels for its first client and, if they differ, for the others.
-    func at(_ level: FeatureLevel, others: FeatureLevel? = nil) -> Scenario {
+    /// The scenario with clients whose primaries prepare only if they must.
+    var withPrimaryCommits: Scenario {
         var scenario = self
-        scenario.name += others.map { "-levels-\(level)-\($0)" } ?? "-level-\(level)"
-        for index in plans.indices { scenario.plans[index].level = index == 0 ? level : others ?? level }
+        scenario.name += "-primary-commit"
+        for index in plans.indices { scenario.plans[index].takesLongPath = false }
         return scenario
     }
 

@@ -104,7 +104,7 @@ extension TransactionWorld {
         let mintedAt = sites[FixedRouting.site(shares[0].partition)].applied.position.index
         let expires = moment.cluster.advanced(by: Self.timeToLive)
         let deadline = clients[client].plan.deadline
-        let level = clients[client].plan.level
+        let primaryPrepares = clients[client].plan.takesLongPath || coordinator.primaryMustPrepare
         coordinate(client, running.trial) {
             $0.begin(
                 shares,
@@ -112,7 +112,7 @@ extension TransactionWorld {
                 mintedAt: mintedAt,
                 expires: expires,
                 deadline: deadline,
-                level: level
+                primaryPrepares: primaryPrepares
             )
         }
     }

@@ -9,7 +9,7 @@ extension TransactionWorld {
         if case .commitOnce(var commit) = step {
             sites[site].leader.cleanup.attachSettlements(to: &commit)
             step = .commitOnce(commit)
-        } else if case .prepare(var prepare) = step, level(of: prepare.id) >= .primaryCommits {
+        } else if case .prepare(var prepare) = step, !plan(of: prepare.id).takesLongPath {
             prepare.isPacked = true
             prepare.vacantAt = sites[site].applied.machine.vacancy(of: DraftParts(prepare.draft))
             step = .prepare(prepare)
@@ -22,7 +22,7 @@ extension TransactionWorld {
         )
     }
 
-    private func level(of id: TransactionID) -> FeatureLevel { clients[Int(id.rawValue >> 8) - 1].plan.level }
+    private func plan(of id: TransactionID) -> Plan { clients[Int(id.rawValue >> 8) - 1].plan }
 
     /// Returns false if the step needs an entry of its own.
     mutating func queuesCleanup(_ step: TransactionCommand, _ number: UInt64, at site: Int) -> Bool {

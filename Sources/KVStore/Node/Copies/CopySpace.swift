@@ -22,12 +22,6 @@ extension CopySpace {
         let allowed = Int(try reader.fixed("allowed bytes", as: Int64.self))
         allowedBytes = max(-NodeUsage.maxBytes, min(allowed, NodeUsage.maxBytes))
         reservedBytes = try reader.count("reserved bytes", upTo: NodeUsage.maxBytes)
-        // Earlier releases neither write nor read this field.
         if reader.remaining > 0 { canRecover = try reader.number("can recover") == 1 }
     }
-}
-
-extension FeatureLevel {
-    /// Drafts may be marked as expiries, and leaders may respond with ``PartitionResponse/copiesTooMuch``.
-    static let copyAdmission: FeatureLevel = 7
 }

@@ -6,11 +6,8 @@ extension StoreLoop {
     func copySpace(of other: NodeID) -> CopySpace? {
         guard other == node else {
             // A peer that is too busy to respond to a poll still applies entries.
-            guard state(of: other) != nil || !store.silentNodes.contains(other),
-                let usage = placement.lastUsages[other], let freeBytes = usage.freeBytes
-            else { return nil }
-            // Earlier releases report only their free space.
-            return usage.copySpace ?? CopySpace(allowedBytes: freeBytes - options.spentDiskBytes)
+            guard state(of: other) != nil || !store.silentNodes.contains(other) else { return nil }
+            return placement.lastUsages[other]?.copySpace
         }
         if sizes.freeBytes == nil { return nil }
         return CopySpace(

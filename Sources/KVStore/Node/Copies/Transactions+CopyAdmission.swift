@@ -88,8 +88,7 @@ extension Transactions {
         }
         guard loop.ticks < step.lastTick, loop.hasSpace(for: step, after: 0) else {
             // A leader that sheds writes may be about to hand over, for which the sender waits after `diskFull`.
-            let isFinal = loop.level >= .copyAdmission && !loop.store.shedsWrites
-            return refuse(step.number, isFinal ? .copiesTooMuch : .diskFull, step.leadership)
+            return refuse(step.number, loop.store.shedsWrites ? .diskFull : .copiesTooMuch, step.leadership)
         }
         // Nodes whose claims have collided try again at different times.
         let rank = loop.peers.count { $0 < loop.node }

@@ -131,7 +131,7 @@ extension StoreLoop {
         let waiting = adminOperations
         adminOperations = []
         for order in waiting {
-            if let outcome = outcome(of: order.goal) {
+            if let outcome = outcome(of: order) {
                 order.reply(outcome)
             } else if ticks >= order.lastTick {
                 order.reply(.unfinished)
@@ -147,8 +147,8 @@ extension StoreLoop {
         for order in waiting { order.reply(.unfinished) }
     }
 
-    private func outcome(of goal: AdminOperation.Goal) -> AdminOutcome? {
-        switch goal {
+    private func outcome(of operation: AdminOperation) -> AdminOutcome? {
+        switch operation.goal {
         case .handedOver(let partition, let target):
             guard let status = store.status(of: partition) else { return .notFound("partition \(partition) is gone") }
             if status.role == .leader {
@@ -159,7 +159,9 @@ extension StoreLoop {
         case .drained:
             guard isDraining else { return .refused("draining was cancelled") }
             return store.partitions.contains { store.leader(of: $0) == node } ? nil : .done
-        case .raised(let target): return level >= target ? .done : nil
+        case .raised(let target):
+            let isRecorded = upgrade.record.level >= target && operation.lost.allSatisfy(upgrade.record.lost.contains)
+            return level >= target && isRecorded ? .done : nil
         }
     }
 }

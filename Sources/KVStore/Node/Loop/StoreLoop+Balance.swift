@@ -13,7 +13,7 @@ extension StoreLoop {
             isReserveSpent: store.diskLevel >= .collecting,
             clockSkew: clockSkew,
             isDiskTight: store.diskLevel >= .tight,
-            isStalled: isStalled && level >= .stallReports
+            isStalled: isStalled
         )
     }
 

@@ -8,6 +8,9 @@ extension StoreLoop {
     /// Returns the levels that a node has advertised, or nil if none were received yet.
     public func levels(of other: NodeID) -> NodeLevels? { other == node ? levels : upgrade.levels(of: other) }
 
+    /// The level that operators see. Unlike ``level``, it is also right while the node waits for a migration.
+    package var reportedLevel: FeatureLevel { mayRunTurns ? min(upgrade.cluster, upgrade.log) : upgrade.log }
+
     /// The level that nodes are writing to their logs; nil if no upgrade is in progress.
     public var nextLevel: FeatureLevel? { upgrade.record.next }
 
@@ -31,8 +34,6 @@ extension StoreLoop {
 
     /// Records the levels that another node has advertised.
     func learn(_ levels: NodeLevels, of other: NodeID) {
-        // A level 1 program ignores advertised levels, as the first release does.
-        guard upgrade.program > .first else { return }
         upgrade.note(levels, of: other)
         keepToLevel()
     }
@@ -45,9 +46,7 @@ extension StoreLoop {
 
     /// Rereads the cluster record if the local replica of the meta partition has advanced.
     func readClusterRecord() {
-        guard upgrade.program > .first, let applied = store.appliedPosition(of: Self.metaPartition),
-            applied != upgrade.readAt
-        else { return }
+        guard let applied = store.appliedPosition(of: Self.metaPartition), applied != upgrade.readAt else { return }
         attempt { () throws(StoreError) in
             let result = try store.readStale(Self.metaPartition, .value(of: ClusterRecord.key[...]))
             guard case .value(let value, _)? = result else { return }
@@ -56,7 +55,7 @@ extension StoreLoop {
         }
     }
 
-    private func keepToLevel() {
+    func keepToLevel() {
         let cluster = upgrade.cluster
         guard cluster <= upgrade.program else { return turnedAway(cluster: cluster) }
         if upgrade.due != nil {
@@ -83,9 +82,10 @@ extension StoreLoop {
         let ordered = adminOperations.compactMap(\.goal.level).max()
         let isLeader = store.leader(of: Self.metaPartition) == node
         let lost = adminOperations.flatMap(\.lost)
+        let isNew = placement.records.isEmpty
         guard
             let next = upgrade.declaring(lost, ordered: ordered)
-                ?? upgrade.change(ordered: ordered, isLeader: isLeader, peers: peers)
+                ?? upgrade.change(ordered: ordered, isLeader: isLeader, isNew: isNew, peers: peers)
         else { return }
         let before = upgrade.record
         upgrade.isWriting = true
@@ -108,12 +108,13 @@ extension StoreLoop {
 
     /// - Parameter lost: Nodes that are down and will never return. They become gone, and are not waited for.
     package func orderUpgrade(lost: [NodeID], timeoutTicks: Int, reply: @escaping (AdminOutcome) -> Void) {
-        var waiting = peers.count + 1
+        let queried = peers.filter { !upgrade.isOutdated($0) }
+        var waiting = queried.count + 1
         let heard = { [unowned self] in
             waiting -= 1
             if waiting == 0 { upgradeIfReady(lost: lost, timeoutTicks: timeoutTicks, reply: reply) }
         }
-        for other in peers { requestState(of: other, timeoutTicks: Self.levelTicks, then: heard) }
+        for other in queried { requestState(of: other, timeoutTicks: Self.levelTicks, then: heard) }
         heard()
     }
 
@@ -125,14 +126,19 @@ extension StoreLoop {
         let lost = lost.filter { !goneNodes.contains($0) }
         if let refusal = refusal(ofDeclaringLost: lost) { return reply(refusal) }
         guard let target = possibleLevel else { return reply(.done) }
-        let silent = peers.filter { placement.state(of: $0, at: ticks) == nil }.map { UpgradeObstacle.down($0) }
+        let silent = peers.filter { !upgrade.isOutdated($0) && placement.state(of: $0, at: ticks) == nil }
+            .map { UpgradeObstacle.down($0) }
         let obstacles = obstacles(to: target)
         let all = (obstacles + silent.filter { !obstacles.contains($0) }).filter { !lost.contains($0.node) }
         guard all.isEmpty else {
             let reasons = all.map(\.description).joined(separator: "; ")
             return reply(.refused("The cluster cannot go to level \(target): \(reasons)."))
         }
-        guard store.leader(of: Self.metaPartition) != nil else { return reply(.noLeader) }
+        if upgrade.isBelowFloor {
+            raiseToFloor()
+        } else if store.leader(of: Self.metaPartition) == nil {
+            return reply(.noLeader)
+        }
         adminOperations.append(
             AdminOperation(goal: .raised(to: target), lastTick: ticks + timeoutTicks, reply: reply, lost: lost)
         )

@@ -28,8 +28,7 @@ extension StoreLoop {
 
     /// Returns a partition's load, which counts as busy once it has been high for `duration` ticks.
     func load(of partition: PartitionID, sustainedFor duration: Int) -> PartitionLoad {
-        // Earlier releases balance by count and size alone, and would undo the moves.
-        level >= .placementByLoad ? loads.load(of: partition, busySince: ticks - duration) : PartitionLoad()
+        loads.load(of: partition, busySince: ticks - duration)
     }
 
     func continueMeasuring(_ options: PlacementOptions) {

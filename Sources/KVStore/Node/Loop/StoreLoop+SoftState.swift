@@ -29,8 +29,6 @@ struct SoftStateReplication {
     /// The peers with an unacknowledged message. One at a time bounds the queues, and batches grow under load.
     var awaited: [NodeID] = []
 
-    /// Older programs do not know the request.
-    static let level: FeatureLevel = 3
     /// Changes are batched for this long.
     static let interval = Duration.milliseconds(100)
     /// Short enough that a change survives two lost messages and still arrives within two seconds.
@@ -54,9 +52,7 @@ extension StoreLoop {
         let state = replication.state
         state.removeExpired()
         for peer in peers where !replication.awaited.contains(peer) && !store.silentNodes.contains(peer) {
-            guard let program = levels(of: peer)?.program, program >= SoftStateReplication.level,
-                let message = state.takeMessage(for: peer.rawValue)
-            else { continue }
+            guard let message = state.takeMessage(for: peer.rawValue) else { continue }
             softState?.awaited.append(peer)
             let timeout = tickCount(SoftStateReplication.timeout)
             ask(peer, about: Self.nodeItself, NodeRequest.softState(message).encoded, patienceTicks: timeout) {

@@ -29,8 +29,6 @@ extension StoreLoop {
     }
 
     private func handOver(stalled replica: Replica) {
-        // Without reports, the successor may be just as stalled, and would hand over again.
-        guard level >= .stallReports else { return }
         let status = replica.core.status
         guard status.transferTarget == nil, let successor = successor(in: replica.partition, status, leaderships)
         else { return }
@@ -50,9 +48,4 @@ extension StoreLoop {
     private var reportDelayTicks: Int {
         options.store.raft.electionTicks + Self.stallCheckTicks + (options.placement?.stateTicks ?? 0)
     }
-}
-
-extension FeatureLevel {
-    /// The level from which nodes report ``NodeState/isStalled``.
-    static let stallReports: FeatureLevel = 7
 }

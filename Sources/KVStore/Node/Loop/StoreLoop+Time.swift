@@ -5,12 +5,9 @@ extension StoreLoop {
     /// - Parameter keepaliveTicks: Peers that were sent nothing for so long get a keepalive; nil for none.
     func tick(keepaliveTicks: Int?) {
         ticks += 1
+        if upgrade.isBelowFloor { return tickBelowFloor() }
         store.tick()
-        for node in liveness.tick() {
-            unsettlePlacement()
-            store.nodeSilent(node)
-            knownLeaders.forget(node)
-        }
+        noteSilentPeers()
         if let keepaliveTicks { sendKeepalives(to: liveness.peers(sentNothingFor: keepaliveTicks)) }
         let heartbeats = store.takeHeartbeatsIfBusy()
         if !heartbeats.isEmpty { environment.network.send(heartbeats) }
@@ -31,6 +28,29 @@ extension StoreLoop {
         watchClocks()
         continueEnding()
         wake()
+    }
+
+    /// Keeps in touch with the peers and lets requests time out, but drives no replica.
+    private func tickBelowFloor() {
+        noteSilentPeers()
+        // An older program gets no keepalive, so that it treats this node as one that is down.
+        let due = liveness.peers(sentNothingFor: options.store.raft.heartbeatTicks)
+        sendKeepalives(to: due.filter { !upgrade.isOutdated($0) })
+        continueExecutions()
+        transactions.tick()
+        expireRequests()
+        pollAdminOperations()
+        awaitFloor()
+        continueEnding()
+        wake()
+    }
+
+    private func noteSilentPeers() {
+        for node in liveness.tick() {
+            unsettlePlacement()
+            store.nodeSilent(node)
+            knownLeaders.forget(node)
+        }
     }
 
     private func sendKeepalives(to nodes: [NodeID]) {

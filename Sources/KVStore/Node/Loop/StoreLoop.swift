@@ -32,7 +32,8 @@ public final class StoreLoop {
     /// The current trace id; see ``StoreLoop/withTrace(_:_:)``.
     var trace: String?
 
-    /// The cluster's feature level as known to this node. It never decreases.
+    /// The cluster's feature level as known to this node. It never decreases, and is ``FeatureLevel/first`` until the
+    /// node takes part in the cluster.
     public internal(set) var level = FeatureLevel.first {
         didSet { if level != oldValue { onLevel?(level) } }
     }
@@ -197,6 +198,7 @@ public final class StoreLoop {
         view.setRecoveredAt(timestampFloor)
         if options.placement != nil { readClusterRecord() }
         updatePeers()
+        findFloor()
         scheduleTicks(1)
     }
 
@@ -208,7 +210,7 @@ public final class StoreLoop {
         guard state != .over else { return }
         for message in messages where listens(to: message.from) {
             if liveness.heard(message.from) { store.nodeReturned(message.from) }
-            guard upgrade.mayTakePart else { continue }
+            guard upgrade.mayTakePart || isServedBelowFloor(message) else { continue }
             switch message {
             case .forwarded(let forwarded) where forwarded.to == node: take(forwarded)
             default: store.receive(message)
@@ -256,7 +258,9 @@ public final class StoreLoop {
     /// Schedules a turn if there is work, or advances the turn that is waiting for the disk.
     func wake() {
         if state == .busy { return advanceSoon() }
-        guard state == .idle, store.hasWork || !betweenTurns.isEmpty || maintenanceIsDue else { return }
+        guard state == .idle, (store.hasWork && mayRunTurns) || !betweenTurns.isEmpty || maintenanceIsDue else {
+            return
+        }
         state = .scheduled
         environment.executor.enqueue { [self] in beginTurn() }
     }
@@ -272,7 +276,11 @@ public final class StoreLoop {
                 try perform(action)
                 if state == .over { return }
             }
-            if maintenanceIsDue, !turnIsNext { return try beginMaintenance() }
+            if maintenanceIsDue, !turnIsNext || !mayRunTurns { return try beginMaintenance() }
+            guard mayRunTurns else {
+                state = .idle
+                return
+            }
             turnIsNext = false
             let turn = try store.prepare()
             send(turn.messages)

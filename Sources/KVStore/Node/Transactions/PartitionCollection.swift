@@ -2,7 +2,6 @@ import Raft
 
 /// A leader's garbage collection of one partition: the schedules of its two passes, and its backlog.
 struct PartitionCollection {
-    /// Below feature level 3, this pass visits the records too.
     var versions: GarbageCollectionSchedule
     var records: GarbageCollectionSchedule
     /// The replica's counts when they were last passed on to the schedules.
@@ -27,11 +26,8 @@ struct PartitionCollection {
     var backlog: Int { seen.versions - versionsAtCompletePass }
 
     /// Takes the replica's current counts.
-    ///
-    /// - Parameter isPaced: Whether the pace follows the load.
-    mutating func note(_ counts: GarbageCounts, isPaced: Bool, _ options: GarbageCollectionOptions) {
+    mutating func note(_ counts: GarbageCounts, _ options: GarbageCollectionOptions) {
         defer { seen = counts }
-        guard isPaced else { return }
         versions.wrote(counts.versions - seen.versions, options)
         records.wrote(counts.records - seen.records, options)
     }

@@ -99,7 +99,14 @@ extension Transactions {
         let expires = now.advanced(byMilliseconds: timeToLiveMilliseconds)
         let deadline = now.advanced(byMilliseconds: milliseconds(ofTicks: execution.lastTick - loop.ticks))
         carryOut(execution) {
-            $0.begin(shares, home: home, mintedAt: mintedAt, expires: expires, deadline: deadline, level: loop.level)
+            $0.begin(
+                shares,
+                home: home,
+                mintedAt: mintedAt,
+                expires: expires,
+                deadline: deadline,
+                primaryPrepares: $0.primaryMustPrepare
+            )
         }
     }
 

@@ -7,8 +7,7 @@ extension Transactions {
 
     /// Queues a resolution, so that those of one executor round share an entry. Returns false for any other step.
     func queuesResolution(_ step: TransactionCommand, _ number: UInt64, _ leadership: ServedPartition) -> Bool {
-        guard case .resolve = step, loop.level >= .primaryCommits,
-            let machine = loop.store.machine(of: leadership.partition),
+        guard case .resolve = step, let machine = loop.store.machine(of: leadership.partition),
             leadership.cleanup.add(step, for: number, in: machine)
         else { return false }
         if leadership.cleanup.isFull {
@@ -34,8 +33,7 @@ extension Transactions {
         _ leadership: ServedPartition,
         _ contents: AppliedContents
     ) -> Bool {
-        guard case .settle(let id, let primary) = request, loop.level >= .primaryCommits,
-            contents.machine.facts.owns(primary)
+        guard case .settle(let id, let primary) = request, contents.machine.facts.owns(primary)
         else { return false }
         if leadership.cleanup.settlements.isEmpty {
             if leadership.settlementTick == nil { awaitCarrier(leadership, ticks: Self.settlementDelayTicks) }

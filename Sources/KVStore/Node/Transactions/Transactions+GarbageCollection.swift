@@ -7,19 +7,16 @@ extension Transactions {
     func continueCollection() {
         guard clock.isSet else { return }
         recordHorizon.observe(clock.greatest, at: loop.environment.clock.now, retention: recordRetention)
-        let hasSeparatePasses = loop.level >= Self.levelOfSeparatePasses
         let visited = leaderships(includingQuiescent: loop.ticks % quiescentTicks == 0)
         for leadership in visited where leadership.partition != StoreLoop.metaPartition {
             guard let machine = loop.store.machine(of: leadership.partition) else { continue }
             completeTimeline(leadership, machine)
-            leadership.collection.note(machine.garbage, isPaced: hasSeparatePasses, options.collection)
+            leadership.collection.note(machine.garbage, options.collection)
             if needsSpace(leadership.partition) {
                 leadership.collection.versions.hurry(toWait: options.collection.fullDiskWaitTicks)
             }
-            if leadership.collection.versions.isDue(at: loop.ticks) {
-                collect(hasSeparatePasses ? .versions : .everything, leadership)
-            }
-            if hasSeparatePasses, leadership.collection.records.isDue(at: loop.ticks) { collect(.records, leadership) }
+            if leadership.collection.versions.isDue(at: loop.ticks) { collect(.versions, leadership) }
+            if leadership.collection.records.isDue(at: loop.ticks) { collect(.records, leadership) }
         }
     }
 
@@ -27,9 +24,6 @@ extension Transactions {
     private var quiescentTicks: Int { max(10, (loop.options.store.raft.quiesceTicks ?? 0) / 2) }
 
     private var recordRetention: Duration { options.collection.recordRetention }
-
-    /// Older programs cannot read a cursor that has a scope.
-    private static var levelOfSeparatePasses: FeatureLevel { 3 }
 
     private func collect(_ scope: GarbageCollectionCursor.Scope, _ leadership: ServedPartition) {
         let partition = leadership.partition
@@ -40,7 +34,7 @@ extension Transactions {
         let now = clock.greatest
         let from = Self.cursor(of: scope, contents.machine.facts)
         let rows = leadership.collection.begin(scope, options.collection)
-        if scope != .versions { finishUnsettled(leadership, contents.machine, now, limit: rows) }
+        if scope == .records { finishUnsettled(leadership, contents.machine, now, limit: rows) }
         guard let safePoint = loop.pinView?.safePoint(at: now, retention: retention(of: partition)) else {
             return leadership.collection.failed(scope, options.collection, at: loop.ticks)
         }
@@ -68,7 +62,7 @@ extension Transactions {
         }
     }
 
-    /// Returns where a pass continues. One that began before the level was raised continues at its key.
+    /// Returns where a pass continues. A stored cursor may have no scope, and then its key counts.
     private static func cursor(of scope: GarbageCollectionCursor.Scope, _ facts: PartitionMetadata) -> [UInt8] {
         let stored = (scope == .records ? facts.recordSweep : facts.sweep) ?? []
         let cursor = try? GarbageCollectionCursor(stored)

@@ -47,7 +47,7 @@ extension Transactions {
             keys: wanted.map { keys[$0] },
             at: timestamp,
             attempt: attempt,
-            valueBytes: loop.level >= .partialReads ? valueBytes : nil
+            valueBytes: valueBytes
         )
         send(request, to: partition, until: lastTick) { [unowned self] response, _ in
             if response.isWrongPartition, loop.ticks < lastTick {
@@ -97,10 +97,7 @@ extension Transactions {
             }
         }
         let owned = parts.map { (partition: $0.descriptor.id, range: $0.part) }[...]
-        if loop.level >= .partialReads { return scan(owned, at: timestamp, limit, empty, lastTick, reply) }
-        scan(owned, at: timestamp, limit.whole, empty, lastTick) { result in
-            reply(result.map { $0.projected(by: limit) })
-        }
+        scan(owned, at: timestamp, limit, empty, lastTick, reply)
     }
 
     /// Scans the partitions in order until the page is full.

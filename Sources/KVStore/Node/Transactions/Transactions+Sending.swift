@@ -156,7 +156,7 @@ extension Transactions {
             }
             setAlarm(options.resendTicks * max(send.minResendFactor, min(trial, Self.maxResendFactor)), send)
             let bytes = try send.encoded()
-            let witness = send.isRead && loop.level >= .readWitnesses ? loop.store.witness(for: send.partition) : nil
+            let witness = send.isRead ? loop.store.witness(for: send.partition) : nil
             loop.ask(
                 leader,
                 about: send.partition,

@@ -147,7 +147,7 @@ extension Transactions {
             commit.vacantAt = contents(of: leadership.partition)?.vacancy(of: commit.draft.parts)
             leadership.cleanup.attachSettlements(to: &commit)
             step = .commitOnce(commit)
-        } else if case .prepare(var prepare) = step, loop.level >= .primaryCommits {
+        } else if case .prepare(var prepare) = step {
             prepare.isPacked = true
             prepare.vacantAt = contents(of: leadership.partition)?.vacancy(of: DraftParts(prepare.draft))
             step = .prepare(prepare)

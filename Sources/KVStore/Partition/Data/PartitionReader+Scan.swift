@@ -5,7 +5,7 @@ public struct ScanLimit: Hashable, Sendable {
     /// The byte limit for keys and values. The entry that crosses it is included, so a scan always makes progress.
     public let bytes: Int
     /// Whether the scan takes the last entries of its range, in descending order. The page's `next` is then the end of
-    /// the remaining range. Requires feature level 5.
+    /// the remaining range.
     package var isReversed = false
     /// How many of the first bytes of each value are returned, and count towards ``bytes``; nil for all.
     package private(set) var valueBytes: Int?
@@ -34,9 +34,6 @@ public struct ScanLimit: Hashable, Sendable {
         limit.onlyCounts = true
         return limit
     }
-
-    /// The same scan with whole entries.
-    var whole: ScanLimit { ScanLimit(entries: entries, bytes: bytes, valueBytes: nil, isReversed: isReversed) }
 
     var forOneResponse: ScanLimit { reduced(entries: entries, bytes: min(bytes, WireLimits.readBytes)) }
 

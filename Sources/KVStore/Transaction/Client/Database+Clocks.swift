@@ -1,8 +1,3 @@
-extension FeatureLevel {
-    /// The request between nodes that makes cluster time step past a timestamp.
-    package static let timeSteps: FeatureLevel = 5
-}
-
 /// The operators' view of cluster time. Only a store loop has clocks.
 extension Database {
     /// Returns nil if this node has no cluster time yet.
@@ -20,7 +15,7 @@ extension Database {
         }
     }
 
-    /// See ``StoreLoop/orderTimeStep(past:timeoutTicks:reply:)``. Needs ``FeatureLevel/timeSteps``.
+    /// See ``StoreLoop/orderTimeStep(past:timeoutTicks:reply:)``.
     package func stepTime(past floor: Timestamp) async throws(TransactionError) -> AdminOutcome {
         guard let node = backend as? any LoopTransactionBackend else { return .done }
         return try await node.transacting(orElse: .unknown) { loop, reply in

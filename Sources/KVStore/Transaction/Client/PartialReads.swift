@@ -1,8 +1,3 @@
-extension FeatureLevel {
-    /// A partition counts keys, and leaves values out of its responses. Below it, the caller's node does both.
-    static let partialReads: FeatureLevel = 6
-}
-
 /// The number and size of the entries in a range.
 package struct RangeSize: Hashable, Sendable {
     package var keys = 0

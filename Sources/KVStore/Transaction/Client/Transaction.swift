@@ -191,7 +191,6 @@ public final class Transaction {
     /// Sets a key to a value that begins with the ``WriteCount`` of a first write. The partition completes it, so the
     /// transaction must not read the key back. After the transaction's own delete or insert, it stays a first write.
     package func putCounted(_ value: [UInt8], at key: [UInt8]) {
-        precondition(backend.level >= .countedPuts, "counted puts need feature level 6")
         if changes[key]?.isCounted == false { return put(value, at: key) }
         var change = TransactionDraft.Change(key: key, .put(value))
         change.isCounted = true
@@ -203,7 +202,6 @@ public final class Transaction {
     /// - Parameter isNew: Pass true if the key contains a new id and the transaction also inserts a key made of that id
     ///   alone. If that insert succeeds, this key cannot exist, so the store skips the lookup.
     public func insert(_ value: [UInt8], at key: [UInt8], isNew: Bool = false) throws(TransactionError) {
-        let isNew = isNew && backend.level >= Self.levelOfNewKeys
         if changes.add(TransactionDraft.Change(key: key, .insert(value), isNew: isNew)) { return }
         guard case .delete = changes[key]?.kind else { throw .refused(.checkFailed, key: key) }
         set(.put(value), at: key)
@@ -232,14 +230,14 @@ public final class Transaction {
     }
 
     /// Lets the transaction commit on disks that are too full for ordinary writes, as one that only deletes can. It is
-    /// for small writes that are essential or help to free space. Has no effect below feature level 3.
-    package func allowDiskReserve() { mayUseReserve = backend.level >= Self.levelOfDiskReserve }
+    /// for small writes that are essential or help to free space.
+    package func allowDiskReserve() { mayUseReserve = true }
 
-    /// Like ``allowDiskReserve()``, for the end of a lease, a lock or a credential. From feature level 7, it goes on
-    /// while other deletes are refused.
+    /// Like ``allowDiskReserve()``, for the end of a lease, a lock or a credential. It goes on while other
+    /// deletes are refused.
     package func allowExpiryReserve() {
         allowDiskReserve()
-        isExpiry = backend.level >= .copyAdmission
+        isExpiry = true
     }
 
     // MARK: Locks
@@ -324,10 +322,6 @@ public final class Transaction {
         snapshot = begun
         return begun
     }
-
-    /// Older programs do not support ``TransactionDraft/Change/isNew``.
-    private static let levelOfNewKeys: FeatureLevel = 2
-    private static let levelOfDiskReserve: FeatureLevel = 3
 
     private func set(_ kind: TransactionDraft.Change.Kind, at key: [UInt8]) {
         changes.set(TransactionDraft.Change(key: key, kind))

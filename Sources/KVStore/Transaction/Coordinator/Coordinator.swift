@@ -8,7 +8,7 @@ import Raft
 ///     several partitions   prepare the others ──▶ commitOnce at the primary, fenced likewise ──▶ result
 ///                                                    └──▶ resolve the others ──▶ settle
 ///
-/// Below feature level 4, with locks or without writes, the primary prepares too:
+/// With locks or without writes, the primary prepares too:
 ///
 ///                          prepare in parallel ──▶ timestamp ──▶ commit at the primary ──▶ result
 ///                                                                      └──▶ resolve the others ──▶ settle
@@ -98,6 +98,9 @@ struct Coordinator: Hashable {
 
     // MARK: Start
 
+    /// Whether the primary must prepare like the other partitions. Read it before the attempt begins.
+    var primaryMustPrepare: Bool { attempt.primary != nil || draft.changes.isEmpty }
+
     /// Starts the attempt on the partitions of the draft's keys.
     ///
     /// - Parameters:
@@ -105,13 +108,14 @@ struct Coordinator: Hashable {
     ///   - mintedAt: The local replica's applied index; see ``Command/mintedAt``.
     ///   - expires: The time after which other transactions may abort the attempt.
     ///   - deadline: The latest allowed commit timestamp.
+    ///   - primaryPrepares: Must be true if ``primaryMustPrepare`` is. Otherwise it only costs a round.
     mutating func begin(
         _ shares: [Part],
         home: PartitionID,
         mintedAt: LogIndex,
         expires: Timestamp,
         deadline: Timestamp,
-        level: FeatureLevel = .first
+        primaryPrepares: Bool
     ) -> [Action] {
         precondition(phase == .routing && !shares.isEmpty, "an attempt must begin once, with at least one share")
         precondition(shares.contains { $0.partition == home }, "the primary's partition must participate")
@@ -137,8 +141,7 @@ struct Coordinator: Hashable {
         rounds = 1
         var actions: [Action] = []
         for index in parts.indices {
-            if parts[index].partition == home, level >= .primaryCommits, attempt.primary == nil, !draft.changes.isEmpty
-            {
+            if parts[index].partition == home, !primaryPrepares {
                 primaryCommit = primaryCommit(of: parts[index], deadline: deadline)
                 continue
             }

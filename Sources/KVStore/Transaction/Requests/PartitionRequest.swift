@@ -94,8 +94,7 @@ enum PartitionResponse: Hashable, Sendable {
     case overloaded
     /// The disk is full; the request had no effect.
     case diskFull
-    /// The values that the step replaces do not fit on the disks, whichever node leads. It had no effect. Requires
-    /// feature level 7.
+    /// The values that the step replaces do not fit on the disks, whichever node leads. It had no effect.
     case copiesTooMuch
     /// The request is invalid and had no effect.
     case invalid(FieldError)

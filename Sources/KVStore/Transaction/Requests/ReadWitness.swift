@@ -1,10 +1,5 @@
 import Raft
 
-extension FeatureLevel {
-    /// A read request can carry a ``ReadWitness``.
-    static let readWitnesses: FeatureLevel = 5
-}
-
 /// The term that the requester's replica was in after a read had begun. If that replica and the leader form a quorum,
 /// it replaces the round of heartbeats; see ``RaftCore/isConfirmed(by:in:)``. It is valid for one request only.
 struct ReadWitness: Hashable {

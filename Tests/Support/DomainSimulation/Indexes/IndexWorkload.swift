@@ -104,7 +104,7 @@ package final class IndexWorkload: UpgradeWorkload {
                 try await Self.apply(change, from: drawn, in: txn)
                 if delay > .zero { try await node.process.sleep(delay) }
             }
-            return try await node.database.snapshot().state(of: Backfill("parcel-words", since: .declaredTables))
+            return try await node.database.snapshot().state(of: Backfill("parcel-words", since: Parcel.level))
         }
         guard let state else { return }
         cluster.count("writes while \(state.rawValue)" + (cluster.isFaultPhase ? ", under faults" : ""))
