@@ -288,20 +288,6 @@ let testTools: [Target] = [
     ),
 ]
 
-/// Programs written against earlier releases. They see only public declarations, and may use deprecated ones.
-let releaseClients: [Target] = [
-    .executableTarget(
-        name: "release-f683285-library",
-        dependencies: [
-            "CRocksDB", "Domain", "GalaCertificates", "GalaNode", "IDGen", "KVStore", "KVStoreSamples", "Raft",
-            .logging,
-        ],
-        path: "Tests/Releases/f683285/Library",
-        packageAccess: false,
-        swiftSettings: Build.language + Build.releaseClientFlags
-    )
-]
-
 let tests: [Target] = [
     .tests("Raft", ["RaftHarness", "RaftScripts", "TestTier"], exclude: ["Scripts"]),
     .tests("KVStore", ["KVStoreHarness", "TestTier"]),
@@ -366,7 +352,7 @@ let package = Package(
         .github("vapor/jwt-kit", "5.7.1"),
     ] + indirectPackages.map { .github("apple/\($0.name)", $0.version) },
     targets: [
-        systemLibraries, store, domain, capabilities, api, programs, testSupport, testTools, releaseClients, tests,
+        systemLibraries, store, domain, capabilities, api, programs, testSupport, testTools, tests,
     ].flatMap { $0 },
     cxxLanguageStandard: .cxx17
 )
@@ -470,8 +456,6 @@ enum Build: String {
         guard current != nil else { return settings }
         return settings + [.unsafeFlags(["-enable-testing", optimization], .when(configuration: .release))]
     }
-
-    static let releaseClientFlags: [SwiftSetting] = [.unsafeFlags(["-suppress-warnings", "-Onone"])]
 
     /// Modules compiled for the shared runtime do not name the static runtime's internal libraries, so they are listed.
     static var linkerSettings: [LinkerSetting] {

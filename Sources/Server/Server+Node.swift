@@ -42,7 +42,8 @@ extension Server {
                 await node.look(within: .seconds(1)) { loop in
                     1 + loop.peers.count { !loop.store.silentNodes.contains($0) }
                 }
-            }
+            },
+            migrationObstacle: { try? await node.withLoop { $0.migrationObstacle } }
         )
     }
 

@@ -69,7 +69,12 @@ extension Server {
         money.positions.replicate()
         money.backupMonitor.setDataDirectory(configuration.dataDirectory)
         let gate = money.restoreGate
-        gate.close(expectsRestore: expectsRestore)
+        gate.close(expectsRestore: expectsRestore) {
+            [hasSite = configuration.hasSite, ledger = money.payments.ledger] in
+            // No payout may miss the warning about test money. A node without the site has no gateway, and would fix
+            // the ledger's mode as `test` for good.
+            if hasSite { try await ledger.adoptEarlierData() }
+        }
         let siteGuard = configuration.hasSite ? nil : SiteGuard(money)
         let siteServices: [any Service] =
             siteGuard.map { [$0] } ?? [LedgerMonitor(money, logger: Logger(label: "gala")), MailSetupMonitor(money)]
@@ -83,8 +88,7 @@ extension Server {
         return PlatformParts(
             users: users,
             money: money,
-            services: [RestoreWatcher(gate: gate, logger: Logger(label: "gala"))]
-                + (background + siteServices).map { AfterRestore(gate: gate, service: $0) },
+            services: (background + siteServices).map { AfterRestore(gate: gate, service: $0) },
             siteGuard: siteGuard
         )
     }

@@ -22,6 +22,8 @@ struct Server {
         let retreat: any Service
         /// Counts this node and the peers that are not silent. Nil if the node is too busy to tell.
         let liveNodes: @Sendable () async -> Int?
+        /// Returns why the node waits with the data of an earlier release, if it does.
+        let migrationObstacle: @Sendable () async -> MigrationObstacle?
     }
 
     let configuration: Configuration
@@ -120,6 +122,9 @@ struct Server {
         }
         var watchers: [any Service] = [accountsWatcher]
         if let money = platform?.money {
+            watchers.append(
+                GateWatcher(gate: money.restoreGate, migrationObstacle: parts.migrationObstacle, logger: logger)
+            )
             let monitor = http.findingMonitor(
                 money,
                 gracePeriod: .seconds(configuration.outgoing.incidentGraceSeconds),

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Synchronization
 import TestAssertions
 import Testing
 
@@ -6,7 +7,7 @@ import Testing
 @testable import GalactlCommands
 
 @Suite struct UpgradeTests {
-    private func view(_ level: Int?, _ known: [Int?], _ upgrade: ClusterView.Upgrade?) -> ClusterView {
+    private func view(_ level: Int, _ known: [Int?], _ upgrade: ClusterView.Upgrade?) -> ClusterView {
         let nodes = known.enumerated().map { place, level in
             ClusterView.Node(id: "\(place + 1)", address: "a:\(place)", state: "up", level: level)
         }
@@ -38,14 +39,14 @@ import Testing
         expectNil(view(2, [2, 2], nil).upgradeLine)
     }
 
-    @Test func aFirstReleaseNodeSupportsTheFirstLevel() {
-        let old = view(nil, [nil, nil], nil)
-        expectEqual(UpgradeState(old).level, 1)
-        expectEqual(UpgradeState(old).nodes.map(\.level), [1, nil])
-        expectNil(old.upgradeLine)
+    @Test func theStatusShowsWhatAMigrationWaitsFor() {
+        var waiting = view(5, [8, 8], .init(level: 8, underWay: false, obstacles: []))
+        waiting.migration = "run `galactl upgrade finalize`"
+        expect(waiting.awaitsMigration)
+        expectSuffix(UpgradeState(waiting).text, "migration: run `galactl upgrade finalize`\n")
+        expectEqual(waiting.upgradeLine, "migration: run `galactl upgrade finalize`")
     }
 
-    private static let old = #"{"cluster":"c","answeredBy":"1","nodes":[],"partitions":[]}"#
     private static let ready =
         #"{"cluster":"c","answeredBy":"2","nodes":[],"partitions":[],"level":1,"#
         + #""upgrade":{"level":2,"underWay":false,"obstacles":[]}}"#
@@ -59,11 +60,19 @@ import Testing
         try await command.run()
     }
 
-    @Test func aFirstReleaseNodeIsSkipped() async throws {
-        let old = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.old) : (404, "{}") }
-        let new = try ScriptedNode { $0.hasPrefix("GET") ? (200, Self.ready) : (204, "") }
-        try await finalize(old, new)
-        expectEqual(new.received, ["GET /v1/cluster", "POST /v1/cluster/upgrade/finalize"])
+    @Test func aRepeatedCommandWaitsForTheMigration() async throws {
+        let open = #"{"cluster":"c","answeredBy":"1","nodes":[],"partitions":[],"level":8"#
+        let polls = Mutex(0)
+        let node = try ScriptedNode { request in
+            guard request == "GET /v1/cluster" else { return (404, "{}") }
+            let count = polls.withLock { count in
+                count += 1
+                return count
+            }
+            return (200, open + (count < 4 ? #","migration":"step \#(count)"}"# : "}"))
+        }
+        try await finalize(node)
+        expectEqual(polls.withLock { $0 }, 4)
     }
 
     @Test func aRejectionIsReportedImmediately() async throws {

@@ -62,7 +62,7 @@ extension JSONMessageBodies: OrderMessageBodies {
     }
 }
 
-extension JSONMessageBodies: OptInMessageBodies {
+extension JSONMessageBodies {
     func donation(_ type: String, _ balance: DonationBalancePayload, at time: Instant) -> [UInt8] {
         message(type, time) { text in WebhookSchemas.donationBalance.write(balance, &text) }
     }

@@ -59,18 +59,18 @@ enum WebhookSchemas {
         `webhook-timestamp` is within five minutes of your clock.
         """,
         [],
-        webhooks: WebhookEventType.allCases.map(description) + [test]
+        webhooks: WebhookEvent.allCases.map(description) + [test]
     )
 
     private static let test = WebhookDescription(WebhookEvent.test, "A manager sent a test.", data: .object([]))
 
-    private static func description(of type: WebhookEventType) -> WebhookDescription {
+    private static func description(of type: WebhookEvent) -> WebhookDescription {
         guard let (summary, data) = contents[type] else { preconditionFailure("\(type.name) is not documented") }
         return WebhookDescription(type.name, summary, data: data, isOptIn: type.isOptIn)
     }
 
-    private static let contents: [WebhookEventType: (String, Schema)] = [
-        .init(.donationReceived): ("An event received an online gift.", DonationSchemas.received.schema),
+    private static let contents: [WebhookEvent: (String, Schema)] = [
+        .donationReceived: ("An event received an online gift.", DonationSchemas.received.schema),
         .donationRefunded: ("An online gift was refunded, in full or in part.", donationBalance.schema),
         .donationDisputed: ("A dispute about a gift began, or was won or lost.", donationBalance.schema),
         .recurringStarted: ("The first donation of a recurring gift was paid.", recurringGift.schema),
@@ -83,16 +83,16 @@ enum WebhookSchemas {
         .payoutApproved: ("An administrator approved a payout.", payout.schema),
         .payoutPaid: ("An administrator recorded a payout as paid.", payout.schema),
         .payoutStopped: ("A payout was rejected or cancelled, or has failed.", payout.schema),
-        .init(.eventUpdated): (
+        .eventUpdated: (
             "An event was published, or was later edited, closed or moved to this organization.",
             EventSchemas.event.schema
         ),
-        .init(.eventCancelled): ("A published event was cancelled.", EventSchemas.event.schema),
-        .init(.reservationPaid): (
+        .eventCancelled: ("A published event was cancelled.", EventSchemas.event.schema),
+        .reservationPaid: (
             "A reservation was paid, or confirmed if free.", ReservationSchemas.reservation.schema
         ),
-        .init(.reservationRefunded): ("Tickets were refunded or returned.", ReservationSchemas.reservation.schema),
-        .init(.ticketCheckedIn): ("A ticket was checked in.", TicketSchemas.checkIn.schema),
+        .reservationRefunded: ("Tickets were refunded or returned.", ReservationSchemas.reservation.schema),
+        .ticketCheckedIn: ("A ticket was checked in.", TicketSchemas.checkIn.schema),
         .orderAccepted: ("An associate accepted a request.", OrderSchemas.webhookOrder.schema),
         .orderArrived: ("The associate has arrived.", OrderSchemas.webhookOrder.schema),
         .orderStarted: ("The work has started.", OrderSchemas.webhookOrder.schema),

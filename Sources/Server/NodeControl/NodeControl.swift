@@ -29,7 +29,7 @@ final class NodeControl: ClusterInspector, ClusterOperator {
             answeredBy: configuration.nodeID,
             nodes: nodes.filter { $0.state != .gone },
             partitions: view?.partitions ?? [],
-            level: node.level.rawValue,
+            level: (view?.level ?? node.level).rawValue,
             upgrade: view?.upgrade
         )
         report.goneNodes = nodes.filter { $0.state == .gone }
@@ -99,6 +99,7 @@ final class NodeControl: ClusterInspector, ClusterOperator {
         let levels: [UInt64: UInt32]
         /// Never iterated.
         let freeBytes: [UInt64: Int]
+        let level: FeatureLevel
         let upgrade: ClusterReport.Upgrade?
 
         init(_ loop: StoreLoop) {
@@ -126,6 +127,7 @@ final class NodeControl: ClusterInspector, ClusterOperator {
             failures = store.recovery.failures.count
             levels = nodes.reduce(into: [:]) { $0[$1.rawValue] = loop.levels(of: $1)?.program.rawValue }
             freeBytes = nodes.reduce(into: [:]) { $0[$1.rawValue] = loop.freeBytes(of: $1) }
+            level = loop.reportedLevel
             upgrade = (loop.nextLevel ?? loop.possibleLevel).map { level in
                 ClusterReport.Upgrade(
                     level: level.rawValue,

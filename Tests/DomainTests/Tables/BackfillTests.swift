@@ -9,7 +9,7 @@ import Testing
     private let store = ParcelStore()
 
     @Test func nothingIsWrittenBelowItsFeatureLevel() async throws {
-        store.model.level = 3
+        store.model.level = .oldest
         try await store.add([Parcel(1, shelf: 1, label: "box")])
         try await store.backfills.complete()
         expectEqual(store.model.contents.map(\.key), [Parcel.key(1).bytes])
@@ -44,7 +44,7 @@ import Testing
 
     @Test func aWriterThatLearnsOfTheLevelLateKeepsTheIndex() async throws {
         try await store.backfills.complete()
-        store.model.level = 3
+        store.model.level = .oldest
         try await store.add([Parcel(1, shelf: 1)])
         try await expectEqual(store.ids(onShelf: 1), [1])
     }
@@ -68,7 +68,7 @@ import Testing
         enum Failing: Capability {
             static let tables: [any DeclaredTables] = []
             static let backfillScans = [
-                BackfillScan(Backfill("failing", since: .declaredTables), over: Parcel.table) { _, _, _ in
+                BackfillScan(Backfill("failing", since: Parcel.level), over: Parcel.table) { _, _, _ in
                     throw RecordError("unreadable")
                 }
             ]
@@ -84,6 +84,37 @@ import Testing
         )
         await expectEqual(maintenance.round().map { ($0 as? BackfillError)?.name }, ["failing"])
         try await expectEqual(backfills.statuses().map(\.state), [.writeOnly, .readable, .readable])
+    }
+
+    @Test func aMigrationReportsItsProgressAndItsErrorWithTheKey() async throws {
+        enum Migrated: Capability {
+            static let tables: [any DeclaredTables] = []
+            static let backfillScans = [
+                BackfillScan(Backfill("labels", since: 5), over: Parcel.table) { rows, _, _ in
+                    for row in rows { _ = try Stored<Parcel>(row.entry, at: row.key) }
+                }
+            ]
+
+            static func register(in registry: inout ServiceRegistry) {}
+        }
+        try await store.add((1...450).map { Parcel($0) })
+        var backfills = Backfills(store.database, capabilities: [Migrated.self, ParcelCapability.self])
+        func progress() async throws -> String { MigrationProgress(try await backfills.statuses()).description }
+        try await expectEqual(progress(), "0 of 1 steps are complete")
+        for _ in 0..<2 { _ = try await backfills.step() }
+        try await expectContains(progress(), "records, and labels is at ")
+
+        let keys = Set((1...450).map { Parcel.key($0).bytes })
+        let last = try require(store.model.contents.last { keys.contains($0.key) })
+        store.model.damage(last.key, .bytes([9]))
+        await expectThrows(BackfillError.self) { [backfills] in try await backfills.complete() }
+        try await expectContains(progress(), "labels fails and is retried")
+        try await expectContains(progress(), last.key.map { String($0, radix: 16) }.joined(separator: " "))
+        try await expectEqual(backfills.areMigrationsComplete(), false)
+
+        store.model.damage(last.key, last.entry.content)
+        while try await !backfills.step() {}
+        try await expectEqual(backfills.areMigrationsComplete(), true)
     }
 
     @Test func anErrorIsReportedUntilItsCauseIsGone() async throws {

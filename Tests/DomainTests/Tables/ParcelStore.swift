@@ -8,7 +8,10 @@ struct ParcelStore {
     let model = ModelBackend(seed: 1)
     let database: Database
 
-    init() { database = Database(model) }
+    init() {
+        model.level = Parcel.level
+        database = Database(model)
+    }
 
     var backfills: Backfills { Backfills(database, capabilities: [ParcelCapability.self]) }
 

@@ -68,7 +68,6 @@ actor FindingMonitor: Service {
 
     /// Runs the checks once, and raises or resolves incidents. Calls must not overlap.
     func round() async {
-        guard platform.services.database.level >= .incidents else { return }
         let findings = await find()
         let stored = findings.isComplete ? try? await readStore(on: findings.node) : nil
         let found = problems(in: findings)

@@ -129,6 +129,8 @@ public struct ClusterReport: Hashable, Sendable {
     public let level: UInt32
     /// The available upgrade, or nil if no node supports a newer level.
     public let upgrade: Upgrade?
+    /// The progress of migrating an earlier release's data, or what it waits for. Nil if no migration is pending.
+    package var migration: String?
 
     public init(
         cluster: String,
@@ -152,7 +154,7 @@ extension ClusterReport {
     /// hexadecimal.
     package func json(isTestMode: Bool, configVersion: (_ node: UInt64) -> Int) -> JSON {
         let nodes = (nodes + goneNodes).sorted { $0.id < $1.id }
-        let members: [(name: String, value: JSON)] = [
+        var members: [(name: String, value: JSON)] = [
             ("cluster", .string(cluster)),
             ("answeredBy", .string(String(answeredBy))),
             ("nodes", .array(nodes.map { $0.json(configVersion: configVersion($0.id)) })),
@@ -161,8 +163,9 @@ extension ClusterReport {
             ("upgrade", upgrade?.json ?? .null),
             ("testMode", .bool(isTestMode)),
         ]
-        guard let underWay else { return .object(members) }
-        return .object(members + [("underWay", .array(underWay.map { .string($0) }))])
+        if let underWay { members.append(("underWay", .array(underWay.map { .string($0) }))) }
+        if let migration { members.append(("migration", .string(migration))) }
+        return .object(members)
     }
 }
 

@@ -1,22 +1,30 @@
 package import APIRequestHandling
 import APISharedServices
 package import DomainBackup
+package import DomainCore
 import HTTPTypes
 package import Hummingbird
 import KVStore
 import NIOCore
 import Synchronization
 
-/// Keeps a node's requests and services away from the store while a restore fills it.
+/// Keeps a node's requests and services away from the store while a restore fills it, and until the data of earlier
+/// releases is migrated.
 ///
-/// Every node reads the stored state when it starts, so a restart without `--restore` does not open the gate.
+///     unknown ──▶ restoring ──▶ migrating ──▶ open
+///
+/// The gate skips each position that does not apply. Every node reads the stored state when it starts, so no restart
+/// opens the gate early.
 package final class RestoreGate: Sendable {
     private enum Position: UInt8, AtomicRepresentable {
         case open
         /// The node has not read the state yet, and expects no restore.
         case unknown
         case restoring
+        case migrating
     }
+
+    package typealias Preparation = @Sendable () async throws -> Void
 
     /// The node was started with `--restore` in a cluster that is not for one.
     package struct ClusterInUse: Error, CustomStringConvertible {
@@ -27,17 +35,42 @@ package final class RestoreGate: Sendable {
     }
 
     package let restore: ClusterRestore
+    package let backfills: Backfills
     private let position = Atomic(Position.open)
+    private let preparation = Mutex<Preparation>({})
+    private let lastReport = Mutex<String?>(nil)
 
-    package init(_ restore: ClusterRestore) { self.restore = restore }
+    package init(_ restore: ClusterRestore, backfills: Backfills) {
+        self.restore = restore
+        self.backfills = backfills
+    }
 
     package var isOpen: Bool { position.load(ordering: .acquiring) == .open }
     package var isRestoring: Bool { position.load(ordering: .acquiring) == .restoring }
+    /// Whether the store can be used, but has migrations that are incomplete.
+    package var isMigrating: Bool { position.load(ordering: .acquiring) == .migrating }
+
+    /// The progress of the migration, or what it waits for. Nil unless a migration keeps the gate closed.
+    package var migration: String? {
+        switch position.load(ordering: .acquiring) {
+        case .open: nil
+        case .unknown, .restoring: lastReport.withLock { $0 }
+        case .migrating: lastReport.withLock { $0 } ?? Self.migrationBegins
+        }
+    }
+
+    package static let migrationBegins = "the migration is beginning"
+
+    /// Sets the text of ``migration``.
+    package func report(migration text: String?) { lastReport.withLock { $0 = text } }
 
     /// Closes the gate until ``refresh()`` finds the cluster open. Call it before the node serves.
     ///
-    /// - Parameter expectsRestore: Whether the node was started with `--restore`.
-    package func close(expectsRestore: Bool) {
+    /// - Parameters:
+    ///   - expectsRestore: Whether the node was started with `--restore`.
+    ///   - prepare: Runs on the migrated data just before the gate opens. It must be safe to repeat.
+    package func close(expectsRestore: Bool, prepare: @escaping Preparation = {}) {
+        preparation.withLock { $0 = prepare }
         position.store(expectsRestore ? .restoring : .unknown, ordering: .releasing)
     }
 
@@ -47,14 +80,22 @@ package final class RestoreGate: Sendable {
     package func refresh() async throws {
         let before = position.load(ordering: .acquiring)
         if before == .open { return }
-        let state = try await restore.join(expectsRestore: before == .restoring)
-        if state.isOpen {
+        if before != .migrating {
+            let state = try await restore.join(expectsRestore: before == .restoring)
+            guard state.isOpen else {
+                report(migration: nil)
+                return move(from: before, to: .restoring)
+            }
             guard before == .unknown || state.phase == .complete else { throw ClusterInUse() }
-            position.store(.open, ordering: .releasing)
-        } else {
-            // A concurrent call may have read a later state.
-            _ = position.compareExchange(expected: .unknown, desired: .restoring, ordering: .acquiringAndReleasing)
         }
+        guard try await backfills.areMigrationsComplete() else { return move(from: before, to: .migrating) }
+        try await preparation.withLock { $0 }()
+        position.store(.open, ordering: .releasing)
+    }
+
+    /// Does nothing if a concurrent call of ``refresh()`` has read a later state.
+    private func move(from old: Position, to new: Position) {
+        _ = position.compareExchange(expected: old, desired: new, ordering: .acquiringAndReleasing)
     }
 
     /// Chooses the backup. The request can arrive before any node has recorded that the new cluster waits for one.
@@ -69,8 +110,8 @@ package final class RestoreGate: Sendable {
 
 /// Refuses most requests with 503 while the gate is closed. The fast paths decline all requests meanwhile.
 ///
-/// During a restore, only `servedPaths` and an operator's login pass. While the state is still unknown, diagnostic
-/// reads pass too, and any other request first makes the node read the state.
+/// During a restore or a migration, only `servedPaths` and an operator's login pass. While the state is still unknown,
+/// diagnostic reads pass too, and any other request first makes the node read the state.
 package struct RestoreMiddleware: RouterMiddleware {
     package typealias Context = APIContext
 
@@ -91,17 +132,18 @@ package struct RestoreMiddleware: RouterMiddleware {
         if Self.servedPaths.contains(where: { path == $0 || path.hasPrefix($0 + "/") }) {
             return try await next(request, context)
         }
-        if !gate.isRestoring, Self.isDiagnosticRead(request) { return try await next(request, context) }
+        let isUnknown = !gate.isRestoring && gate.migration == nil
+        if isUnknown, Self.isDiagnosticRead(request) { return try await next(request, context) }
         var request = request
         if try await isOperatorLogin(&request) { return try await next(request, context) }
-        if !gate.isRestoring {
+        if isUnknown {
             do { try await gate.refresh() } catch {
                 // Operators need the console most without a quorum, and no user can sign in then.
                 guard path == "/sign-in" else { throw Problem(KeyValueError.noLeader, location: path) }
                 return try await next(request, context)
             }
         }
-        guard gate.isOpen else { throw Problem.restoring }
+        guard gate.isOpen else { throw gate.migration == nil ? Problem.restoring : Problem.migrating }
         return try await next(request, context)
     }
 
@@ -130,6 +172,13 @@ extension Problem {
         status: .serviceUnavailable,
         code: "restoring",
         title: "The cluster is being restored from a backup.",
+        headers: [.retryAfter: "30"]
+    )
+
+    static let migrating = Problem(
+        status: .serviceUnavailable,
+        code: "migrating",
+        title: "The cluster is converting the data of an earlier release.",
         headers: [.retryAfter: "30"]
     )
 }

@@ -6,8 +6,8 @@ import KVStore
 package struct BackfillRoutes: CoreRouteGroup {
     static let title = "Backfills"
     static let about = """
-        After an upgrade is finalized, the cluster builds the new level's indexes for its existing data. Until one is \
-        readable, the lists and searches that use it are slower.
+        A backfill derives new rows, such as an index, from the data of an earlier release. Those up to level 8 are \
+        complete before a node serves users. Those of a later level run after the upgrade is finalized.
         """
     static let problems: [ProblemKind] = []
 
@@ -31,7 +31,7 @@ package struct BackfillRoutes: CoreRouteGroup {
 
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
-        backfills = Backfills(platform.services.database, capabilities: platform.registry.capabilities)
+        backfills = platform.restoreGate.backfills
     }
 
     var routes: [Route] {

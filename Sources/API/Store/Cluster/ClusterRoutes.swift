@@ -99,7 +99,6 @@ package struct ClusterRoutes: Sendable {
                 try await cluster.finalizeUpgrade(lost: lost)
             }
         }
-        await site?.upgradeWasFinalized()
         return Response(status: .noContent)
     }
 

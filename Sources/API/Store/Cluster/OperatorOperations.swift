@@ -142,6 +142,11 @@ package struct OperatorOperations: CoreRouteGroup {
             schema: Schema.object([]).orNull.described("The next feature level, and anything that blocks it."),
             isRequired: false
         ),
+        .init(
+            name: "migration",
+            schema: Schema.string().described("While data of an earlier release keeps the node closed: the progress."),
+            isRequired: false
+        ),
         .init(name: "testMode", schema: Schema.flag.described("Whether the money is test money."), isRequired: false),
         .init(
             name: "underWay",
@@ -275,6 +280,10 @@ package struct OperatorOperations: CoreRouteGroup {
             for: .admins,
             responses: [ResponseDescription(status: 204, about: "The upgrade has finished or started.")]
         )
+        operation.details = """
+            On data below level 8, this confirms the migration, which cannot be undone. The cluster serves users once \
+            `GET /v1/cluster` has no `migration` any more.
+            """
         operation.query = [
             ParameterDescription(
                 name: "lost",

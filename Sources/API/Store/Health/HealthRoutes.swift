@@ -4,6 +4,9 @@ import Hummingbird
 
 /// `/livez`, `/readyz` and `/metrics`, for monitoring. They expose no user data.
 package struct HealthRoutes: Sendable {
+    /// The name of the readiness check that fails while the data of an earlier release is not migrated.
+    package static let migrationCheck = "migrating"
+
     let cluster: any ClusterInspector
     package let requests: RequestMetrics
     package let budget: MemoryBudget
@@ -56,19 +59,18 @@ package struct HealthRoutes: Sendable {
 
     /// Returns 200 if this node knows a leader for every partition and passes all other readiness checks.
     ///
-    /// With `?verbose`, the body has one line per check. `?exclude=NAME` leaves one out.
+    /// With `?verbose`, the body has one line per check; that of a migration is always there. `?exclude=NAME` leaves
+    /// one out.
     private func ready(_ request: Request, _ context: APIContext) async throws -> Response {
         if let refusal = try Self.refusal(request, context) { return refusal }
         let excluded = try Query(of: request).text("exclude")
         let checks = await cluster.checks().filter { $0.name != excluded }
         let isReady = checks.allSatisfy(\.holds)
+        let isVerbose = try Query(of: request).contains("verbose")
         var text = ""
-        if try Query(of: request).contains("verbose") {
-            for check in checks {
-                text +=
-                    (check.holds ? "[+] " : "[-] ") + check.name + (check.detail.isEmpty ? "" : ": " + check.detail)
-                    + "\n"
-            }
+        for check in checks where isVerbose || check.name == Self.migrationCheck {
+            let detail = check.detail.isEmpty ? "" : ": " + check.detail
+            text += (check.holds ? "[+] " : "[-] ") + check.name + detail + "\n"
         }
         text += isReady ? "ready\n" : "not ready\n"
         return .text(text, status: isReady ? .ok : .serviceUnavailable)

@@ -9,8 +9,6 @@ package struct Backfills: Sendable {
         let backfill: Backfill
         let scans: [BackfillScan]
         var isComplete = false
-        /// The progress below feature level 4, which has no table for it. Another node would start over.
-        var localProgress = BackfillProgress()
     }
 
     private let database: Database
@@ -54,6 +52,20 @@ package struct Backfills: Sendable {
         while try await !step() {}
     }
 
+    /// Returns whether all migrations are complete, in one read.
+    package func areMigrationsComplete() async throws(TransactionError) -> Bool {
+        let migrations = plans.map(\.backfill).filter(\.isMigration)
+        let entries = try await database.snapshot().entries(at: migrations.map(\.stateKey))
+        for (migration, entry) in zip(migrations, entries) where try migration.state(from: entry) != .readable {
+            return false
+        }
+        return true
+    }
+
+    /// Whether this node leads the partition with the backfills' states. That selects one node for the migrations
+    /// without a lease, for whose end the cluster would have to wait after every crash.
+    package var isLeader: Bool { database.leads(DomainKey(.backfillStates, in: Bucket(0)).bytes) }
+
     package func statuses() async throws(TransactionError) -> [BackfillStatus] {
         let snapshot = try await database.snapshot()
         var statuses: [BackfillStatus] = []
@@ -80,7 +92,7 @@ package struct Backfills: Sendable {
         switch try await snapshot.state(of: plan.backfill) {
         // The scan needs a later snapshot, which has the commits of all writers that saw no state.
         case .disabled: try await start(plan, snapshot)
-        case .writeOnly: plan.localProgress = try await scanPage(of: plan, snapshot)
+        case .writeOnly: try await scanPage(of: plan, snapshot)
         case .readable: plan.isComplete = true
         }
         return plan
@@ -96,7 +108,7 @@ package struct Backfills: Sendable {
         }
     }
 
-    private func scanPage(of plan: Plan, _ snapshot: Snapshot) async throws -> BackfillProgress {
+    private func scanPage(of plan: Plan, _ snapshot: Snapshot) async throws {
         var progress = try await progress(of: plan, snapshot)
         guard progress.scan < plan.scans.count else { throw RecordError("the cursor is in an unknown scan") }
         var scan = TableScan(plan.scans[progress.scan].table, from: progress.cursor)
@@ -113,11 +125,10 @@ package struct Backfills: Sendable {
         progress.rows += UInt64(rows.count)
         if scan.cursor == nil { progress.scan += 1 }
         try await store(progress, of: plan)
-        return progress
     }
 
     private func progress(of plan: Plan, _ snapshot: Snapshot) async throws(TransactionError) -> BackfillProgress {
-        try await snapshot.record(at: plan.backfill.progressKey)?.record ?? plan.localProgress
+        try await snapshot.record(at: plan.backfill.progressKey)?.record ?? BackfillProgress()
     }
 
     private func store(_ progress: BackfillProgress, of plan: Plan) async throws {
@@ -127,7 +138,7 @@ package struct Backfills: Sendable {
             if progress.scan == plan.scans.count {
                 txn.put(backfill.encodedState(isComplete: true), at: backfill.stateKey.bytes)
                 if try await txn.get(backfill.progressKey.bytes) != nil { txn.delete(backfill.progressKey) }
-            } else if txn.level >= .declaredTables {
+            } else {
                 // A slower node must not move the cursor back.
                 let stored = try await txn.record(BackfillProgress.self, at: backfill.progressKey)?.record
                 if !progress.precedes(stored ?? progress) { txn.put(progress, at: backfill.progressKey) }

@@ -11,11 +11,11 @@ struct BackfillView: Codable, Equatable {
 
     private struct List: Decodable { let items: [BackfillView] }
 
-    /// Returns nil if no node reports them. The status of an upgrade must also work on old nodes and without a quorum.
+    /// Returns nil if they cannot be read. The status of an upgrade must also work without a quorum.
     static func fetch(_ cluster: ClusterConnection) async -> [BackfillView]? {
         for endpoint in cluster.endpoints {
             guard let response = try? await cluster.request(endpoint, .GET, "/v1/cluster/backfills") else { continue }
-            if response.status != 404 { return try? response.decoded(List.self).items }
+            return try? response.decoded(List.self).items
         }
         return nil
     }

@@ -9,6 +9,9 @@ struct UpgradeCommands: AsyncParsableCommand {
             Upgrade the binary one node at a time; you can roll back until you finalize. After that, new formats are \
             written and the old version can no longer open the data.
 
+            Data below feature level 8 is migrated instead: stop all nodes, copy their data directories, start the new \
+            version on each, and finalize. Until then, the nodes serve no users and change no data.
+
             EXAMPLES
               galactl upgrade status
               galactl upgrade finalize
@@ -18,7 +21,7 @@ struct UpgradeCommands: AsyncParsableCommand {
 
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show the cluster's feature level, the level each node supports, blockers and backfills.",
+            abstract: "Show the cluster's feature level, the level each node supports, blockers and progress.",
             discussion: "EXAMPLE\n  galactl upgrade status --output json"
         )
 
@@ -26,8 +29,10 @@ struct UpgradeCommands: AsyncParsableCommand {
 
         func run() async throws {
             let state = try await connection.withCluster { cluster in
-                var state = UpgradeState(try await cluster.viewWithLevels())
-                state.backfills = await BackfillView.fetch(cluster)
+                let view = try ClusterView(await cluster.request(.GET, "/v1/cluster"))
+                var state = UpgradeState(view)
+                // The store of a node that waits for the confirmation cannot be read.
+                if !view.awaitsMigration { state.backfills = await BackfillView.fetch(cluster) }
                 return state
             }
             switch connection.output {
@@ -50,15 +55,15 @@ struct UpgradeState: Encodable, Equatable {
     let level: Int
     let nodes: [Node]
     let upgrade: ClusterView.Upgrade?
+    let migration: String?
     var backfills: [BackfillView]?
 
     init(_ view: ClusterView) {
-        // A first-release node reports no level and supports only level 1.
-        level = view.level ?? 1
+        level = view.level
         upgrade = view.upgrade
+        migration = view.migration
         nodes = view.nodes.filter { $0.state != "gone" }.map { node in
-            let isOld = view.level == nil && node.id == view.answeredBy
-            return Node(id: node.id, address: node.address, state: node.state, level: isOld ? 1 : node.level)
+            Node(id: node.id, address: node.address, state: node.state, level: node.level)
         }
     }
 
@@ -68,6 +73,7 @@ struct UpgradeState: Encodable, Equatable {
             nodes.map { [$0.id, $0.address, $0.state, $0.level.map { "\($0)" } ?? "unknown"] }
         )
         return "the cluster is at feature level \(level)\n\n\(table.text)\n\(next)"
+            + (migration.map { "\nmigration: \($0)\n" } ?? "")
             + (backfills.map { "\n" + BackfillView.text($0, at: level) } ?? "")
     }
 
@@ -84,29 +90,14 @@ struct UpgradeState: Encodable, Equatable {
 }
 
 extension ClusterView {
-    /// The upgrade line of `galactl status`; nil if no newer level is available.
+    /// Whether the node has data of an earlier release, whose migration nobody has confirmed.
+    var awaitsMigration: Bool { migration != nil && upgrade != nil }
+
+    /// The upgrade line of `galactl status`; nil if no newer level is available, and no migration is pending.
     var upgradeLine: String? {
-        guard let level, let upgrade else { return nil }
+        if let migration { return "migration: \(migration)" }
+        guard let upgrade else { return nil }
         let state = upgrade.underWay ? "is in progress" : "is available"
         return "feature level \(level); level \(upgrade.level) \(state): galactl upgrade status"
-    }
-}
-
-extension ClusterConnection {
-    /// Returns the view of the first node that reports feature levels, or else of any node that responds.
-    func viewWithLevels() async throws -> ClusterView {
-        var other: ClusterView?
-        for endpoint in endpoints {
-            guard let response = try? await request(endpoint, .GET, "/v1/cluster"),
-                let view = try? ClusterView(response)
-            else {
-                continue
-            }
-            if view.level != nil { return view }
-            other = other ?? view
-        }
-        // If no node responded, the last request throws the reason.
-        if let other { return other }
-        return try ClusterView(await request(.GET, "/v1/cluster"))
     }
 }

@@ -11,9 +11,10 @@ extension UpgradeCommands {
                 Each node then writes the level to its log. After that, older versions refuse to open the data, so a \
                 rollback is impossible.
 
-                From level 3 on, a ledger is either in test mode or live. Data that already holds money takes the mode \
-                of the configured gateway, for good. The command then lists top-ups that the built-in gateway made in \
-                a live ledger.
+                On data below level 8, this is the confirmation that the nodes wait for. Copy their data directories \
+                first. The command shows the progress of the migration, and returns when it is complete. A ledger from \
+                before level 3 takes the mode of the configured gateway, test or live, for good. The command then lists \
+                top-ups that the built-in gateway made in a live ledger.
 
                 The command is safe to interrupt and repeat; an upgrade that has started continues on its own.
 
@@ -26,12 +27,9 @@ extension UpgradeCommands {
         struct Outcome: Encodable, Equatable {
             let done: String
             let level: Int
-            /// Nil below ``modeLevel``, and if it cannot be read.
+            /// Nil on a node without the site, and if it cannot be read.
             var ledger: LedgerMode?
         }
-
-        /// The feature level that stores the ledger's mode.
-        private static let modeLevel = 3
 
         /// The timeout of one request, after which it is retried.
         private static let timeoutSeconds = 20
@@ -50,32 +48,9 @@ extension UpgradeCommands {
 
         func run() async throws {
             let result = try await connection.withCluster(defaultTimeout: Self.timeoutSeconds) { cluster in
-                var reason = ""
-                for attempt in 0..<Self.attempts {
-                    let view = try await cluster.viewWithLevels()
-                    guard let level = view.level else {
-                        throw Failure.failed("no reachable node supports a newer feature level")
-                    }
-                    guard let upgrade = view.upgrade else {
-                        let gone = view.nodes.filter { $0.state == "gone" }.map(\.id)
-                        if let node = lost.first(where: { !gone.contains("\($0)") }) {
-                            throw Failure.failed("there is no upgrade to finalize; use `galactl node replace \(node)`")
-                        }
-                        return await outcome(at: level, cluster)
-                    }
-                    if attempt == 0 {
-                        if level < Self.modeLevel, upgrade.level >= Self.modeLevel { try await checkModes(cluster) }
-                        let losses = lost.map { " Node \($0) can never start again." }.joined()
-                        try confirmation.ask("Finalize the upgrade? A rollback is then impossible.\(losses)")
-                        printProgress("raising the cluster from feature level \(level) to \(upgrade.level)")
-                    }
-                    guard let found = try await finalize(cluster) else {
-                        return await outcome(at: upgrade.level, cluster)
-                    }
-                    reason = found
-                    try await Task.sleep(for: Self.pause)
-                }
-                throw Failure.failed("not active yet: \(reason); see `galactl upgrade status` and retry")
+                let level = try await raise(cluster)
+                try await cluster.awaitMigration(report: printProgress)
+                return await outcome(at: level, cluster)
             }
             switch connection.output {
             case .table:
@@ -85,26 +60,37 @@ extension UpgradeCommands {
             }
         }
 
-        /// Refuses if it would depend on chance which node's gateway fixes the mode.
-        private func checkModes(_ cluster: ClusterConnection) async throws {
-            var found: [(endpoint: String, mode: String)] = []
-            for endpoint in cluster.endpoints {
-                // A node that is down or too old blocks the upgrade with a message of its own.
-                guard let mode = try? await cluster.request(endpoint, .GET, LedgerMode.path).decoded(LedgerMode.self),
-                    mode.hasMoney
-                else { continue }
-                found.append((endpoint, mode.gatewayMode))
+        /// Returns the cluster's level once the newest one is in force.
+        private func raise(_ cluster: ClusterConnection) async throws -> Int {
+            var reason = ""
+            for attempt in 0..<Self.attempts {
+                let view = try ClusterView(await cluster.request(.GET, "/v1/cluster"))
+                guard let upgrade = view.upgrade else {
+                    let gone = view.nodes.filter { $0.state == "gone" }.map(\.id)
+                    if let node = lost.first(where: { !gone.contains("\($0)") }) {
+                        throw Failure.failed("there is no upgrade to finalize; use `galactl node replace \(node)`")
+                    }
+                    return view.level
+                }
+                if attempt == 0 {
+                    try confirmation.ask(question(view))
+                    printProgress("raising the cluster from feature level \(view.level) to \(upgrade.level)")
+                }
+                guard let found = try await finalize(cluster) else { return upgrade.level }
+                reason = found
+                try await Task.sleep(for: Self.pause)
             }
-            guard Set(found.map(\.mode)).count > 1 else { return }
-            let modes = found.map { "\($0.endpoint): \($0.mode)" }.joined(separator: ", ")
-            throw Failure.failed(
-                "the nodes' gateways have different modes (\(modes)); give all nodes the same gateway settings first"
-            )
+            throw Failure.failed("not active yet: \(reason); see `galactl upgrade status` and retry")
+        }
+
+        private func question(_ view: ClusterView) -> String {
+            let losses = lost.map { " Node \($0) can never start again." }.joined()
+            guard view.awaitsMigration else { return "Finalize the upgrade? A rollback is then impossible.\(losses)" }
+            return "Migrate the data? Only a copy of the data directories can then undo the upgrade.\(losses)"
         }
 
         private func outcome(at level: Int, _ cluster: ClusterConnection) async -> Outcome {
             var outcome = Outcome(done: "the cluster is at feature level \(level)", level: level)
-            guard level >= Self.modeLevel else { return outcome }
             // A node without the site does not report a ledger.
             for endpoint in cluster.endpoints {
                 guard let response = try? await cluster.request(endpoint, .GET, LedgerMode.path) else { continue }
@@ -113,7 +99,7 @@ extension UpgradeCommands {
             }
             for _ in 0..<Self.attempts {
                 outcome.ledger = try? await LedgerMode.fetch(cluster)
-                // The node that responds may learn of the new level a moment later.
+                // The node that responds may not have opened yet.
                 if let ledger = outcome.ledger, ledger.fixed || !ledger.hasMoney { return outcome }
                 try? await Task.sleep(for: Self.pause)
             }
@@ -138,8 +124,7 @@ extension UpgradeCommands {
                 }
                 switch response.status {
                 case ..<400: return nil
-                // An older binary lacks this route; try the next node.
-                case 404, 500...: reason = "\(endpoint): \(ClusterConnection.problem(response))"
+                case 500...: reason = "\(endpoint): \(ClusterConnection.problem(response))"
                 default: throw Failure.failed("\(endpoint): \(ClusterConnection.problem(response))")
                 }
             }
