@@ -62,7 +62,7 @@ package final class ConfigurationPoller: Sendable {
     /// Stores this node's version if the last read showed another. A write that lands late is corrected the same way.
     package func report(as node: UInt64) async throws {
         let version = settings.version
-        guard version != reportedVersion(of: node), database.level >= .realMoney else { return }
+        guard version != reportedVersion(of: node) else { return }
         _ = try await database.transact { txn in
             txn.put(AppliedConfiguration(version: version), at: ConfigurationKeys.applied(by: node))
         }

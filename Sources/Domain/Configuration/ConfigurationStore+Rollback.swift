@@ -5,14 +5,13 @@ extension ConfigurationStore {
     /// Restores the values as they were after `version`, as a new version. Version 0 has no stored values. Settings
     /// with a ``SettingHook`` keep their values, and a hold of `effects` may stay.
     ///
-    /// - Throws: ``DomainError`` (`invalid`, `upgrade-not-finished`) or ``TransactionError``.
+    /// - Throws: ``DomainError`` (`invalid`) or ``TransactionError``.
     package func rollBack(
         to version: Int,
         by author: ConfigurationAuthor,
         once key: RequestKey?,
         answer: (ConfigurationEdit) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        guard hasHistory else { throw DomainError.upgradeNotFinished }
         let result = try await Requests(services).run(key, RequestSubject(.configuration, ConfigurationID.only)) {
             txn in
             let edit = try await rollback(to: version, by: author, in: txn)

@@ -4,7 +4,7 @@ package import KVStore
 /// Reads and changes the cluster's configuration. It checks no roles: its routes and pages admit only administrators.
 ///
 /// A change is one commit: the new ``ConfigurationState``, and a history row and an index entry for each setting that
-/// it changes. `effects` keeps its own record, which earlier releases read, and the same commit writes that too.
+/// it changes. `effects` keeps its own record, which the job workers read, and the same commit writes that too.
 package struct ConfigurationStore: Sendable {
     package let settings: ClusterSettings
     let services: Services
@@ -18,9 +18,6 @@ package struct ConfigurationStore: Sendable {
         self.effects = effects
     }
 
-    /// Whether changes are versioned. Below feature level 3, `effects` is the only setting that can be changed.
-    package var hasHistory: Bool { services.database.level >= .realMoney }
-
     /// Returns the declaration of a setting.
     ///
     /// - Throws: `not-dynamic` or `not-found`.
@@ -33,7 +30,7 @@ package struct ConfigurationStore: Sendable {
 
     /// Returns the settings that can be changed: `effects`, then the others by name.
     package func all() async throws -> (version: Int, settings: [SettingStatus]) {
-        let others = hasHistory ? settings.all.filter { $0.name != Self.effectsName } : []
+        let others = settings.all.filter { $0.name != Self.effectsName }
         return try await statuses(of: [Setting.effects] + others)
     }
 
@@ -74,8 +71,8 @@ package struct ConfigurationStore: Sendable {
     /// Stores a value, or removes the stored one if `value` is nil.
     ///
     /// - Parameter tag: The ``SettingStatus/tag`` that the caller last read.
-    /// - Throws: ``DomainError`` (`invalid`, `not-dynamic`, `not-found`, `precondition-failed`,
-    ///   `upgrade-not-finished`) or ``TransactionError``.
+    /// - Throws: ``DomainError`` (`invalid`, `not-dynamic`, `not-found`, `precondition-failed`) or
+    ///   ``TransactionError``.
     package func set(
         _ name: String,
         to value: SettingValue?,
@@ -91,7 +88,6 @@ package struct ConfigurationStore: Sendable {
             return value
         }
         if name == Self.effectsName { return try await setEffects(value, ifTag: tag, by: author) }
-        guard hasHistory else { throw DomainError.upgradeNotFinished }
         if let hook = setting.hook {
             // The tag is checked again below, so the hook prepares the change that is made.
             guard try await status(of: name).tag == tag else { throw DomainError.stale }
@@ -137,9 +133,6 @@ package struct ConfigurationStore: Sendable {
         by author: ConfigurationAuthor
     ) async throws -> SettingStatus {
         let mode = Effects.Mode(value)
-        guard hasHistory else {
-            return SettingStatus(try await effects.set(mode, author.comment, ifVersion: tag, by: author.user), nil)
-        }
         let committed = try await services.database.transact { txn in
             guard try await effects.setting(in: txn).version == tag else { throw DomainError.stale }
             var edit = try await ConfigurationEdit(by: author, in: txn)

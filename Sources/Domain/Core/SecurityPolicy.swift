@@ -16,7 +16,7 @@ package struct SecurityPolicy: Hashable, Sendable {
     /// in, without that role. Operator accounts have no second factor, and keep the role.
     package var requiresAdminSecondFactor = false
     /// Whether sensitive actions need a recent login, a new second factor or role waits a day before it can redirect
-    /// money, and sessions of staff end after a day. These rules apply from feature level 6: see `StaffLogins`.
+    /// money, and sessions of staff end after a day. See `StaffLogins`.
     package var hasStrictStaffLogins = false
     /// Whether only approved organizers appear on the start page and in its search. Only their dispatch services can
     /// then be listed and requested.

@@ -147,16 +147,13 @@ import Testing
         try await expectEqual(copy.breaches, [])
     }
 
-    @Test func beforeTheUpgradeOnlyEffectsChange() async throws {
-        let backend = ModelBackend()
-        backend.level = 2
-        let node = Node(backend)
-        try await node.set("effects", "hold")
-        await expectThrows(DomainError.upgradeNotFinished) { try await node.set("log.level", "debug") }
-        await expectThrows(DomainError.upgradeNotFinished) { try await node.rollBack(0) }
-        try await expectEqual(node.store.all().settings.map(\.value), ["hold"])
-        expectEqual(backend.contents.map(\.key), [Effects.key.bytes])
-        backend.level = 3
+    @Test func aRollbackKeepsAHoldThatIsNotInTheHistory() async throws {
+        let node = Node(ModelBackend())
+        // Below feature level 3, a hold was stored only in this record.
+        _ = try await node.services.database.transact { txn in
+            try await node.store.effects.write(.hold, nil, by: nil, in: txn)
+        }
+        try await expectEqual(node.value("effects"), "hold")
         try await node.set("log.level", "debug")
         try await node.rollBack(0)
         try await expectEqual(node.value("effects"), "hold")

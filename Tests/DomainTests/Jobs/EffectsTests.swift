@@ -150,8 +150,6 @@ import Testing
         expectEqual(first.record.comment, "Why")
         expectEqual(first.record.changedBy, UserID(7))
         await expectThrows(DomainError.stale) { try await effects.set(.run, nil, ifVersion: .zero, by: nil) }
-        jobs.model.level = FeatureLevel(1)
-        await expectThrows(DomainError.self) { try await effects.set(.run, nil, ifVersion: first.version, by: nil) }
         try await expectEqual(effects.setting().record.mode, .hold)
     }
 }

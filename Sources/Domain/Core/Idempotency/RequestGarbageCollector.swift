@@ -61,7 +61,7 @@ public struct RequestGarbageCollector: Sendable {
                 let outbox = page.entries.filter { $0.key[3] == Table.outbox.rawValue }
                 let requests = page.entries.filter { $0.key[3] == Table.requests.rawValue }
                 result.removed += try await database.removeUnchanged(requests.filter { Self.isExpired($0, now) })
-                if database.level >= .jobs { try await migrateOutbox(outbox, database, now) }
+                try await migrateOutbox(outbox, database, now)
                 if let next = page.next {
                     key = next
                     continue

@@ -116,11 +116,6 @@ extension Table {
     static let incidents = Table.extended(223)
 }
 
-extension FeatureLevel {
-    /// Stored incidents. Below this level, each node knows only its own, and nobody is notified.
-    package static let incidents: FeatureLevel = 4
-}
-
 extension RecordView {
     /// Returns an incident, which may have ended.
     package func incident(_ kind: Incident.Kind, subject: String) async throws(TransactionError) -> Incident? {
@@ -129,7 +124,7 @@ extension RecordView {
 }
 
 extension Transaction {
-    /// Opens or extends an incident. Needs ``FeatureLevel/incidents``.
+    /// Opens or extends an incident.
     package func raise(_ new: Incident) async throws(TransactionError) {
         let now = new.since
         let old = try await record(Incident.self, at: new.key)?.record

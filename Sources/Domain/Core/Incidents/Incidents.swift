@@ -20,8 +20,6 @@ package actor Incidents {
 
     package init(_ services: Services) { self.services = services }
 
-    private var isStoring: Bool { services.database.level >= .incidents }
-
     /// Sets the function that logs incidents.
     package func onRaise(_ log: @escaping @Sendable (Incident) -> Void) { self.log = log }
 
@@ -32,13 +30,12 @@ package actor Incidents {
         let incident = Incident(kind, subject: subject, detail, at: now)
         let key = incident.key.bytes
         if let last = known[key], now < last.incident.since.advanced(by: Self.refreshInterval) {
-            guard last.isLocal, isStoring else { return }
+            guard last.isLocal else { return }
             known[key]?.isLocal = false
         } else {
-            known[key] = Entry(incident: incident, isLocal: !isStoring)
+            known[key] = Entry(incident: incident)
             log?(incident)
         }
-        guard isStoring else { return }
         do { _ = try await services.database.transact { try await $0.raise(incident) } } catch {
             known[key]?.isLocal = true
         }
@@ -48,7 +45,7 @@ package actor Incidents {
     package func resolve(_ kind: Incident.Kind, subject: String = "") async {
         if known.isEmpty { return }
         let key = Incident.key(kind.name, subject).bytes
-        guard let entry = known.removeValue(forKey: key), isStoring else { return }
+        guard let entry = known.removeValue(forKey: key) else { return }
         do { _ = try await services.database.transact { try await $0.resolve(kind, subject: subject) } } catch {
             known[key] = known[key] ?? entry
         }
@@ -57,8 +54,7 @@ package actor Incidents {
     /// Returns the open incidents by name and subject. If the store cannot be read, they are those last known.
     @discardableResult
     package func open() async -> [Incident] {
-        if isStoring, let all = try? await services.database.snapshot().allRecords(Incident.self, under: Incident.keys)
-        {
+        if let all = try? await services.database.snapshot().allRecords(Incident.self, under: Incident.keys) {
             known = known.filter(\.value.isLocal)
             for incident in all.map(\.record) where known[incident.key.bytes] == nil {
                 known[incident.key.bytes] = Entry(incident: incident)

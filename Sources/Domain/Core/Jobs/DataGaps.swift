@@ -1,10 +1,5 @@
 package import KVStore
 
-extension FeatureLevel {
-    /// The record of gaps, the memos of charges, and the payments that are rebuilt from them.
-    package static let dataGaps: FeatureLevel = 4
-}
-
 /// A period whose writes may be missing, although they have had effects outside the cluster, such as emails and
 /// charges.
 package struct DataGap: Record, Hashable {
@@ -102,7 +97,6 @@ extension Transaction {
     ///
     /// - Parameter since: Nil if it is unknown how much was lost.
     package func recordGap(since: Instant?) async throws(TransactionError) {
-        guard level >= .dataGaps else { return }
         var gaps = try await dataGaps()
         gaps.append(DataGap(since: since, until: try await now()))
         put(gaps, at: DataGaps.key)

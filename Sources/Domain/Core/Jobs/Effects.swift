@@ -99,14 +99,13 @@ public struct Effects: Sendable {
     /// Sets the switch. Nodes apply it within seconds, and calls in flight run to completion.
     ///
     /// - Parameter version: The version that the caller last read.
-    /// - Throws: ``DomainError`` (`precondition-failed`, `upgrade-not-finished`) or ``TransactionError``.
+    /// - Throws: ``DomainError`` (`precondition-failed`) or ``TransactionError``.
     public func set(
         _ mode: Mode,
         _ comment: String?,
         ifVersion version: Timestamp,
         by user: UserID?
     ) async throws -> Stored<Setting> {
-        guard services.database.level >= .jobs else { throw DomainError.upgradeNotFinished }
         let committed = try await services.database.transact { txn in
             guard try await setting(in: txn).version == version else { throw DomainError.stale }
             return try await write(mode, comment, by: user, in: txn)
@@ -157,7 +156,6 @@ public struct Effects: Sendable {
 
     /// Marks the data as a copy and holds calls, regardless of the current mode.
     package func hold(_ comment: String) async throws {
-        guard services.database.level >= .jobs else { throw TransactionError.noLeader }
         _ = try await services.database.transact { txn in
             var setting = try await setting(in: txn).record
             if setting.isCopy { return }

@@ -1,7 +1,7 @@
 package import KVStore
 
-/// The context shared by jobs that run in one batch. ``spansHomes``, ``isBusy``, ``isRetry`` and ``kinds`` are set only
-/// for ``JobHandler/together(_:_:)``.
+/// The context shared by jobs that run in one batch. ``spansHomes``, ``isRetry`` and ``kinds`` are set only for
+/// ``JobHandler/together(_:_:)``.
 package struct JobGroup: Sendable {
     /// The node's estimate of cluster time.
     package let now: Instant
@@ -13,8 +13,6 @@ package struct JobGroup: Sendable {
     package let database: Database
     /// Whether the jobs may come from all homes of a partition.
     package internal(set) var spansHomes = false
-    /// Whether jobs that share commits keep arriving in the partition.
-    package internal(set) var isBusy = false
     /// Whether one of the jobs has failed before.
     package internal(set) var isRetry = false
     /// The kinds that the worker runs. A program that uses the libraries may run only some.

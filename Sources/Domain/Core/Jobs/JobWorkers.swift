@@ -102,7 +102,7 @@ public actor JobWorkers {
     }
 
     private func beginReadingSlices() -> Bool {
-        guard services.database.level >= .colocatedGifts, let passes = passesUntilSliceRead else { return false }
+        guard let passes = passesUntilSliceRead else { return false }
         passesUntilSliceRead = passes > 1 ? passes - 1 : nil
         return passesUntilSliceRead == nil
     }

@@ -20,7 +20,7 @@ package enum NumberSeries {
         storedAt: Instant,
         in txn: Transaction
     ) async throws(TransactionError) -> UInt64 {
-        guard txn.level >= .dataGaps, try await txn.now().duration(since: storedAt) > shortestGap else { return last }
+        guard try await txn.now().duration(since: storedAt) > shortestGap else { return last }
         let gaps = UInt64(try await txn.dataGaps().recent.count { storedAt < $0.until })
         return gaps == 0 ? last : ((last + length / 2) / length + gaps) * length
     }

@@ -1,10 +1,5 @@
 package import KVStore
 
-extension FeatureLevel {
-    /// The ``OverloadNotice``.
-    static let overloadNotices: FeatureLevel = 5
-}
-
 /// A key that a node rewrites while its requests queue. Only the time of its last commit matters.
 ///
 /// Requests may all arrive at one node, while the background work runs on the leaders of the partitions that they need.
@@ -17,13 +12,12 @@ package struct OverloadNotice: Sendable {
     package init(_ database: Database) { self.database = database }
 
     func post() async {
-        guard database.level >= .overloadNotices else { return }
         _ = try? await database.transact(patience: .seconds(2)) { $0.put([1], at: Self.key) }
     }
 
     /// Returns whether any node has reported an overload within the period.
     package func isPosted(within period: Duration) async -> Bool {
-        guard database.level >= .overloadNotices, let snapshot = try? await database.snapshot(patience: .seconds(1)),
+        guard let snapshot = try? await database.snapshot(patience: .seconds(1)),
             let posted = try? await snapshot.get(Self.key)
         else { return false }
         return snapshot.timestamp.instant < posted.version.instant.advanced(by: period)

@@ -195,7 +195,6 @@ extension PartitionWorker {
                 var group = JobGroup(at: job.home, services, now: now, snapshot)
                 group.spansHomes = handlers.sharesCommits(kind)
                 group.kinds = handlers.kinds
-                group.isBusy = await isBusy
                 group.isRetry = all.contains { $0.record.lastError != nil }
                 planned.append((all, try await plan(all.map(\.record.content), group)))
             case .each(let plan):

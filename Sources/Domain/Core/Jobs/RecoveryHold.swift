@@ -27,7 +27,6 @@ package struct RecoveryHold: Record, Hashable {
 
     /// Returns the time of the recovery while payouts are held.
     package static func since(in snapshot: Snapshot, of database: Database) async throws(TransactionError) -> Instant? {
-        guard database.level >= .dataGaps else { return nil }
         let known = try await snapshot.record(Self.self, at: key)?.record ?? Self()
         let recovery = max(known.recoveredAt, database.recoveredAt)
         guard recovery > known.verifiedAt else { return nil }
@@ -46,7 +45,6 @@ package struct RecoveryHold: Record, Hashable {
 
     /// Begins the hold. A repetition changes nothing, even after the hold has ended.
     package static func begin(at recovery: Timestamp, in txn: Transaction) async throws {
-        guard txn.level >= .dataGaps else { return }
         var hold = try await txn.record(Self.self, at: key)?.record ?? Self()
         guard hold.recoveredAt < recovery else { return }
         hold.recoveredAt = recovery
@@ -55,7 +53,6 @@ package struct RecoveryHold: Record, Hashable {
 
     /// Ends the hold, unless the snapshot that has passed verification is from before the recovery.
     package static func end(verifiedAt timestamp: Timestamp, in database: Database) async throws {
-        guard database.level >= .dataGaps else { return }
         _ = try await database.transact { txn in
             var hold = try await txn.record(Self.self, at: key)?.record ?? Self()
             hold.recoveredAt = max(hold.recoveredAt, database.recoveredAt)

@@ -1,11 +1,3 @@
-package import KVStore
-
-extension FeatureLevel {
-    /// Offline payments that are corrected in place, have a dated bounce, or are refunded in part or before their
-    /// deposit.
-    package static let paymentMovements: FeatureLevel = 6
-}
-
 /// Money that an organization has received outside the payment gateway, for a gift, an order or a promise (a guest's
 /// pledge at a paddle raise). *Hand* means cash and cheques that have not been deposited yet.
 ///
@@ -124,8 +116,8 @@ package struct OfflinePayment: Hashable, Sendable {
     }
 
     /// Cancels the payment. If staff have recorded a refund, the payment bounces on the day of its arrival, so that the
-    /// refund stays in the books. Otherwise, and below feature level 6, the payment is removed.
-    package mutating func void(at level: FeatureLevel) {
-        status = level >= .paymentMovements && refunds.contains(where: \.isByHand) ? .bounced(on: date) : .removed
+    /// refund stays in the books. Otherwise the payment is removed.
+    package mutating func void() {
+        status = refunds.contains(where: \.isByHand) ? .bounced(on: date) : .removed
     }
 }

@@ -7,10 +7,10 @@ package struct OfflineRefund: Record, Hashable {
     /// Whether staff have recorded the refund. False if it comes from an imported file. It is unrelated to
     /// ``isFromHand``.
     package var isByHand = false
-    /// Whether the cheque or cash itself went back, and never reached the bank. Belongs to feature level 6.
+    /// Whether the cheque or cash itself went back, and never reached the bank.
     package var isFromHand = false
-    /// Whether an order owes the amount again. Otherwise the refund lowers its price. Belongs to feature level 6. An
-    /// order's refund from before that level has a zero ``recordedAt``, and does neither until staff classify it.
+    /// Whether an order owes the amount again. Otherwise the refund lowers its price. An order's refund that was stored
+    /// below feature level 6 has a zero ``recordedAt``, and does neither until staff classify it.
     package var isDueAgain = false
     package var unknownFields = UnknownFields()
 

@@ -1,9 +1,3 @@
-package import KVStore
-
-extension FeatureLevel {
-    package static let postmarks: FeatureLevel = 6
-}
-
 /// The rules for the day on which a payment was mailed. Receipts and statements show that day. The books and Gift Aid
 /// claims use the day of its arrival.
 package enum Postmark {
@@ -18,14 +12,9 @@ package enum Postmark {
 
     /// Checks a postmark that staff have entered.
     ///
-    /// - Throws: `invalid`, `upgrade-not-finished`.
-    package static func check(
-        _ postmark: CalendarDate?,
-        receivedOn arrival: CalendarDate,
-        at level: FeatureLevel
-    ) throws {
+    /// - Throws: `invalid`.
+    package static func check(_ postmark: CalendarDate?, receivedOn arrival: CalendarDate) throws {
         guard let postmark else { return }
-        guard level >= .postmarks else { throw DomainError.upgradeNotFinished }
         guard taxDay(postmark, receivedOn: arrival) == postmark else {
             let rule = "must be the day of arrival, \(arrival), or one of the \(maxDaysInPost) days before it"
             throw DomainError.invalid("/postmarkedOn", "out-of-range", rule)

@@ -12,7 +12,7 @@ public struct Table: Hashable, Sendable {
 
     public init(_ rawValue: UInt8) { self.rawValue = rawValue }
 
-    /// A table with a three-byte number. It needs feature level 4.
+    /// A table with a three-byte number.
     package static func extended(_ number: UInt16) -> Table {
         precondition(number > 0, "extended table numbers start at 1")
         var table = Table(escape)

@@ -1,6 +1,0 @@
-// Names from earlier releases.
-
-extension SnowflakeSource {
-    @available(*, deprecated, renamed: "Dependencies")
-    public typealias Surroundings = Dependencies
-}
