@@ -27,11 +27,9 @@ package struct APIKeys: Sendable {
     /// Creates a key. It is not an idempotent request, whose record would have to hold the secret. The scope `backup`
     /// needs an operator's account, which is an actor without a session.
     ///
-    /// - Throws: `invalid`, `not-found`, `forbidden`, `too-many-api-keys`, `upgrade-not-finished`, or a store error.
+    /// - Throws: `invalid`, `not-found`, `forbidden`, `too-many-api-keys`, or a store error.
     package func create(_ draft: APIKey.Draft, of owner: APIKey.Owner, _ actor: Actor) async throws -> Issued {
         try Self.validate(draft, of: owner)
-        let level: FeatureLevel = owner == .cluster ? .clusterKeys : .namespaces
-        guard services.database.level >= level else { throw DomainError.upgradeNotFinished }
         if draft.scopes.contains(.backup), actor.session != nil { throw DomainError.notOperator }
         let secret = APIKeySecret(try await services.ids.mint(), random: secrets.random(APIKeySecret.randomBytes))
         let created = try await services.database.transact { txn in
@@ -183,7 +181,6 @@ package struct APIKeys: Sendable {
 
     /// Records that a key is in use, unless that was done within the last hour.
     package func recordUse(of id: APIKeyID) async throws {
-        guard services.database.level >= .clusterKeys else { return }
         _ = try await services.database.transact { txn in
             guard let key = try await txn.apiKey(id) else { return }
             let now = try await txn.now()
@@ -197,11 +194,6 @@ package struct APIKeys: Sendable {
     private func digest(of secret: APIKeySecret) -> [UInt8] {
         secrets.digest(Array(secret.text.utf8), key: Array("gala api key".utf8))
     }
-}
-
-extension FeatureLevel {
-    /// The cluster's API keys, and the time of a key's last use.
-    fileprivate static let clusterKeys: FeatureLevel = 6
 }
 
 extension APIKeyID {

@@ -116,14 +116,13 @@ package struct PersonalData: Sendable {
     ///   user makes the request.
     /// - Returns: The revocation of the user's tokens, which the node should apply immediately. Nil if the user was
     ///   already erased.
-    /// - Throws: `not-found`, `upgrade-not-finished` below feature level 3, `unauthenticated` if the password has
-    ///   changed, a conflict that a capability reports, or a store error.
+    /// - Throws: `not-found`, `unauthenticated` if the password has changed, a conflict that a capability reports, or a
+    ///   store error.
     package func beginErasure(
         of user: UserID,
         by requester: UserID,
         passwordHash: String? = nil
     ) async throws -> Revocation? {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         let snapshot = try await services.database.snapshot()
         var changes: [JobChanges] = []
         var guests: [UserID] = []
@@ -154,7 +153,7 @@ package struct PersonalData: Sendable {
             let addresses = try await txn.confirmedAddresses(of: user)
             for change in changes { try await change(txn) }
             var (erasure, revocation) = try await Accounts.remove(user, by: requester, passwordHash: passwordHash, txn)
-            if txn.level >= .guestClaims { erasure.addresses = addresses.map(\.text) }
+            erasure.addresses = addresses.map(\.text)
             try start(erasure, in: txn)
             for guest in guests {
                 try start(await Accounts.remove(guest, by: requester, passwordHash: nil, txn).0, in: txn)

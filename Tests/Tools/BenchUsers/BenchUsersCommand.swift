@@ -87,12 +87,6 @@ struct BenchUsersCommand: AsyncParsableCommand {
     }
 
     private func load(on node: Node) async throws -> [String] {
-        // The level decides which rows a sign-up writes, and a node learns it shortly after its start.
-        let deadline = ContinuousClock.now + .seconds(30)
-        while Database(node).level < .realMoney {
-            guard .now < deadline else { throw ValidationError("--bulk needs feature level 3") }
-            try await Task.sleep(for: .milliseconds(50))
-        }
         try await BulkLoader(store: node).load(first..<count)
         return try await Self.lines(sessions, on: node) { [count, sessions] index, accounts in
             let id = SyntheticUser((2 * index + 1) * count / (2 * sessions)).id

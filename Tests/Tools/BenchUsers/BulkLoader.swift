@@ -45,7 +45,7 @@ struct BulkLoader: Sendable {
 
     private func write(_ numbers: Range<Int>) async throws -> Int {
         let witness = SyntheticUser(numbers.lowerBound)
-        guard Set(try await SignUpRecorder.rows(of: witness, level: store.level)) == Set(witness.signUpRows) else {
+        guard Set(try await SignUpRecorder.rows(of: witness)) == Set(witness.signUpRows) else {
             throw ValidationError("a sign-up writes other rows than this tool; update SyntheticUser+Rows.swift")
         }
         var homes = [[Row]](repeating: [], count: Home.count)

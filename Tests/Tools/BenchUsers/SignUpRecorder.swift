@@ -5,18 +5,15 @@ import Synchronization
 
 /// Finds the rows that a sign-up writes, by running the domain's sign-up against a store that only records.
 final class SignUpRecorder: Sendable {
-    let level: FeatureLevel
+    let level = FeatureLevel.newest
     private let user: SyntheticUser
     private let changes = Mutex<[TransactionDraft.Change]>([])
 
-    private init(_ user: SyntheticUser, level: FeatureLevel) {
-        self.user = user
-        self.level = level
-    }
+    private init(_ user: SyntheticUser) { self.user = user }
 
     /// Returns the rows of a user's sign-up, except for its job.
-    static func rows(of user: SyntheticUser, level: FeatureLevel) async throws -> [Row] {
-        let recorder = SignUpRecorder(user, level: level)
+    static func rows(of user: SyntheticUser) async throws -> [Row] {
+        let recorder = SignUpRecorder(user)
         let accounts = Accounts(Services(database: Database(recorder), ids: recorder), secrets: SystemSecrets())
         guard let username = Username(user.username) else { preconditionFailure("user names must be valid") }
         _ = try await accounts.signUp(.init(username: username, passwordHash: user.passwordHash, profile: user.profile))

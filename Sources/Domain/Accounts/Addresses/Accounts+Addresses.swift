@@ -21,7 +21,6 @@ extension Accounts {
     /// Requests reset links for the accounts whose resets go to an address, and for the account named `username`. The
     /// cost and the result are the same if there is none.
     package func askForReset(byAddress address: FoldedAddress, or username: Username? = nil) async throws {
-        try requireRealMoney()
         let job = ResetByAddressRequested(address, or: username, id: try await services.ids.mint(1)[0])
         _ = try await services.database.transact { txn in
             try txn.schedule(job, at: Home(of: Bucket(of: address.text)), due: services.now)
@@ -38,9 +37,8 @@ extension Accounts {
 
     /// Sends a confirmation link, unless the address is already confirmed.
     ///
-    /// - Throws: ``TooManyAttempts``, `upgrade-not-finished`, `not-found`, or a store error.
+    /// - Throws: ``TooManyAttempts``, `not-found`, or a store error.
     package func requestConfirmation(of id: UserID) async throws {
-        try requireRealMoney()
         _ = try await services.database.transact { txn in
             guard try await !Self.user(id, txn).isEmailConfirmed else { return }
             try await Allowance.confirmationMails(of: id).require(at: txn.now(), txn)
@@ -82,8 +80,6 @@ extension Accounts {
     /// - Parameter wasVerified: Whether the user gave their password.
     func addressChanged(from old: User, to user: inout User, wasVerified: Bool, _ txn: Transaction) async throws {
         try await Self.endResets(of: user.id, txn)
-        // A status proves that the cluster has reached the level, even if this node has not heard of it yet.
-        guard try await txn.maintains(AddressIndex.backfill) || old.emailStatus != nil else { return }
         let start = try await txn.startTimestamp()
         let before = try await FormerAddresses.read(of: user.id, txn)
         var former = before
@@ -156,11 +152,6 @@ extension Accounts {
     package func schedule<Kind: AccountJobKind>(_ kind: Kind.Type, for user: UserID, _ txn: Transaction) async throws {
         let job = AccountJob<Kind>(user, revision: try await txn.startTimestamp().rawValue)
         try txn.schedule(job, at: Home(of: user), due: services.now)
-    }
-
-    /// Throws `upgrade-not-finished` below feature level 3. It is unrelated to test mode.
-    package func requireRealMoney() throws(DomainError) {
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
 
     static func user(_ id: UserID, _ txn: Transaction) async throws -> User {

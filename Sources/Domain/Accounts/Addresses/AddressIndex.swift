@@ -5,22 +5,9 @@ package import KVStore
 ///
 /// - A *holder* entry names the one user for whom an address is confirmed.
 /// - A *listing* exists for each user's current address and for each of their ``FormerAddresses``. Guests have none.
-///
-/// Users from before feature level 3 get their listings from ``backfill``.
 package enum AddressIndex {
     /// The maximum number of unconfirmed accounts that one lookup returns.
     private static let lookupLimit = 10
-
-    static let backfill = Backfill(
-        "addresses",
-        since: .realMoney,
-        stateKey: DomainKey(.addressBackfill, in: Bucket(0)),
-        isWrittenFromLevel: true
-    )
-
-    static let scan = BackfillScan.ofUsers(backfill) { user in
-        user.emailStatus == nil && !user.id.isGuest ? listing(of: user.address, user.id) : nil
-    }
 
     static func holder(of address: FoldedAddress) -> DomainKey {
         DomainKey(.addressHolders, in: Bucket(of: address.text)).appending(address.text)
@@ -36,20 +23,11 @@ package enum AddressIndex {
 
     /// Returns the holder of an address and the oldest accounts that have it as their current or a former address. The
     /// oldest are chosen because anybody can add newer ones.
-    ///
-    /// Anybody can cause a lookup, so during the backfill it reads at most one page of all users. If there are more, it
-    /// returns nil, and the caller has to wait.
-    package static func users(with address: FoldedAddress, _ snapshot: Snapshot) async throws -> [UserID]? {
+    package static func users(with address: FoldedAddress, _ snapshot: Snapshot) async throws -> [UserID] {
         let listed = ListCursor(pageSize: lookupLimit) {
             try await snapshot.records(UsernameEntry.self, under: listings(of: address), $0)
         }
-        var users = try await listed.collect(limit: lookupLimit).items.map(\.record.user)
-        if try await snapshot.state(of: backfill) != .readable {
-            let all = try await UserList.page(PageRequest(limit: PageRequest.limits.upperBound), snapshot)
-            guard all.next == nil else { return nil }
-            users += all.items.map(\.record).filter { $0.address == address }.map(\.id)
-            users = Array(Set(users).sorted().prefix(lookupLimit))
-        }
+        let users = try await listed.collect(limit: lookupLimit).items.map(\.record.user)
         guard let holder = try await snapshot.userID(confirmed: address), !users.contains(holder) else { return users }
         return [holder] + users
     }

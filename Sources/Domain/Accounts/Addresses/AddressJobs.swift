@@ -65,8 +65,8 @@ package struct ResetByAddressRequested: Job {
     /// Also resets the user with this name, with one link even if the address is theirs too.
     package let username: Username?
     package let subject: UInt64
-    /// The number of times that the job has waited for the address index.
-    package var revision: UInt64 = 0
+    /// Zero, except in a job that an earlier release has postponed.
+    package private(set) var revision: UInt64 = 0
     package var unknownFields = UnknownFields()
 
     init(_ address: FoldedAddress, or username: Username?, id: UInt64) {

@@ -32,7 +32,7 @@ package protocol InvitationSource: Sendable {
 
     /// Accepts the caller's invitation. Accepting again changes nothing.
     ///
-    /// - Throws: `not-found` unless the subject names the caller, `upgrade-not-finished`, or a store error.
+    /// - Throws: `not-found` unless the subject names the caller, or a store error.
     func accept(_ subject: UInt64, _ actor: Actor) async throws
 
     /// Does nothing unless the caller has an open invitation to the subject, so it is safe to repeat.

@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// Tickets and engagements store that their user has accepted them.
-    package static let consent: FeatureLevel = 4
-}
-
 /// Whether a user has agreed to a record that names them.
 package enum Consent: String, Hashable, Sendable, CaseIterable {
     /// Somebody else named the user, who has neither accepted nor acted since.

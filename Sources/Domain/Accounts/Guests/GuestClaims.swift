@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// Guest users that stay with an account, and the addresses of an erasure.
-    package static let guestClaims: FeatureLevel = 4
-}
-
 /// What an account gains by confirming an address. Nothing else connects an account with the records of an address.
 extension RecordView {
     /// Returns the guest user of the address that an account has confirmed, and those that it has claimed before.
@@ -42,8 +37,8 @@ extension Accounts {
     /// Moves the guest user of a confirmed address to the account that is giving the address up. The next visit with
     /// that address gets a new guest user.
     func claimGuest(of old: User, for user: inout User, _ txn: Transaction) async throws {
-        guard services.database.level >= .guestClaims, user.address != old.address,
-            user.claimedGuests.count < Self.maxClaimedGuests, let id = try await txn.currentGuest(of: old)
+        guard user.address != old.address, user.claimedGuests.count < Self.maxClaimedGuests,
+            let id = try await txn.currentGuest(of: old)
         else { return }
         let unclaimed = try await Self.user(id, txn)
         var guest = unclaimed

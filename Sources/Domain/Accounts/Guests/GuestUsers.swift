@@ -62,7 +62,7 @@ extension SecretMaker {
 }
 
 extension Transaction {
-    /// Returns the guest user of a valid address, and creates them if there is none. Needs level 3.
+    /// Returns the guest user of a valid address, and creates them if there is none.
     ///
     /// It makes the same reads in both cases, and commits in both, so that its duration says little about the address.
     package func guestUser(

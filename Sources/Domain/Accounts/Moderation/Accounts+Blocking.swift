@@ -8,11 +8,10 @@ extension Accounts {
     /// stay public and still take money, and their API keys for a namespace or the cluster keep working.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
-    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `own-role`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `own-role`), or a store error.
     package func block(_ user: UserID, _ actor: Actor) async throws -> Revocation {
         try actor.require(.admin)
         guard user != actor.user else { throw DomainError(.conflict, "own-role", "Admins cannot block themselves.") }
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         return try await services.database.transact { txn in
             let credentials = try await Self.credentials(user, txn)
             if try await !txn.isBlocked(user) {

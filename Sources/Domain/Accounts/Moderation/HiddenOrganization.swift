@@ -56,7 +56,6 @@ extension Transaction {
         by admin: UserID,
         at now: Instant
     ) async throws -> Bool {
-        guard level >= .endedRights else { throw DomainError.upgradeNotFinished }
         let old = try await record(HiddenOrganization.self, at: HiddenOrganization.key(organization))?.record
         guard isHidden != (old != nil) else { return false }
         if let old {

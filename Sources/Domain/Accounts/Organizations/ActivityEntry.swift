@@ -87,7 +87,7 @@ package struct ActivityEntry: Record, Hashable {
 }
 
 extension Services {
-    /// Adds an entry to an organization's activity log, in the transaction of the action. Does nothing below level 3.
+    /// Adds an entry to an organization's activity log, in the transaction of the action.
     package func recordActivity(
         _ action: ActivityAction,
         by actor: UserID,
@@ -98,7 +98,6 @@ extension Services {
         count: Int? = nil,
         in txn: Transaction
     ) async throws(TransactionError) {
-        guard database.level >= .realMoney else { return }
         let start = try await txn.startTimestamp()
         let entry = ActivityEntry(
             action,
@@ -124,7 +123,6 @@ extension Services {
         amount: Money? = nil,
         count: Int? = nil
     ) async throws {
-        guard database.level >= .realMoney else { return }
         _ = try await database.transact { txn in
             try await recordActivity(
                 action,

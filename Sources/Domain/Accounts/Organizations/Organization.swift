@@ -60,7 +60,7 @@ public struct Membership: Record, Hashable {
     /// added without being asked, so such a member has not consented yet. The role applies even so. Nil means accepted,
     /// which includes the founder and memberships from before feature level 3.
     package internal(set) var addedBy: UserID?
-    /// When the member was last made an owner. Nil for the founder, and below ``FeatureLevel/staffLogins``.
+    /// When the member was last made an owner. Nil for the founder, and if that was below feature level 6.
     var promotedAt: Instant?
     public var unknownFields = UnknownFields()
 

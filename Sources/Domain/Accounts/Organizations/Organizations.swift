@@ -106,13 +106,12 @@ public struct Organizations: Sendable {
     /// Sets whether owners and managers need a second factor. Requires an owner or an admin. A caller with a session
     /// must have a second factor, also to waive the rule.
     ///
-    /// - Throws: `forbidden`, `not-found`, `second-factor-needed`, `upgrade-not-finished`, or a store error.
+    /// - Throws: `forbidden`, `not-found`, `second-factor-needed`, or a store error.
     package func setSecondFactor(isRequired: Bool, of id: OrganizationID, _ actor: Actor) async throws {
         _ = try await services.database.transact { transaction in
             var organization = try await found(id, transaction).record
             try await requireOwner(id, actor, transaction)
             guard organization.requiresSecondFactor != isRequired else { return }
-            guard transaction.level >= .staffLogins else { throw DomainError.upgradeNotFinished }
             if actor.session != nil, try await transaction.activeFactor(of: actor.user) == nil {
                 throw DomainError.secondFactorNeeded
             }
@@ -186,7 +185,7 @@ public struct Organizations: Sendable {
                 throw DomainError(.conflict, "too-many-members", "The limit is \(Self.memberLimit) members.")
             }
             var new = Membership(organization: id, user: user, role: role, since: try await transaction.now())
-            if services.database.level >= .realMoney, user != actor.user { new.addedBy = actor.user }
+            if user != actor.user { new.addedBy = actor.user }
             new = try await save(new, replacing: nil, transaction)
             try await announce(RoleChanged(added: new, by: actor.user), among: members, transaction)
             return new
@@ -248,9 +247,7 @@ public struct Organizations: Sendable {
     /// Stores a membership, and records the time if the member becomes an owner.
     private func save(_ member: Membership, replacing old: Membership?, _ txn: Transaction) async throws -> Membership {
         var member = member
-        if member.role == .owner, old?.role != .owner, txn.level >= .staffLogins {
-            member.promotedAt = try await txn.now()
-        }
+        if member.role == .owner, old?.role != .owner { member.promotedAt = try await txn.now() }
         try await txn.save(member, replacing: old)
         return member
     }
@@ -273,16 +270,10 @@ public struct Organizations: Sendable {
         among members: [Membership],
         _ transaction: Transaction
     ) async throws(TransactionError) {
+        guard change.isPromotion || change.isDismissal || change.endsOwnership || change.newRole == nil else { return }
         var change = change
-        if services.database.level >= .endedRights {
-            guard change.isPromotion || change.isDismissal || change.endsOwnership || change.newRole == nil else {
-                return
-            }
-            let concerned = members.filter { $0.role == .owner || ($0.user == change.user && !change.isPromotion) }
-            change.witnesses = concerned.filter { $0.addedBy == nil }.map(\.user)
-        } else {
-            guard services.database.level >= .realMoney, change.isPromotion || change.isDismissal else { return }
-        }
+        let concerned = members.filter { $0.role == .owner || ($0.user == change.user && !change.isPromotion) }
+        change.witnesses = concerned.filter { $0.addedBy == nil }.map(\.user)
         change.revision = try await transaction.startTimestamp().rawValue
         try transaction.schedule(change, at: Home(of: change.organization), due: services.now)
     }

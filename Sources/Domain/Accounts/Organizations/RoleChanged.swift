@@ -16,7 +16,7 @@ package struct RoleChanged: Job {
     /// Nil if the user was removed.
     package let newRole: OrganizationRole?
     /// The users who are notified even if they have left by then: the owners before the change, and the user if they
-    /// lose a role. It omits members who never accepted. Stored from feature level 4.
+    /// lose a role. It omits members who never accepted. Empty in a job that was stored below feature level 4.
     package internal(set) var witnesses: [UserID] = []
     /// Distinguishes changes that are due at the same time. Stored only in the job's key.
     package internal(set) var revision: UInt64 = 0

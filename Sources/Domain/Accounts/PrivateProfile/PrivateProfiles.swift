@@ -1,10 +1,6 @@
 package import DomainCore
 import KVStore
 
-extension FeatureLevel {
-    static let privateProfiles: FeatureLevel = 4
-}
-
 /// Reads and replaces the caller's own ``PrivateProfile``.
 package struct PrivateProfiles: Sendable {
     private let database: Database
@@ -17,10 +13,9 @@ package struct PrivateProfiles: Sendable {
 
     /// Stores a profile with its life events in the order of their dates, and returns it.
     ///
-    /// - Throws: ``DomainError`` (`invalid`, `not-found`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`invalid`, `not-found`), or a store error.
     package func replace(with draft: PrivateProfile, by actor: Actor) async throws -> PrivateProfile {
         try draft.validate()
-        guard database.level >= .privateProfiles else { throw DomainError.upgradeNotFinished }
         let events = draft.lifeEvents.sorted { $0.date < $1.date }
         let profile = PrivateProfile(postalAddress: draft.postalAddress, lifeEvents: events)
         let key = Self.key(actor.user)

@@ -2,14 +2,13 @@ package import DomainCore
 package import KVStore
 
 /// A file that counts against a user's quota has a ``StorageCharge``, which changes in the same commit as the file's
-/// record. Files from inbound email and from before ``FeatureLevel/quotas`` have none.
+/// record. Files from inbound email and those stored below feature level 4 have none.
 extension Quotas {
     /// Sets the size of a file, and makes a user its payer. A refusal writes nothing.
     ///
     /// - Parameter key: The key of the file's record.
     /// - Throws: `storage-quota-exceeded`, if the user's usage would grow beyond their quota.
     package func charge(_ bytes: Int, at key: DomainKey, to user: UserID, in txn: Transaction) async throws {
-        guard txn.level >= .quotas else { return }
         let old = try await txn.record(StorageCharge.self, at: StorageCharge.key(ofFile: key))?.record
         let growth = bytes - (old.flatMap { $0.user == user ? $0.bytes : nil } ?? 0)
         if growth > 0 { try await requireStorage(growth, for: user, in: txn) }
@@ -40,8 +39,6 @@ extension RecordView {
 
 extension Transaction {
     /// Returns a file's bytes to its payer, if it has one.
-    ///
-    /// It ignores the feature level, which the node that charged the file may have learned earlier than this one.
     package func releaseStorage(at key: DomainKey) async throws(TransactionError) {
         let key = StorageCharge.key(ofFile: key)
         guard let charge = try await record(StorageCharge.self, at: key)?.record else { return }

@@ -1,5 +1,4 @@
 package import DomainCore
-package import KVStore
 
 /// The limits on the email that an account causes and the bytes that it stores, across all its organizations.
 /// ``MailCause`` decides which emails count. Receipts for card payments, for example, do not.
@@ -75,9 +74,4 @@ extension DomainKey {
     package static let approvals = DomainKey(.organizerApprovals, in: Bucket(of: "events"))
 
     package static func approval(of organization: OrganizationID) -> DomainKey { approvals.appending(organization) }
-}
-
-extension FeatureLevel {
-    /// The level from which emails can be delayed and tracked, and stored bytes are charged.
-    package static let quotas: FeatureLevel = 4
 }

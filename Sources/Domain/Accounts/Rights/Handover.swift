@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// The level from which a user's work is handed over when their role ends.
-    package static let handovers: FeatureLevel = 7
-}
-
 /// A role that a user has lost, and in which they may have unfinished work. A block starts the handover of a site role,
 /// but not of a role in an organization.
 package struct EndedRole: Hashable, Sendable {
@@ -37,7 +32,6 @@ extension Transaction {
     ///
     /// - Parameter organization: See ``EndedRole/organization``.
     package func handOverWork(of user: UserID, in organization: OrganizationID?) async throws(TransactionError) {
-        guard level >= .handovers else { return }
         let role = EndedRole(user: user, organization: organization)
         // One commit may end several roles of a user, or also start their other sweeps with the plain timestamp.
         let revision = try await startTimestamp().rawValue ^ (organization?.rawValue ?? .max)

@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// Hidden organizations, sweeps after a change of rights, and notices to former members.
-    package static let endedRights: FeatureLevel = 4
-}
-
 /// The checks that a ``Grant`` makes at each use. In a transaction, a concurrent change of the right conflicts.
 extension RecordView {
     package func isHidden(_ organization: OrganizationID) async throws(TransactionError) -> Bool {

@@ -8,14 +8,9 @@ package enum SiteRoleUse: Sendable {
     case standingGrant
     case warning
 
-    package static func access(under policy: SecurityPolicy, at level: FeatureLevel) -> SiteRoleUse {
-        .access(requiresAdminSecondFactor: policy.requiresAdminSecondFactor(at: level))
+    package static func access(under policy: SecurityPolicy) -> SiteRoleUse {
+        .access(requiresAdminSecondFactor: policy.requiresAdminSecondFactor)
     }
-}
-
-extension SecurityPolicy {
-    /// Below level 3 no user can set up a second factor, so requiring one would leave the cluster without admins.
-    func requiresAdminSecondFactor(at level: FeatureLevel) -> Bool { requiresAdminSecondFactor && level >= .realMoney }
 }
 
 extension Roles {

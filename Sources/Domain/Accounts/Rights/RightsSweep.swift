@@ -114,10 +114,9 @@ struct RightsChanged: Job {
 }
 
 extension Transaction {
-    /// Starts the sweeps after the commit. Below their feature level, only the checks at each use apply.
+    /// Starts the sweeps after the commit.
     package func sweepRights(of holder: RightsHolder, at now: Instant) async throws(TransactionError) {
         allowDiskReserve()
-        guard level >= .endedRights else { return }
         let job = RightsChanged(holder, revision: try await startTimestamp().rawValue)
         try schedule(job, at: job.home, due: now)
     }

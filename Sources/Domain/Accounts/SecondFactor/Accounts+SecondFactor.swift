@@ -33,16 +33,15 @@ extension Accounts {
         return SecondFactorStatus(
             isActive: factor?.isActive == true,
             recoveryCodesLeft: factor?.recoveryDigests.count ?? 0,
-            isRequired: requiresAdminSecondFactor && roles.contains(.admin),
+            isRequired: policy.requiresAdminSecondFactor && roles.contains(.admin),
             pendingSecret: isPending ? factor?.secret : nil
         )
     }
 
     /// Starts a set-up, replacing an unfinished one, and returns the secret.
     ///
-    /// - Throws: ``secondFactorExists``, `upgrade-not-finished`, or a store error.
+    /// - Throws: ``secondFactorExists`` or a store error.
     package func beginSecondFactor(_ candidate: LoginCandidate, in session: SessionID) async throws -> [UInt8] {
-        try requireRealMoney()
         let secret = secrets.random(TOTP.secretBytes)
         _ = try await services.database.transact { txn in
             try await Self.requireCurrent(candidate, txn)
@@ -77,7 +76,7 @@ extension Accounts {
             let families = try await Self.families(user, txn)
             guard var own = families.first(where: { $0.session == session }) else { throw Self.sessionEnded }
             for family in families where family.session != session { txn.delete(.session(family.session, of: user)) }
-            own.recordLogin(at: now, withSecondFactor: true, level: txn.level)
+            own.recordLogin(at: now, withSecondFactor: true)
             txn.put(own, at: .session(session, of: user))
             try await services.recordSensitive(.secondFactorAdded, by: user, in: txn)
             try await schedule(SecondFactorAdded.self, for: user, txn)
@@ -113,7 +112,9 @@ extension Accounts {
                 family.hasPassedSecondFactor = false
                 txn.put(family, at: .session(family.session, of: id))
             }
-            guard requiresAdminSecondFactor, try await Self.user(id, txn).roles.contains(.admin) else { return nil }
+            guard policy.requiresAdminSecondFactor, try await Self.user(id, txn).roles.contains(.admin) else {
+                return nil
+            }
             return try await Self.revokeTokens(of: id, txn) { $0.beginEpoch() }
         }.value
     }

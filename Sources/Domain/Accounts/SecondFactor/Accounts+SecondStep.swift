@@ -21,11 +21,11 @@ extension Accounts {
     /// How long after the password a code may be entered.
     private static let ticketLifetime = Duration.minutes(10)
 
-    package var requiresAdminSecondFactor: Bool { policy.requiresAdminSecondFactor(at: services.database.level) }
-
     /// Returns the roles that apply in a session.
     func roles(_ roles: Roles, in family: SessionFamily) -> Roles {
-        guard roles.contains(.admin), requiresAdminSecondFactor, !family.hasPassedSecondFactor else { return roles }
+        guard roles.contains(.admin), policy.requiresAdminSecondFactor, !family.hasPassedSecondFactor else {
+            return roles
+        }
         return roles.withholdingAdmin
     }
 

@@ -58,7 +58,7 @@ package struct SecurityLog: Sendable {
 
     /// Writes one entry for each tally, in one commit.
     package func append(_ tallies: [Tally]) async throws {
-        guard !tallies.isEmpty, database.level >= .staffLogins else { return }
+        guard !tallies.isEmpty else { return }
         _ = try await database.transact { txn in
             for tally in tallies {
                 var entry = try await tally.entry(in: txn)

@@ -29,7 +29,6 @@ extension Services {
                 in: txn
             )
         }
-        guard txn.level >= .staffLogins else { return }
         var entry = SecurityEntry(action.activity, in: .actions, by: actor, at: try await txn.startTimestamp())
         entry.organization = organization
         entry.subject = subject ?? event?.rawValue

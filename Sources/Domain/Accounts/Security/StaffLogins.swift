@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// The security log, the times of logins and promotions, and organizations that require a second factor.
-    package static let staffLogins: FeatureLevel = 6
-}
-
 /// The limits of `security.staffLogins: strict`.
 package enum StaffLogins {
     /// How long after a login sensitive actions are allowed.
@@ -18,7 +13,7 @@ package enum StaffLogins {
 
     /// Throws `waiting-period` unless ``waitingPeriod`` has passed since `start`.
     ///
-    /// - Parameter start: Nil for something that predates ``FeatureLevel/staffLogins``.
+    /// - Parameter start: Nil for something that was stored below feature level 6.
     static func requireWaited(since start: Instant?, at now: Instant, _ reason: String) throws(DomainError) {
         guard let end = start?.advanced(by: waitingPeriod), now < end else { return }
         let hours = (end.duration(since: now).components.seconds + 3_599) / 3_600
@@ -28,13 +23,10 @@ package enum StaffLogins {
 }
 
 extension Accounts {
-    /// Below their feature level, the strict rules lack the stored times that they depend on.
-    package var hasStrictStaffLogins: Bool { policy.hasStrictStaffLogins && services.database.level >= .staffLogins }
-
     /// Returns whether a session has reached its absolute end. Only those of admins, agents, owners and managers have
     /// one.
     func hasOutlived(_ family: SessionFamily, at now: Instant, _ view: some RecordView) async throws -> Bool {
-        guard hasStrictStaffLogins, !family.hasLoggedIn(within: StaffLogins.sessionLifetime, of: now) else {
+        guard policy.hasStrictStaffLogins, !family.hasLoggedIn(within: StaffLogins.sessionLifetime, of: now) else {
             return false
         }
         return try await isStaff(family.user, view)

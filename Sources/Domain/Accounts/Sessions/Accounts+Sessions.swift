@@ -77,7 +77,7 @@ extension Accounts {
             guard step != .failed else { return nil }
             try await Self.evictSessions(user, now, transaction)
             var family = makeFamily(now)
-            family.recordLogin(at: now, withSecondFactor: step == .passed, level: transaction.level)
+            family.recordLogin(at: now, withSecondFactor: step == .passed)
             try transaction.insert(family, at: .session(session, of: user))
             return try await self.grant(token, family, credentials, transaction)
         }
@@ -157,7 +157,7 @@ extension Accounts {
     func endSessionsAndKeys(of user: UserID, _ credentials: Credentials, _ txn: Transaction) async throws -> Revocation
     {
         var credentials = credentials
-        if policy.hasStrictStaffLogins, txn.level >= .staffLogins { credentials.keysEndedAt = try await txn.now() }
+        if policy.hasStrictStaffLogins { credentials.keysEndedAt = try await txn.now() }
         return try await Self.endSessions(of: user, credentials, txn)
     }
 
@@ -196,10 +196,8 @@ extension Accounts {
             credentials.passwordHash = passwordHash
             credentials.beginEpoch(keeping: session)
             transaction.put(credentials, at: .credentials(user))
-            if services.database.level >= .jobs {
-                let fact = PasswordWasChanged(user, at: try await transaction.now())
-                try transaction.schedule(fact, at: Home(of: user), due: services.now)
-            }
+            let fact = PasswordWasChanged(user, at: try await transaction.now())
+            try transaction.schedule(fact, at: Home(of: user), due: services.now)
             for family in try await Self.families(user, transaction) where family.session != session {
                 transaction.delete(.session(family.session, of: user))
             }

@@ -20,7 +20,7 @@ struct SessionFamily: Record {
     private var rotatedAt: Instant?
     private(set) var expiresAt: Instant
     var hasPassedSecondFactor = false
-    /// When the user last proved who they are. Nil if that was below ``FeatureLevel/staffLogins``.
+    /// When the user last proved who they are. Nil in a session that was stored below feature level 6.
     private var loginAt: Instant?
     var unknownFields = UnknownFields()
 
@@ -95,9 +95,9 @@ struct SessionFamily: Record {
 
     // MARK: The login
 
-    mutating func recordLogin(at now: Instant, withSecondFactor: Bool, level: FeatureLevel) {
+    mutating func recordLogin(at now: Instant, withSecondFactor: Bool) {
         hasPassedSecondFactor = withSecondFactor
-        if level >= .staffLogins { loginAt = now }
+        loginAt = now
     }
 
     func hasLoggedIn(within limit: Duration, of now: Instant) -> Bool {

@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// The site of one charity, the operator of a platform, and events that change their organization.
-    package static let sites: FeatureLevel = 4
-}
-
 extension Table {
     package static let siteOwners = Table.extended(205)
 }

@@ -127,16 +127,12 @@ public struct Accounts: Sendable {
             roles: request.roles,
             createdAt: now
         )
-        if try await transaction.maintains(AddressIndex.backfill) {
-            user.emailStatus = .unconfirmed
-            transaction.put(UsernameEntry(id), at: AddressIndex.listing(of: user.address, id))
-        }
-        if user.roles.handlesCases { try await transaction.updateAgentIndex(user) }
+        user.emailStatus = .unconfirmed
+        transaction.put(UsernameEntry(id), at: AddressIndex.listing(of: user.address, id))
+        if user.roles.handlesCases { transaction.updateAgentIndex(user) }
         try await transaction.insert(user)
         try transaction.insert(Credentials(passwordHash: request.passwordHash), at: .credentials(id))
-        if services.database.level >= .jobs {
-            try transaction.schedule(UserSignedUp(id), at: Home(of: id), due: services.now)
-        }
+        try transaction.schedule(UserSignedUp(id), at: Home(of: id), due: services.now)
         return user
     }
 
@@ -229,11 +225,11 @@ public struct Accounts: Sendable {
             var user = old
             user.roles = roles
             if old.roles.handlesCases, !roles.handlesCases { try await transaction.handOverWork(of: id, in: nil) }
-            try await transaction.updateAgentIndex(user)
+            transaction.updateAgentIndex(user)
             user.updatedAt = try await transaction.now()
             try await transaction.save(user, replacing: old)
             var credentials = try await Self.credentials(id, transaction)
-            if roles.subtracting(old.roles).contains(.admin), transaction.level >= .staffLogins {
+            if roles.subtracting(old.roles).contains(.admin) {
                 credentials.promotedAt = user.updatedAt
                 credentials.promotedBy = actor.user
             }

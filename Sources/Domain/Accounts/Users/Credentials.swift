@@ -18,8 +18,7 @@ package struct Credentials: Record {
     package private(set) var floor: UInt64
     /// The session whose tokens are valid from the floor on.
     private(set) var keptSession: SessionID?
-    /// When the user last became an admin, and who appointed them. Both are stored from ``FeatureLevel/staffLogins``
-    /// on.
+    /// When the user last became an admin, and who appointed them. Nil if that was below feature level 6.
     var promotedAt: Instant?
     var promotedBy: UserID?
     /// The organizations' API keys that the user has created until this time are invalid. Under strict staff logins, it

@@ -16,17 +16,4 @@ enum UserList {
     static func page(_ page: PageRequest, _ snapshot: Snapshot) async throws(TransactionError) -> Page<Stored<User>> {
         try await snapshot.page(User.newestFirst, under: (0..<shards).map(shard), page)
     }
-
-    /// Reads every user, and returns the selected ones, oldest first. It stands in for an index during its backfill.
-    static func search(
-        _ snapshot: Snapshot,
-        where isIncluded: (User) -> Bool
-    ) async throws(TransactionError) -> [UserID] {
-        var cursor = ListCursor { request throws(TransactionError) in try await page(request, snapshot) }
-        var found: [UserID] = []
-        while let page = try await cursor.nextPage() {
-            found += page.items.map(\.record).filter(isIncluded).map(\.id)
-        }
-        return found.reversed()
-    }
 }

@@ -26,7 +26,6 @@ package final class PeopleWorkload: ServiceWorkload {
 
     package func work(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         let client = CardMoneyClient(cluster: cluster)
-        try await client.awaitLevel()
         let world = ScenarioWorld(
             client: client,
             sales: [],
