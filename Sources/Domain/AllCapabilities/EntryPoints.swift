@@ -36,7 +36,7 @@ extension Notifications {
     ///   - organizers: Decides which users may manage an organization's webhooks.
     ///   - outside: Sends email and HTTP requests.
     ///   - bodies: Encodes the bodies of those requests.
-    public init(
+    package init(
         _ services: Services,
         _ settings: NotificationSettings,
         organizers: any Organizers,
@@ -70,7 +70,7 @@ extension Inbox {
 }
 
 extension Webhooks {
-    public init(
+    package init(
         _ services: Services,
         _ settings: NotificationSettings,
         organizers: any Organizers,

@@ -9,7 +9,7 @@ import DomainTickets
 
 /// Serializes the bodies of requests to providers and webhooks. The API layer implements it, so that a webhook
 /// represents a record exactly as the API does.
-public protocol MessageBodies: Sendable {
+package protocol MessageBodies: Sendable {
     /// `{to, text}`
     func textMessage(to phone: String, text: String) -> [UInt8]
     /// `{to, title, text, about}`
@@ -22,16 +22,14 @@ public protocol MessageBodies: Sendable {
     func reservation(_ type: WebhookEvent, _ reservation: Reservation, at moment: Instant) -> [UInt8]
     /// `{type, timestamp, data}`, where `data` is the event staff's view of a scan.
     func checkIn(_ checkIn: CheckIn) -> [UInt8]
+    /// `{type, timestamp, data}`, where `data` is what remains of a refunded or disputed donation.
+    func donation(_ type: String, _ balance: DonationBalancePayload, at moment: Instant) -> [UInt8]
+    /// `{type, timestamp, data}`, where `data` is the payout.
+    func payout(_ type: String, _ payout: PayoutPayload, at moment: Instant) -> [UInt8]
+    /// `{type, timestamp, data}`, where `data` is the recurring gift.
+    func recurringGift(_ type: String, _ gift: RecurringGiftPayload, at moment: Instant) -> [UInt8]
     /// `{type, timestamp, data}` with empty `data`.
     func test(at moment: Instant) -> [UInt8]
-}
-
-/// Serializes the bodies of the opt-in webhook types, each as `{type, timestamp, data}`. A webhook gets such a type
-/// only if it names it.
-package protocol OptInMessageBodies: Sendable {
-    func donation(_ type: String, _ balance: DonationBalancePayload, at moment: Instant) -> [UInt8]
-    func payout(_ type: String, _ payout: PayoutPayload, at moment: Instant) -> [UInt8]
-    func recurringGift(_ type: String, _ gift: RecurringGiftPayload, at moment: Instant) -> [UInt8]
 }
 
 extension MessageEncoder {
@@ -40,39 +38,32 @@ extension MessageEncoder {
             textMessage: bodies.textMessage,
             pushMessage: bodies.pushMessage,
             testMessage: bodies.test,
-            webhooks: Self.defaultEncoders(bodies) + Self.optInEncoders(bodies as? any OptInMessageBodies)
+            webhooks: Self.webhookEncoders(bodies)
         )
     }
 
-    private static func defaultEncoders(_ bodies: any MessageBodies) -> [WebhookEncoder] {
-        func types(_ events: WebhookEvent...) -> [WebhookEventType] { events.map(WebhookEventType.init) }
-        return [
-            WebhookEncoder(for: types(.donationReceived)) { (payload: DonationPayload, _, snapshot) in
+    private static func webhookEncoders(_ bodies: any MessageBodies) -> [WebhookEncoder] {
+        [
+            WebhookEncoder(for: [.donationReceived]) { (payload: DonationPayload, _, snapshot) in
                 try await payload.posting(in: snapshot).map { bodies.donation($0, of: payload.event) }
             },
-            WebhookEncoder(for: types(.eventUpdated, .eventCancelled)) { (payload: EventPayload, job, _) in
-                job.type.event.map { bodies.event($0, payload.event, at: job.at) }
+            WebhookEncoder(for: [.eventUpdated, .eventCancelled]) { (payload: EventPayload, job, _) in
+                bodies.event(job.type, payload.event, at: job.at)
             },
-            WebhookEncoder(for: types(.reservationPaid, .reservationRefunded)) { (sale: ReservationPayload, job, _) in
-                job.type.event.map { bodies.reservation($0, sale.reservation, at: job.at) }
+            WebhookEncoder(for: [.reservationPaid, .reservationRefunded]) { (sale: ReservationPayload, job, _) in
+                bodies.reservation(job.type, sale.reservation, at: job.at)
             },
-            WebhookEncoder(for: types(.ticketCheckedIn)) { (payload: CheckInPayload, _, _) in
+            WebhookEncoder(for: [.ticketCheckedIn]) { (payload: CheckInPayload, _, _) in
                 bodies.checkIn(payload.checkIn)
             },
-        ]
-    }
-
-    /// - Parameter bodies: Nil if a library client's message bodies know none of these types. Nothing is sent then.
-    private static func optInEncoders(_ bodies: (any OptInMessageBodies)?) -> [WebhookEncoder] {
-        [
             WebhookEncoder(for: DonationBalancePayload.types) { (payload: DonationBalancePayload, job, _) in
-                bodies?.donation(job.type.name, payload, at: job.at)
+                bodies.donation(job.type.name, payload, at: job.at)
             },
             WebhookEncoder(for: PayoutPayload.types) { (payload: PayoutPayload, job, _) in
-                bodies?.payout(job.type.name, payload, at: job.at)
+                bodies.payout(job.type.name, payload, at: job.at)
             },
             WebhookEncoder(for: RecurringGiftPayload.types) { (payload: RecurringGiftPayload, job, _) in
-                bodies?.recurringGift(job.type.name, payload, at: job.at)
+                bodies.recurringGift(job.type.name, payload, at: job.at)
             },
         ]
     }

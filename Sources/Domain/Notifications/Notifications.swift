@@ -76,7 +76,7 @@ public struct Notifications: Sendable {
         let handlers =
             [
                 UserSignedUp.handler(notifier), PasswordWasChanged.handler(notifier), PasswordResetRequested.handler(),
-                PasswordResetGranted.handler(notifier, secrets, services.database), PasswordResetCleanup.handler(),
+                PasswordResetGranted.handler(notifier, secrets), PasswordResetCleanup.handler(),
                 WebhookDispatch.handler(encoder.webhooks), WebhookDisabled.handler(),
                 WebhookDisabledNotification.handler(notifier),
                 SecurityChange.handler(),

@@ -30,7 +30,7 @@ package final class Notifier: Sendable {
         package let notice: Notice
         package let subject: NoticeSubject
         var facts: [NoticeArgument] = []
-        /// The address that gets the email, even if the user's address changes before then. Needs feature level 3.
+        /// The address that gets the email, even if the user's address changes before then.
         var mailbox: Mailbox?
         let cause: MailCause
         /// False if the template does not declare the cause's exemption. The notifier then throws.
@@ -148,13 +148,12 @@ package final class Notifier: Sendable {
             ids = ids.dropFirst(recipient.idCount)
         }
         let notices = prepared
-        let hasBudgets = settings.usesTwilio && group.database.level >= .realMoney
         return { txn in
-            txn.expect(notices.flatMap { $0.usualReads(self.settings, at: txn.level) })
+            txn.expect(notices.flatMap { $0.usualReads(self.settings) })
             var held: [UInt64: DeliveryID] = [:]
             for var notice in notices {
                 if notice.isLimited { try await notice.applyLimits(self.settings, txn) }
-                if hasBudgets { try await notice.applyBudgets(txn) }
+                if self.settings.usesTwilio { try await notice.applyBudgets(txn) }
                 if let mail = try await notice.write(in: txn) { held[notice.subject.id] = mail }
             }
             return held
@@ -277,8 +276,7 @@ extension Transaction {
         let home = Home(namedBy: delivery.id)
         switch delivery.channel {
         case .email where priority == .account: try schedule(DeliveryJob<AccountMailLane>(delivery), at: home, due: due)
-        case .email where priority == .bulk && level >= .quotas:
-            try schedule(DeliveryJob<BulkMailLane>(delivery), at: home, due: due)
+        case .email where priority == .bulk: try schedule(DeliveryJob<BulkMailLane>(delivery), at: home, due: due)
         case .email: try schedule(DeliveryJob<MailLane>(delivery), at: home, due: due)
         case .push where isUrgent && delivery.isWebPush:
             try schedule(DeliveryJob<UrgentWebPushLane>(delivery), at: home, due: due)

@@ -27,13 +27,8 @@ struct PreparedNotification: Sendable {
     var isLimited: Bool { message.cause != .cardPayment && targets.contains { $0.target.limited != nil } }
 
     /// Returns the limit beyond which a message to an unconfirmed address or number is dropped, if there is one.
-    private func allowance(
-        of address: String,
-        _ channel: Channel,
-        _ settings: NotificationSettings,
-        _ level: FeatureLevel
-    ) -> Allowance? {
-        let hasQuota = channel == .email && level >= .quotas
+    private func allowance(of address: String, _ channel: Channel, _ settings: NotificationSettings) -> Allowance? {
+        let hasQuota = channel == .email
         if message.cause.isPayment {
             return hasQuota && !message.user.isGuest ? settings.quotas.mails(of: message.user, .unconfirmed) : nil
         }
@@ -48,10 +43,10 @@ struct PreparedNotification: Sendable {
     }
 
     /// Returns the keys that ``applyLimits(_:_:)`` reads.
-    func usualReads(_ settings: NotificationSettings, at level: FeatureLevel) -> [[UInt8]] {
+    func usualReads(_ settings: NotificationSettings) -> [[UInt8]] {
         guard isLimited else { return [] }
         return targets.compactMap { _, target in
-            target.limited.flatMap { allowance(of: $0, target.channel, settings, level)?.key.bytes }
+            target.limited.flatMap { allowance(of: $0, target.channel, settings)?.key.bytes }
         }
     }
 
@@ -59,7 +54,7 @@ struct PreparedNotification: Sendable {
     mutating func applyLimits(_ settings: NotificationSettings, _ txn: Transaction) async throws {
         for (delivery, target) in targets {
             guard let address = target.limited,
-                let allowance = allowance(of: address, target.channel, settings, txn.level),
+                let allowance = allowance(of: address, target.channel, settings),
                 try await !allowance.take(at: createdAt, txn)
             else { continue }
             targets.removeAll { $0.id == delivery }
@@ -104,7 +99,7 @@ struct PreparedNotification: Sendable {
                 at: createdAt
             )
             delivery.isWebPush = target.isWebPush
-            if target.channel == .email, txn.level >= .quotas {
+            if target.channel == .email {
                 delivery.tracking = message.tracking
                 delivery.sender = message.cause.payer?.user
                 if let admission = MailAdmission(deliveryID, message.cause, at: createdAt) {
@@ -120,7 +115,7 @@ struct PreparedNotification: Sendable {
                 try await txn.begin(delivery, of: message.notice, due: createdAt)
             }
         }
-        if let status = mailStatus, txn.level >= .quotas { try await txn.track(status, message.cause) }
+        if let status = mailStatus { try await txn.track(status, message.cause) }
         return held
     }
 

@@ -47,5 +47,8 @@ struct TestBodies: MessageBodies {
         Array("\(type.name) \(reservation.id)".utf8)
     }
     func checkIn(_ checkIn: CheckIn) -> [UInt8] { Array("ticket.checked_in \(checkIn.ticket)".utf8) }
+    func donation(_ type: String, _ balance: DonationBalancePayload, at moment: Instant) -> [UInt8] { Array(type.utf8) }
+    func payout(_ type: String, _ payout: PayoutPayload, at moment: Instant) -> [UInt8] { Array(type.utf8) }
+    func recurringGift(_ type: String, _ gift: RecurringGiftPayload, at moment: Instant) -> [UInt8] { Array(type.utf8) }
     func test(at moment: Instant) -> [UInt8] { Array("test".utf8) }
 }

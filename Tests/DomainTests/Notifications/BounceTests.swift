@@ -120,15 +120,13 @@ import Testing
         expect(try await !welcomed.isBounced)
     }
 
-    @Test(arguments: [2 as FeatureLevel, 3])
-    func aComplaintMarksTheMailboxOnlyOnceAllNodesKnowItsTable(level: FeatureLevel) async throws {
+    @Test func aComplaintMarksTheMailbox() async throws {
         let welcomed = try await WelcomeFixture()
-        welcomed.jobs.model.level = level
         expect(try await welcomed.take(Self.complaint(welcomed.mail)))
         let tokens = MailTokens(welcomed.jobs.settings, secrets: SeededSecrets())
         let mailbox = tokens.fingerprint(of: welcomed.user.record.address.mailbox)
         let status = try await welcomed.jobs.services.database.snapshot().get(MailboxStatus.key(mailbox).bytes)
-        expectEqual(status != nil, level == 3)
+        expect(status != nil)
     }
 
     @Test func aComplaintStopsOptionalMailToAGuest() throws {

@@ -37,16 +37,4 @@ import Testing
         platform.model.advance(by: .seconds(400))
         expect(await incidents.open().isEmpty)
     }
-
-    @Test func duringAnUpgradeOnlyItsOwnNodeKnowsAnIncident() async {
-        platform.model.level = .realMoney
-        let incidents = Incidents(platform.services)
-        let stored = platform.model.contents
-        await incidents.raise(Self.kind, "It drips")
-        await expectEqual(incidents.open().count, 1)
-        expectEqual(platform.model.contents, stored)
-        platform.model.level = .incidents
-        await incidents.raise(Self.kind, "It drips")
-        await expectEqual(Incidents(platform.services).open().count, 1)
-    }
 }

@@ -77,14 +77,4 @@ import Testing
         try await JobWorkers(world.jobs.services, others, .init(sleep: { _ in })).drain()
         await expectEqual(world.mails().count, 1)
     }
-
-    @Test(arguments: QuotaFixture.Addressee.allCases)
-    func belowLevelFourMailIsSentInTheReleasedFormats(to: QuotaFixture.Addressee) async throws {
-        let world = try await QuotaFixture(mailsPerDay: 0)
-        world.jobs.model.level = .realMoney
-        try await expectNil(world.send(1, to: to))
-        await expectEqual(world.mails().count, 1)
-        let deliveries = try await world.notifications.deliveries.list(.init(), PageRequest()).items
-        expectAll(deliveries) { $0.tracking == nil && $0.sender == nil }
-    }
 }

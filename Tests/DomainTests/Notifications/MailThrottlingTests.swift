@@ -95,13 +95,11 @@ import Testing
         }
     }
 
-    @Test(arguments: [(3 as FeatureLevel, AddressMailLane.kind), (4 as FeatureLevel, BulkAddressMailLane.kind)])
-    func bulkLanesAreUsedOnlyOnceAllNodesKnowThem(level: FeatureLevel, kind: JobKind) async throws {
+    @Test func bulkMailToAnAddressHasItsOwnLane() async throws {
         let world = MailingFixture()
-        world.time.model.level = level
         try await world.queue(invitation, 0..<1)
         let jobs = try await world.services.database.snapshot().entries(under: JobKeys.jobs(at: Home(0)), PageRequest())
-        try expectEqual(jobs.items.map { try JobPosition($0.key).place.kind }, [kind.rawValue])
+        try expectEqual(jobs.items.map { try JobPosition($0.key).place.kind }, [BulkAddressMailLane.kind.rawValue])
     }
 
     @Test func aSignInLinkGoesBeforeABacklogOfReceipts() {

@@ -7,10 +7,8 @@ import Testing
 @testable import DomainNotifications
 
 @Suite struct MembersFanOutTests {
-    @Test(arguments: [(FeatureLevel.declaredTables, 1), (.realMoney, 0)])
-    func theLargestTeamIsNotifiedCompletelyFromLevelFour(level: FeatureLevel, beyondFirstBatch: Int) async throws {
+    @Test func theLargestTeamIsNotifiedCompletely() async throws {
         let jobs = TestDomain()
-        jobs.model.level = level
         let first = try await jobs.user("ada").record.id
         let last = try await jobs.user("zoe").record.id
         let members = [first] + (2..<Organizations.memberLimit).map { UserID(1 << 40 + UInt64($0)) } + [last]
@@ -29,9 +27,9 @@ import Testing
             }
         }
         try await jobs.runJobs()
-        for (user, expected) in [(first, 1), (last, beyondFirstBatch)] {
+        for user in [first, last] {
             let inbox = try await jobs.services.database.snapshot().notifications(of: user).collect()
-            for notice in notices { expectEqual(inbox.count { $0.record.notice == notice.rawValue }, expected) }
+            for notice in notices { expectEqual(inbox.count { $0.record.notice == notice.rawValue }, 1) }
         }
     }
 }

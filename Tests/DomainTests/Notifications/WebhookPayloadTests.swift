@@ -34,7 +34,7 @@ import Testing
             details: .init(name: "Ball")
         )
         let job = WebhookDispatch(
-            WebhookEventType(.eventCancelled),
+            .eventCancelled,
             EventPayload(event),
             to: OrganizationID(7),
             at: Instant(milliseconds: 1_000)
@@ -43,7 +43,7 @@ import Testing
         expectEqual(job.subject, 9)
 
         let decoded = try WebhookDispatch(encoded: StoredJob(event).encoded)
-        expectEqual(decoded.type.event, .eventCancelled)
+        expectEqual(decoded.type, .eventCancelled)
         try expectEqual(EventPayload(encoded: decoded.encoded).event, event)
     }
 }

@@ -24,9 +24,8 @@ package struct AccountPhones: Sendable {
 
     /// Sends a new code, unless the number is already confirmed.
     ///
-    /// - Throws: ``noPhone``, ``TooManyAttempts``, `upgrade-not-finished`, or a store error.
+    /// - Throws: ``noPhone``, ``TooManyAttempts``, or a store error.
     package func requestCode(for user: UserID) async throws {
-        try accounts.requireRealMoney()
         _ = try await accounts.services.database.transact { txn in
             let preferences = try await Self.preferences(of: user, txn)
             guard isAvailable, let phone = preferences.phone else { throw Self.noPhone }
@@ -74,14 +73,11 @@ package struct AccountPhones: Sendable {
         _ txn: Transaction
     ) async throws {
         guard phone != preferences.phone else { return }
-        let isTracked = accounts.services.database.level >= .realMoney || preferences.phoneStatus != nil
-        if isTracked { Self.release(preferences, of: user, txn) }
+        Self.release(preferences, of: user, txn)
         preferences.phone = phone
         preferences.hasStoppedTexts = false
-        preferences.phoneStatus = isTracked && phone != nil ? .unconfirmed : nil
-        guard preferences.phoneStatus != nil, isAvailable, let phone,
-            try await allowances(of: user, phone).take(at: txn.now(), txn)
-        else { return }
+        preferences.phoneStatus = phone == nil ? nil : .unconfirmed
+        guard isAvailable, let phone, try await allowances(of: user, phone).take(at: txn.now(), txn) else { return }
         try await sendCode(to: user, txn)
     }
 

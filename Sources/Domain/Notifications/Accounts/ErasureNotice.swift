@@ -7,7 +7,6 @@ extension PersonalDataPart {
     static let erasureNotice = PersonalDataPart.begin { user, snapshot in
         let admins = try await IncidentRaised.admins(in: snapshot).filter { $0 != user }
         return { txn in
-            guard txn.level >= .dataGaps else { return }
             let now = try await txn.now()
             try txn.notify(
                 admins,

@@ -3,8 +3,7 @@ package import DomainCore
 package import KVStore
 
 extension Transaction {
-    /// Notifies an organization's owners after the commit, apart from blocked ones and those in `notified`. Requires
-    /// ``FeatureLevel/realMoney``.
+    /// Notifies an organization's owners after the commit, apart from blocked ones and those in `notified`.
     ///
     /// - Parameter facts: They must not hold a user's name, which erasure would not find in other users' inboxes.
     package func notifyOwners(
@@ -23,7 +22,7 @@ extension Transaction {
     /// Notifies the given users after the commit. They may be members of an organization, admins or any other users.
     /// Their roles are not checked, and blocked users are not left out.
     ///
-    /// The first 200 cost one write each. Jobs notify the others, which needs feature level 4.
+    /// The first 200 cost one write each. Jobs notify the others.
     ///
     /// - Parameter revision: A new id, which distinguishes this message from others to the same users.
     package func notify(
@@ -39,7 +38,7 @@ extension Transaction {
             let batch = MembersFanOut(members[start...].prefix(MembersFanOut.batchSize), message, revision: revision)
             if start == 0 {
                 try batch.run(at: now, in: self)
-            } else if level >= .declaredTables {
+            } else {
                 try schedule(batch, at: Home(of: members[start]), due: now)
             }
         }
@@ -78,7 +77,7 @@ struct OwnersFanOut: Job {
     static let kind = JobKind(106, "owner-notices")
     let organization: OrganizationID
     let message: OwnerMessage
-    /// The owners who have got the message in another way. Belongs to feature level 4.
+    /// The owners who have got the message in another way.
     var notified: [UserID] = []
     var subject: UInt64 { organization.rawValue }
     var unknownFields = UnknownFields()
@@ -108,7 +107,7 @@ struct OwnersFanOut: Job {
             return { txn in
                 for owner in recipients {
                     var notification = OwnerNotification(owner.user, job.message, revision: revision)
-                    if txn.level >= .quotas { notification.inviter = owner.addedBy }
+                    notification.inviter = owner.addedBy
                     try txn.schedule(notification, at: Home(of: owner.user), due: run.now)
                 }
             }

@@ -26,7 +26,7 @@ struct PasswordResetGranted: Job {
         writer.number(2, id)
     }
 
-    static func handler(_ notifier: Notifier, _ secrets: any SecretMaker, _ database: Database) -> JobHandler {
+    static func handler(_ notifier: Notifier, _ secrets: any SecretMaker) -> JobHandler {
         JobHandler.commit(PasswordResetGranted.self) { job, run in
             guard notifier.settings.hasMail,
                 let user = try await run.snapshot.user(job.user),
@@ -49,9 +49,7 @@ struct PasswordResetGranted: Job {
                 cause: .visitor
             )
             let address = try await resetAddress(of: job.user, at: run.now, run.snapshot)
-            if let address, database.level >= .realMoney || user.emailStatus != nil {
-                message.mailbox = Notifier.Mailbox(address, isLimited: false)
-            }
+            message.mailbox = address.map { Notifier.Mailbox($0, isLimited: false) }
             let mail = try await notifier.notify(message, run)
             return { txn in
                 // A change of address since the snapshot has ended the user's links, and this one must not survive it.
@@ -133,20 +131,10 @@ extension PasswordResetRequested {
 }
 
 extension ResetByAddressRequested {
-    private static let backfillPollInterval = Duration.seconds(15)
-
     static func handler() -> JobHandler {
         JobHandler.commit(ResetByAddressRequested.self) { job, run in
-            // On a large site, the result is nil until the index of addresses is complete.
-            guard let listed = try await AddressIndex.users(with: job.address, run.snapshot) else {
-                return { txn in
-                    var next = job
-                    next.revision += 1
-                    try txn.schedule(next, at: run.home, due: run.now.advanced(by: backfillPollInterval))
-                }
-            }
             var users: [UserID] = []
-            for user in listed {
+            for user in try await AddressIndex.users(with: job.address, run.snapshot) {
                 let address = try await PasswordResetGranted.resetAddress(of: user, at: run.now, run.snapshot)
                 if address.map(FoldedAddress.init) == job.address { users.append(user) }
             }

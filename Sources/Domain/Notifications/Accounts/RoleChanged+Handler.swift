@@ -28,7 +28,7 @@ extension RoleChanged {
             NoticeArgument("actor", .text(actor.description)),
         ]
         if self.witnesses.contains(user) { facts.append(.memberHasAccepted) }
-        if isPromotion || (endsOwnership && txn.level >= .endedRights) {
+        if isPromotion || endsOwnership {
             let notice =
                 endsOwnership ? Notices.ownerRemoved : newRole == .owner ? Notices.ownerAdded : Notices.managerAdded
             try txn.notify(witnesses, notice, about: topic, facts: facts, revision: revision, at: now)

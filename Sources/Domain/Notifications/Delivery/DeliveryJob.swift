@@ -73,28 +73,28 @@ enum AccountMailLane: DeliveryLane {
     static let mailPriority: MailPriority? = .account
 }
 
-/// Receipts, tickets and the like. Below feature level 4, also bulk email.
+/// Receipts, tickets and the like.
 enum MailLane: DeliveryLane {
     static let kind = JobKind(17, "mail")
     static let maxConcurrency = 16
     static let mailPriority: MailPriority? = .transactional
 }
 
-/// Email that goes to many users at once. Needs feature level 4.
+/// Email that goes to many users at once.
 enum BulkMailLane: DeliveryLane {
     static let kind = JobKind(21, "bulk-mail")
     static let maxConcurrency = 16
     static let mailPriority: MailPriority? = .bulk
 }
 
-/// Receipts and the like to addresses without an account. Below feature level 4, also bulk email.
+/// Receipts and the like to addresses without an account.
 enum AddressMailLane: DeliveryLane {
     static let kind = JobKind(125, "address-mail")
     static let maxConcurrency = 8
     static let mailPriority: MailPriority? = .transactional
 }
 
-/// Email that goes to many addresses without an account. Needs feature level 4.
+/// Email that goes to many addresses without an account.
 enum BulkAddressMailLane: DeliveryLane {
     static let kind = JobKind(22, "bulk-address-mail")
     static let maxConcurrency = 16

@@ -36,7 +36,7 @@ extension DeliveryService {
             snapshot: run.snapshot.remembering(),
             settings: settings,
             tokens: mailTokens,
-            siteAccess: .access(under: policy, at: services.database.level)
+            siteAccess: .access(under: policy)
         )
         guard let (text, content) = try await compose(context, attempt: run.attempt) else { return .obsolete }
         let message = mail(job, notice, text, content, run).message

@@ -152,7 +152,7 @@ final class DeliveryService: Sendable {
                 snapshot: snapshot,
                 settings: settings,
                 tokens: mailTokens,
-                siteAccess: .access(under: policy, at: services.database.level)
+                siteAccess: .access(under: policy)
             )
             let links = links(of: storedNotification, notice, in: language)
             guard let (letter, content) = try await compose(context, links: links, attempt: run.attempt) else {
@@ -298,7 +298,7 @@ final class DeliveryService: Sendable {
         if end == .over {
             try await templates.record(result.mailFate, reason: result.reason, of: id, old.tracking, at: now, txn)
         }
-        if services.database.level >= .realMoney { txn.updateWaitingMail(delivery) }
+        txn.updateWaitingMail(delivery)
         if case .webhook(let webhook, let organization) = delivery.target {
             try await Webhooks.note(delivery, result, at: now, NotificationKeys.webhook(webhook, of: organization), txn)
         }

@@ -38,12 +38,12 @@ extension WebhookPayload {
 
 /// Encodes the webhook messages that have one type of payload.
 package struct WebhookEncoder: Sendable {
-    package let types: [WebhookEventType]
+    package let types: [WebhookEvent]
     /// Returns nil if the message's data no longer exists.
     let encode: @Sendable (WebhookDispatch, Snapshot) async throws -> (subject: UInt64, body: [UInt8])?
 
     package init<Payload: WebhookPayload>(
-        for types: [WebhookEventType],
+        for types: [WebhookEvent],
         body: @escaping @Sendable (Payload, WebhookDispatch, Snapshot) async throws -> [UInt8]?
     ) {
         self.types = types

@@ -45,13 +45,6 @@ package struct Letterhead: Record, Hashable {
         return (address ?? "").split(separator: "\n").map(String.init) + [number, contactEmail].compactMap(\.self)
     }
 
-    /// Returns a copy that all nodes of a cluster print alike.
-    package func storable(at level: FeatureLevel) -> Letterhead {
-        var copy = self
-        copy.labelsNumber = labelsNumber && level >= .labelledNumbers
-        return copy
-    }
-
     package init(from reader: inout RecordReader) throws(RecordError) {
         name = try reader.text(ifPresent: 1)
         address = try reader.text(ifPresent: 2)
@@ -121,13 +114,6 @@ package struct LogoVersion: Hashable, Sendable {
 
     /// The path of the public PNG file.
     package var path: String { "/o/\(organization)/logo?v=\(number)" }
-}
-
-extension FeatureLevel {
-    /// Invoices store their letterhead, and replaced logos are kept.
-    package static let letterheads: FeatureLevel = 4
-    /// A stored letterhead can label a bare charity or tax number.
-    fileprivate static let labelledNumbers: FeatureLevel = 5
 }
 
 extension Snapshot {

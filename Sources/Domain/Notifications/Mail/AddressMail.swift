@@ -3,7 +3,7 @@ package import DomainCore
 import KVStore
 
 /// An email to an address, such as that of a meeting's guest. If a user has the same address, as donors who get an
-/// organizer's message may, their preferences do not apply. Needs feature level 3.
+/// organizer's message may, their preferences do not apply.
 ///
 /// It has no notification and no delivery record. Its job holds all of it, so the address is gone once it is sent.
 package struct AddressMail: Record {
@@ -114,7 +114,7 @@ struct AddressMailJob<Lane: DeliveryLane>: Job {
 extension Transaction {
     func schedule(_ mail: AddressMail, _ id: DeliveryID, _ priority: MailPriority, due: Instant) throws {
         let home = Home(namedBy: id)
-        if priority == .bulk, level >= .quotas {
+        if priority == .bulk {
             try schedule(AddressMailJob<BulkAddressMailLane>(id: id, createdAt: due, mail), at: home, due: due)
         } else {
             try schedule(AddressMailJob<AddressMailLane>(id: id, createdAt: due, mail), at: home, due: due)
@@ -136,12 +136,10 @@ extension Notifier {
     }
 
     private func queue(_ mail: AddressMail, _ id: DeliveryID, at now: Instant, _ txn: Transaction) async throws {
-        var mail = mail
-        if txn.level < .quotas { mail.tracking = nil }
         var status = mail.tracking.map { MailStatus($0, mail: id, notice: mail.notice, at: now) }
-        if txn.level >= .quotas, let admission = MailAdmission(id, mail.cause, mail: mail, at: now) {
+        if let admission = MailAdmission(id, mail.cause, mail: mail, at: now) {
             try admission.schedule(at: now, in: txn)
-        } else if try await takeAllowances(of: mail, at: now, txn) {
+        } else if try await isWithinLimit(mail, at: now, txn) {
             try txn.schedule(mail, id, mail.priority, due: now)
         } else {
             status?.fate = .failed
@@ -150,12 +148,8 @@ extension Notifier {
     }
 
     /// Counts an email that cannot be delayed. Returns false if it must be dropped.
-    private func takeAllowances(of mail: AddressMail, at now: Instant, _ txn: Transaction) async throws -> Bool {
-        var allowances = mail.isLimited ? [allowance(of: mail.mailbox)] : []
-        if let payer = mail.cause.payer {
-            // Only below feature level 4. A refusal loses the email, so every account gets the largest quota.
-            allowances.append(.messages(to: "mails of \(payer.user)", perDay: settings.quotas.approved.mailsPerDay))
-        }
-        return try await allowances.take(at: now, txn)
+    private func isWithinLimit(_ mail: AddressMail, at now: Instant, _ txn: Transaction) async throws -> Bool {
+        guard mail.isLimited else { return true }
+        return try await allowance(of: mail.mailbox).take(at: now, txn)
     }
 }

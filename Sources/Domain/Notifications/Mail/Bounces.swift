@@ -79,7 +79,7 @@ public struct Bounces: Sendable {
             // Organizers' messages go to the address, whatever the account's settings are.
             let mailbox = mailTokens.fingerprint(of: FoldedAddress(address).mailbox)
             for topic in topics {
-                if txn.level >= .realMoney { try await txn.optOut(mailbox: mailbox, of: topic.rawValue) }
+                try await txn.optOut(mailbox: mailbox, of: topic.rawValue)
                 try await txn.unsubscribe(user, from: topic)
             }
             return true

@@ -60,8 +60,3 @@ package struct MailGrant: Record {
         }
     }
 }
-
-extension FeatureLevel {
-    /// Stored ``MailGrant`` records. Below this level, each node keeps its refresh token in memory.
-    package static let mailGrants: FeatureLevel = 5
-}

@@ -29,7 +29,6 @@ package final class MailSetup: Sendable {
 
     /// Reads the record, and updates it if necessary. Each node calls this about once a minute.
     package func synchronize() async throws {
-        guard services.database.level >= .dataGaps else { return }
         let snapshot = try await services.database.snapshot()
         let known = try await snapshot.record(MailSetupRecord.self, at: MailSetupRecord.key)?.record
         let now = snapshot.timestamp.instant

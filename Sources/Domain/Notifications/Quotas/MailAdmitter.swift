@@ -59,7 +59,7 @@ struct MailAdmitter: Sendable {
         _ txn: Transaction
     ) async throws {
         let user = job.payer.user
-        guard !job.isDelayed, job.payer.organization != nil, txn.level >= .delayNotices,
+        guard !job.isDelayed, job.payer.organization != nil,
             try await Allowance.delayNotices(of: user).take(at: now, txn)
         else { return }
         try txn.notify(

@@ -1,10 +1,3 @@
-import KVStore
-
-extension FeatureLevel {
-    /// The notification that a sender's email is delayed.
-    static let delayNotices: FeatureLevel = 5
-}
-
 extension Notices {
     static let mailDelayed = Notice(
         228,

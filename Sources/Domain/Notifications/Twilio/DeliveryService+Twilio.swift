@@ -26,7 +26,6 @@ extension DeliveryService {
 
     /// Records that a user's number has opted out, unless it was changed or confirmed since the message was sent.
     func stopTexts(to user: UserID, _ run: JobRun, _ txn: Transaction) async throws {
-        guard services.database.level >= .realMoney else { return }
         let key = NotificationKeys.preferences(of: user)
         let used = try await run.snapshot.record(NoticePreferences.self, at: key)?.record
         var preferences = try await AccountPhones.preferences(of: user, txn)

@@ -26,11 +26,11 @@ package struct PushSubscriptions: Sendable {
         transport = outside as? any WebPushTransport
     }
 
-    package var isAvailable: Bool { transport != nil && database.level >= .realMoney }
+    package var isAvailable: Bool { transport != nil }
 
     /// Returns the cluster's public VAPID key. The first call in a cluster creates it.
     ///
-    /// - Throws: ``unavailable``, `upgrade-not-finished`, or a store error.
+    /// - Throws: ``unavailable`` or a store error.
     package func publicKey() async throws -> [UInt8] {
         let transport = try requireTransport()
         if let key = try await database.snapshot().record(VAPIDKey.self, at: VAPIDKey.key) {
@@ -59,7 +59,7 @@ package struct PushSubscriptions: Sendable {
     ///
     /// If the user has chosen push for no topic, a new subscription chooses it for all.
     ///
-    /// - Throws: `invalid`, ``unavailable``, `upgrade-not-finished`, or a store error.
+    /// - Throws: `invalid`, ``unavailable``, or a store error.
     package func subscribe(
         _ address: WebPushAddress,
         of user: UserID,
@@ -123,7 +123,6 @@ package struct PushSubscriptions: Sendable {
     }
 
     @inline(never) private func requireTransport() throws -> any WebPushTransport {
-        try accounts.requireRealMoney()
         guard let transport else { throw Self.unavailable }
         return transport
     }

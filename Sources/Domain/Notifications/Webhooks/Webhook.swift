@@ -1,15 +1,15 @@
 public import DomainCore
 
-/// An organization's endpoint that receives a request for each ``WebhookEventType`` that it subscribes to.
+/// An organization's endpoint that receives a request for each ``WebhookEvent`` that it subscribes to.
 public struct Webhook: Record, Hashable {
     public let id: WebhookID
     public let organization: OrganizationID
     public internal(set) var url: String
-    /// The subscribed event types, or nil for the default types, which include every ``WebhookEvent``.
+    /// The subscribed event types, or nil for ``WebhookEvent/defaults``.
     public internal(set) var events: [WebhookEvent]? {
         didSet { unknownEvents = [] }
     }
-    /// Subscribed types that ``WebhookEvent`` has no case for. They are kept until a manager replaces ``events``.
+    /// Subscribed types of a later release. They are kept until a manager replaces ``events``.
     var unknownEvents: [UInt64] = []
     public internal(set) var status: Status
     public let createdAt: Instant
@@ -99,7 +99,7 @@ public struct Webhook: Record, Hashable {
     }
 
     /// Returns whether the webhook is active and subscribed to an event type.
-    func wants(_ event: WebhookEvent) -> Bool { status == .active && events?.contains(event) ?? true }
+    func wants(_ event: WebhookEvent) -> Bool { status == .active && events?.contains(event) ?? !event.isOptIn }
 
     /// Returns the signing keys that are valid at a time, newest first.
     package func keys(at time: Instant) -> [[UInt8]] {

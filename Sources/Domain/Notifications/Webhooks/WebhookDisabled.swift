@@ -35,7 +35,7 @@ struct WebhookDisabled: Job {
             return { txn in
                 for owner in recipients {
                     var notification = WebhookDisabledNotification(owner.user, job)
-                    if txn.level >= .quotas { notification.inviter = owner.addedBy }
+                    notification.inviter = owner.addedBy
                     try txn.schedule(notification, at: Home(of: owner.user), due: run.now)
                 }
             }

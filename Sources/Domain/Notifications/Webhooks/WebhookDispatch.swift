@@ -9,7 +9,7 @@ package struct WebhookDispatch: Job {
     package static let kind = JobKind(8, "webhook-news")
 
     package let organization: OrganizationID
-    package let type: WebhookEventType
+    package let type: WebhookEvent
     package let at: Instant
     /// The payload's subject. It is stored only in the job's key, so it is 0 after decoding.
     package private(set) var subject: UInt64 = 0
@@ -18,7 +18,7 @@ package struct WebhookDispatch: Job {
     /// Holds the fields of the ``WebhookPayload``, whose type only its capability knows.
     package var unknownFields = UnknownFields()
 
-    init(_ type: WebhookEventType, _ payload: some WebhookPayload, to organization: OrganizationID, at: Instant) {
+    init(_ type: WebhookEvent, _ payload: some WebhookPayload, to organization: OrganizationID, at: Instant) {
         self.organization = organization
         self.type = type
         self.at = at
@@ -28,7 +28,7 @@ package struct WebhookDispatch: Job {
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         organization = try reader.id(1)
-        guard let type = WebhookEventType(rawValue: try reader.number(2)) else {
+        guard let type = WebhookEvent(rawValue: try reader.number(2)) else {
             throw RecordError("field 2 is not a webhook event type")
         }
         self.type = type
@@ -101,7 +101,7 @@ extension Transaction {
     )
         async throws(TransactionError)
     {
-        let job = WebhookDispatch(WebhookEventType(type), payload, to: organization, at: now)
+        let job = WebhookDispatch(type, payload, to: organization, at: now)
         let home = Home(of: organization)
         if !Payload.needsOrdering { return try schedule(job, at: home, due: now) }
         try await schedule(job, inLine: job.subject, at: home, due: now)
@@ -110,15 +110,36 @@ extension Transaction {
     /// Publishes an opt-in event after the commit, in order with others about its subject. It costs one read, and
     /// writes nothing unless a webhook is subscribed. A webhook gets an opt-in event only if it names that type.
     package func publish(
-        _ type: WebhookEventType,
+        _ type: WebhookEvent,
         _ payload: some WebhookPayload,
         to organization: OrganizationID
     ) async throws(TransactionError) {
-        guard level >= .optInWebhooks else { return }
         let webhooks: [Stored<Webhook>] = try await allRecords(under: NotificationKeys.webhooks(of: organization))
         guard webhooks.contains(where: { $0.record.wants(type) }) else { return }
         let job = WebhookDispatch(type, payload, to: organization, at: try await now())
         try await schedule(job, inLine: job.subject, at: Home(of: organization), due: job.at)
+    }
+}
+
+extension JobRun {
+    /// Returns the writes that publish an event to an organization's webhooks, for a job that already runs in order
+    /// with the other jobs of its subject.
+    ///
+    /// - Parameter body: Called only if a webhook is subscribed.
+    package func publish(
+        _ type: WebhookEvent,
+        about subject: UInt64,
+        to organization: OrganizationID,
+        ids: any IdentifierSource,
+        body: () -> [UInt8]
+    ) async throws -> JobChanges {
+        let webhooks: [Stored<Webhook>] = try await snapshot.allRecords(
+            under: NotificationKeys.webhooks(of: organization)
+        )
+        let subscribed = webhooks.map(\.record).filter { $0.wants(type) }
+        guard !subscribed.isEmpty else { return { _ in } }
+        let ids = try await ids.mint(at: subscribed.map { _ in Home(of: organization) })
+        return WebhookDispatch.deliver(body(), named: type.name, about: subject, to: subscribed, ids: ids, at: now)
     }
 }
 

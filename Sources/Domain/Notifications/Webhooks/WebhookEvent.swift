@@ -1,7 +1,7 @@
 import DomainAccounts
 import DomainCore
 
-/// The first event types that a webhook can subscribe to. ``WebhookEventType`` has all of them.
+/// An event type that a webhook can subscribe to.
 public enum WebhookEvent: UInt64, Hashable, Sendable, CaseIterable {
     /// One of the organization's events received an online donation. Offline gifts are not reported.
     case donationReceived = 1
@@ -15,6 +15,22 @@ public enum WebhookEvent: UInt64, Hashable, Sendable, CaseIterable {
     case reservationRefunded = 21
     /// A ticket was checked in.
     case ticketCheckedIn = 22
+    case orderAccepted = 30
+    case orderArrived = 31
+    case orderStarted = 32
+    case orderUnpaid = 33
+    case orderProcessing = 34
+    case orderClosed = 35
+    case orderCancelled = 36
+    case donationRefunded = 40
+    case donationDisputed = 41
+    case payoutRequested = 50
+    case payoutApproved = 51
+    case payoutPaid = 52
+    case payoutStopped = 53
+    case recurringStarted = 60
+    case recurringUpdated = 61
+    case recurringEnded = 62
 
     /// The name used in the API, such as `donation.received`.
     public var name: String {
@@ -25,8 +41,34 @@ public enum WebhookEvent: UInt64, Hashable, Sendable, CaseIterable {
         case .reservationPaid: "reservation.paid"
         case .reservationRefunded: "reservation.refunded"
         case .ticketCheckedIn: "ticket.checked_in"
+        case .orderAccepted: "order.accepted"
+        case .orderArrived: "order.arrived"
+        case .orderStarted: "order.started"
+        case .orderUnpaid: "order.unpaid"
+        case .orderProcessing: "order.processing"
+        case .orderClosed: "order.closed"
+        case .orderCancelled: "order.cancelled"
+        case .donationRefunded: "donation.refunded"
+        case .donationDisputed: "donation.disputed"
+        case .payoutRequested: "payout.requested"
+        case .payoutApproved: "payout.approved"
+        case .payoutPaid: "payout.paid"
+        case .payoutStopped: "payout.stopped"
+        case .recurringStarted: "recurring_gift.started"
+        case .recurringUpdated: "recurring_gift.updated"
+        case .recurringEnded: "recurring_gift.ended"
         }
     }
+
+    /// The types that a webhook receives if it names none. The list is final: receivers may fail on any other type.
+    package static let defaults: [WebhookEvent] = [
+        .donationReceived, .eventUpdated, .eventCancelled, .reservationPaid, .reservationRefunded, .ticketCheckedIn,
+        .orderAccepted, .orderArrived, .orderStarted, .orderUnpaid, .orderProcessing, .orderClosed, .orderCancelled,
+    ]
+    /// The types that a webhook receives only if it names them.
+    package static let optIn = allCases.filter(\.isOptIn)
+
+    package var isOptIn: Bool { !Self.defaults.contains(self) }
 
     /// The type of the test request that a manager can trigger.
     public static let test = "webhook.test"

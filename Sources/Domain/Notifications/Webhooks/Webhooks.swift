@@ -35,8 +35,6 @@ public struct Webhooks: Sendable {
         /// The subscribed event types. `.some(nil)` subscribes to the defaults.
         public var events: [WebhookEvent]??
         public var status: Webhook.Status?
-        /// Like ``events``, with all types.
-        package var eventTypes: [WebhookEventType]??
 
         /// Creates an empty update.
         public init() {}
@@ -73,19 +71,9 @@ public struct Webhooks: Sendable {
         for organization: OrganizationID,
         by user: UserID
     ) async throws -> Stored<Webhook> {
-        try await make(url: url, types: events?.map(WebhookEventType.init), for: organization, by: user)
-    }
-
-    package func make(
-        url: String,
-        types: [WebhookEventType]?,
-        for organization: OrganizationID,
-        by user: UserID
-    ) async throws -> Stored<Webhook> {
         var errors = ValidationErrorCollector()
         WebhookURL.check(url, allowsPrivate: settings.allowsPrivateAddresses, &errors)
         try errors.finish()
-        try requireLevel(for: types)
         let id = WebhookID(try await services.ids.mint(at: [Home(of: organization)])[0])
         let key = secrets.random(Webhook.keyBytes)
         let committed = try await services.database.transact { txn in
@@ -105,11 +93,10 @@ public struct Webhooks: Sendable {
                 id: id,
                 organization: organization,
                 url: url,
-                events: nil,
+                events: events,
                 key: key,
                 createdAt: try await txn.now()
             )
-            webhook.eventTypes = types
             try await announce(&webhook, by: user, txn)
             try await txn.insert(webhook)
             return webhook
@@ -129,13 +116,11 @@ public struct Webhooks: Sendable {
         var errors = ValidationErrorCollector()
         if let url = change.url { WebhookURL.check(url, allowsPrivate: settings.allowsPrivateAddresses, &errors) }
         try errors.finish()
-        try requireLevel(for: change.eventTypes ?? nil)
         return try await update(id, by: user) { stored, now in
             guard stored.version == version else { throw DomainError.stale }
             var webhook = stored.record
             webhook.url = change.url ?? webhook.url
             if let events = change.events { webhook.events = events }
-            if let types = change.eventTypes { webhook.eventTypes = types }
             if let status = change.status, status != webhook.status {
                 webhook.status = status
                 // Restart the three-day period after which a failing webhook is disabled.
@@ -193,8 +178,7 @@ public struct Webhooks: Sendable {
             if isDisabled || webhook.key != stored.record.key { txn.allowDiskReserve() }
             if webhook.url != stored.record.url {
                 try await announce(&webhook, by: user, txn)
-            } else if webhook.status == .active, stored.record.status != .active, services.database.level >= .realMoney
-            {
+            } else if webhook.status == .active, stored.record.status != .active {
                 webhook.author = user
             }
             try await txn.save(webhook, replacing: stored.record)
@@ -205,15 +189,8 @@ public struct Webhooks: Sendable {
 
     /// Records who chose a webhook's URL, and notifies the owners, because donors' data will be sent there.
     private func announce(_ webhook: inout Webhook, by user: UserID, _ txn: Transaction) async throws {
-        guard services.database.level >= .realMoney else { return }
         webhook.author = user
         try await txn.notifyOwners(of: webhook, Notices.webhookAdded, naming: user, at: services.now)
-    }
-
-    private func requireLevel(for types: [WebhookEventType]?) throws(DomainError) {
-        if services.database.level < .optInWebhooks, types?.contains(where: \.isOptIn) == true {
-            throw .upgradeNotFinished
-        }
     }
 
     private func find(_ id: WebhookID, _ user: UserID, _ view: some RecordView) async throws -> Stored<Webhook> {

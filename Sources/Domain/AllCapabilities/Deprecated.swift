@@ -1,4 +1,0 @@
-// Names from earlier releases.
-
-@available(*, deprecated, renamed: "DocumentContents")
-public typealias PaperFacts = DocumentContents
