@@ -63,13 +63,13 @@ package struct GiftImport: Record, Hashable {
     package internal(set) var repeated = 0
     /// The number of its ``ImportChange`` records.
     package internal(set) var changeCount = 0
-    /// Whether the undo searches the whole organization, because funds and staff can put a gift into any cause.
+    /// Whether the undo searches the whole organization, because funds and staff can put a gift into any cause. An undo
+    /// that began below level 5 searches only the import's cause, and its cursor belongs to that list.
     var undoesInAllCauses = false
     /// The time of the confirmation. Only a planned import stores it.
     var confirmedAt: Instant?
     /// The user in whose name payments are booked or reversed: who confirmed or undid the import, or is deciding one of
-    /// its lines. Nil if the import makes no decisions. This member and those below need
-    /// ``FeatureLevel/lineDecisions``.
+    /// its lines. Nil if the import makes no decisions.
     var actor: UserID?
     /// Whether any of its lines has a ``LineDecision``.
     package internal(set) var hasDecisions = false

@@ -25,9 +25,9 @@ package import KVStore
 /// - A row that comes again in a later file for the same cause is not booked again. ``ImportedRow`` counts the booked
 ///   copies of a row, and ``LineDecision`` stores what staff decided about a line.
 ///
-/// The feature level at the time of the upload fixes how a file is treated. The import may have ``ImportRules``, it may
-/// also be *planned* (compared with the books in the preview), and it may also *keep decisions*. A *reconciled* import
-/// is a bank statement whose lines staff decide one by one: see ``StatementRow``.
+/// A new import has ``ImportRules``, is *planned* (compared with the books in the preview), and *keeps decisions*. An
+/// import that was stored below level 6 lacks some of these, and is booked and undone without them. A *reconciled*
+/// import is a bank statement whose lines staff decide one by one: see ``StatementRow``.
 ///
 /// *Staff* are the organization's managers and owners. Door staff, and staff who lack a required second factor, get
 /// `forbidden`. All other users get `not-found`.
@@ -54,17 +54,12 @@ package struct GiftImports: Sendable {
     ) async throws -> IdempotentResult {
         let snapshot = try await context.database.snapshot().remembering()
         try await context.authorize(user, for: organization, in: snapshot)
-        try context.requireLevel()
         guard let event else { throw DomainError.invalid("/eventId", "required", "is required") }
         let cause = try await context.eventForGifts(event, of: organization, in: snapshot)
         let zone = try await snapshot.identity(of: organization)?.profile.timeZone ?? cause.details.timeZone
-        let level = context.database.level
-        var rules = level >= .importRules ? ImportRules(timeZone: zone, isPlanned: level >= .importPlans) : nil
-        rules?.keepsDecisions = level >= .lineDecisions
-        if reconciles {
-            guard level >= .bankLines else { throw DomainError.upgradeNotFinished }
-            rules?.reconciles = true
-        }
+        var rules = ImportRules(timeZone: zone, isPlanned: true)
+        rules.keepsDecisions = true
+        rules.reconciles = reconciles
         // Use the organization's bucket, because each batch rewrites the import together with the organization's rows.
         let id: GiftImportID = try await context.services.mint(near: Bucket(of: organization))
         var upload = GiftImport(id, to: event, of: organization, in: cause.currency, at: snapshot.timestamp.instant)
@@ -320,7 +315,7 @@ package struct GiftImports: Sendable {
             if upload.status == .undoing || upload.status == .undone { return answer(upload) }
             guard upload.status == .done else { throw upload.illegalTransition }
             upload.status = .undoing
-            upload.undoesInAllCauses = txn.level >= .importPlans
+            upload.undoesInAllCauses = true
             if upload.hasDecisions { upload.actor = user }
             if try await Self.earlierImport(ofSameFile: upload, txn) == id { txn.delete(ImportKeys.file(upload)) }
             let sum = Money(upload.bookedSum, upload.currency)

@@ -28,7 +28,4 @@ enum ImportKeys {
     static func changes(of upload: GiftImport) -> DomainKey {
         DonorKeys.rows(.importIndexes, of: upload.organization).appending(byte: 3).appending(upload.id)
     }
-
-    /// The key of a user's daily upload allowance, which applies only below the feature level of quotas.
-    static func uploads(of user: UserID) -> DomainKey { Table.donorUsage.rows(of: user).appending(byte: 1) }
 }

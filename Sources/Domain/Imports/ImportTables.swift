@@ -47,6 +47,7 @@ extension ImportsCapability {
             personalData: .deleted,
             where: .byte(3...3, at: 8)
         ),
+        // These rows were stored below level 4. Only an erasure touches them.
         TableDeclaration(
             .donorUsage,
             "import-upload-usage",

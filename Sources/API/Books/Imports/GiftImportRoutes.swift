@@ -55,7 +55,7 @@ struct GiftImportRoutes: SimpleRouteGroup {
                     (.string(), .string("@gifts.csv"))
                 },
                 reply: .recorded(GiftImportSchemas.full),
-                problems: [.eventClosed, .dailyLimitReached, .storageQuotaExceeded, .upgradeNotFinished],
+                problems: [.eventClosed, .storageQuotaExceeded],
                 upload
             ),
             Route(

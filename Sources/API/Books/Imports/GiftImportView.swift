@@ -20,7 +20,7 @@ struct GiftImportView: Sendable {
     let isDuplicate: Bool
     let canConfirm: Bool
     let booksGifts: Bool
-    /// Whether the file was uploaded at ``FeatureLevel/importPlans`` or later.
+    /// See `ImportRules.isPlanned`.
     let isPlanned: Bool
     var plan: Plan?
     let decisions: Decisions

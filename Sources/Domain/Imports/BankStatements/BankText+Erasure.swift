@@ -10,7 +10,6 @@ extension ImportsCapability: DonorMentionEraser {
     ///
     /// No index leads from a donor to such lines, so this reads all of the organization's lines.
     package static func eraseMentions(of donor: DonorRecord, in database: Database) async throws {
-        guard database.level >= .bankLines else { return }
         let organization = donor.organization
         let mentions = try await database.snapshot().mentions(of: donor)
         for start in stride(from: 0, to: mentions.count, by: linesPerErasure) {

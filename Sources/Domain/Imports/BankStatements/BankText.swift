@@ -1,9 +1,9 @@
 package import DomainCore
 import DomainDonors
 
-/// The bank's description of a line. A booked line has none if it was booked below ``FeatureLevel/bankProof`` or by the
-/// API, or if it concerns a sale of tickets, a deposit or a payment to a helper. Such a text may name somebody whose
-/// erasure would not find it.
+/// The bank's description of a line. A booked line has none if it was booked by the API or below level 8, or if it
+/// concerns a sale of tickets, a deposit or a payment to a helper. Such a text may name somebody whose erasure would
+/// not find it.
 package struct BankText: Record, Hashable, CustomStringConvertible {
     static let erased = BankText(substitute: "Text removed with a deleted donor", reference: nil)
 

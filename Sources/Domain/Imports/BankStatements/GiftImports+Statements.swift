@@ -3,16 +3,6 @@ package import DomainCore
 package import DomainDonors
 package import KVStore
 
-extension FeatureLevel {
-    /// A statement's lines are stored undecided, and a decision has parts.
-    package static let bankLines: FeatureLevel = 7
-    /// A remembered payer has an amount and outlasts its line's decision, a booked line keeps its text, a line can
-    /// match money that was received elsewhere, and staff can choose a column of directions. An earlier node would miss
-    /// or misread the memory, keep such a text after its donor's erasure, list the match as outdated, and read the
-    /// amounts with the wrong sign.
-    package static let bankProof: FeatureLevel = 8
-}
-
 /// Reads bank statements. ``StatementRow`` has an overview of bank reconciliation.
 extension GiftImports {
     /// Confirms a statement and stores its lines. A very long statement is still running when this returns. Idempotent.
@@ -47,10 +37,7 @@ extension GiftImports {
         if lines.isEmpty { return Page(items: [], places: [], next: found.next) }
         let statements = try await snapshot.statements(of: organization)
         var rows = try await rows(of: lines, in: statements, snapshot)
-        var preselection = Preselection(
-            firstDay: statements.days?.lowerBound,
-            canMatchElsewhere: context.database.level >= .bankProof
-        )
+        var preselection = Preselection(firstDay: statements.days?.lowerBound)
         if page.after != nil || found.next != nil {
             preselection.pageDays = lines[0].date...lines[lines.count - 1].date
         }

@@ -152,7 +152,6 @@ private struct LineBooking {
             var upload = try await txn.record(GiftImport.self, at: ImportKeys.giftImport(id))?.record
         else { return }
         let matches = shares.map(\.entry).filter { $0.action == .match }
-        if txn.level < .bankProof, matches.contains(where: \.isElsewhere) { throw DomainError.upgradeNotFinished }
         let current = try await BankBook(renewing: matches, of: organization, snapshot)
         guard Set(current.entries.map(\.key)).isSuperset(of: matches.map(\.key)) else { throw Self.changed }
 
@@ -160,8 +159,8 @@ private struct LineBooking {
         var decision = old
         decision.answer = fingerprint
         decision.conclude(with: try await bookShares(for: upload, in: book) + bookRest(for: upload, in: book))
-        if shares.isEmpty { memory?.apply(answer.memoryChange, to: &decision, at: txn.level, snapshot.timestamp) }
-        decision.dropUnerasableText(at: txn.level)
+        if shares.isEmpty { memory?.apply(answer.memoryChange, to: &decision, snapshot.timestamp) }
+        decision.dropUnerasableText()
         try await book.save()
         try await txn.save(decision, replacing: old)
         try await txn.touchContactBook(of: organization)

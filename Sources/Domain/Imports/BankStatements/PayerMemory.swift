@@ -6,9 +6,8 @@ import KVStore
 /// The decisions that staff have asked to remember, each for one payer, purpose and amount.
 ///
 /// A memory is stored in a line: it is the latest line with the payer's digest for which staff have ticked a box. No
-/// other decision changes the memory, not even a new decision about that line. Below ``FeatureLevel/bankProof``,
-/// changing that line's decision ends the memory. The digest then also lacks the amount, so such a memory applies only
-/// to the amount of its own line.
+/// other decision changes the memory, not even a new decision about that line. A digest that was stored below level 8
+/// lacks the amount, so such a memory applies only to the amount of its own line.
 struct PayerMemory {
     private let key: LineKey?
 
@@ -23,14 +22,9 @@ struct PayerMemory {
     }
 
     /// Makes a decided line the memory of its payer, or ends that memory, if staff have asked for either.
-    func apply(
-        _ change: LineAnswer.MemoryChange?,
-        to line: inout LineDecision,
-        at level: FeatureLevel,
-        _ now: Timestamp
-    ) {
+    func apply(_ change: LineAnswer.MemoryChange?, to line: inout LineDecision, _ now: Timestamp) {
         guard let change, let digest = digest(of: line) else { return }
-        if level >= .bankProof { line.standingOrder = digest }
+        line.standingOrder = digest
         line.isRemembered = change == .remember
         line.answeredAt = now.rawValue
         line.formerAnswer = nil

@@ -20,8 +20,6 @@ struct Preselection {
 
     /// The day of the first line of all statements.
     let firstDay: CalendarDate?
-    /// Whether the cluster's level lets a line be matched with money that was received elsewhere.
-    let canMatchElsewhere: Bool
     /// The days of these rows, if there are other pages. A movement outside these days may belong to another page's
     /// row.
     var pageDays: ClosedRange<CalendarDate>?
@@ -31,8 +29,6 @@ struct Preselection {
         let wanted = Dictionary(likely.joined().flatMap(\.entries).map { ($0.key, 1) }, uniquingKeysWith: +)
         let chosen = zip(rows, likely).map { row, options -> LineOption? in
             guard options.count == 1, options[0].entries.allSatisfy({ wanted[$0.key] == 1 }) else { return nil }
-            let isElsewhere = options[0].entries.contains { $0.action == .match && $0.isElsewhere }
-            if isElsewhere, !canMatchElsewhere { return nil }
             return Self.isProven(options[0], for: row) ? options[0] : nil
         }
         let taken = Set(chosen.flatMap { $0?.entries ?? [] }.map(\.key))

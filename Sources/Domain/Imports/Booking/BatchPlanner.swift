@@ -40,7 +40,6 @@ struct BatchPlanner {
     /// The slots of the transaction ids that may belong to several gifts.
     var slots: [TransactionSlots.Name: TransactionSlots] = [:]
     let secrets: any SecretMaker
-    let level: FeatureLevel
     /// In a trial, the number of booked copies that earlier rows have matched, by ``DonorDigest/short``. Otherwise nil.
     private let met: [UInt64: Int]?
     /// The verdict on the current row, and the earlier state of the records that this row has changed.
@@ -82,7 +81,6 @@ struct BatchPlanner {
     ) async throws {
         batch = ImportBatch(upload: upload)
         self.decisions = decisions
-        level = context.database.level
         self.snapshot = snapshot
         self.met = met
         secrets = context.secrets

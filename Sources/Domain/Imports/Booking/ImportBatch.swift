@@ -54,7 +54,7 @@ struct ImportBatch {
         try await book.remove(ids: removed, keeping: keptDonors)
         let gifts = try await book.add(added) + reassign(in: book, context)
         try await book.reader.load(restated.compactMap(\.gift.contact) + changes.flatMap(\.donors))
-        for (gift, donor) in restated where book.storesRecords {
+        for (gift, donor) in restated {
             // Staff may have moved the gift to somebody else.
             guard let id = gift.contact, book[id]?.kind == .contact, book[id]?.details.identity == donor.identity else {
                 continue

@@ -20,8 +20,7 @@ struct ImportedRow: Record, Hashable {
         var refunds: [ImportLinks.Refund] = []
         /// The event to which the gift was booked, set only for a gateway's id. Staff may have moved the gift since.
         var event: EventID?
-        /// The amount in the file, which staff may have corrected in the gift. Nil below
-        /// ``FeatureLevel/lineDecisions``.
+        /// The amount in the file, which staff may have corrected in the gift. Nil if stored below level 6.
         var amount: Int64?
         var unknownFields = UnknownFields()
 
@@ -65,7 +64,7 @@ struct ImportedRow: Record, Hashable {
     private var seen = 0
     /// Only a row with a transaction id has one.
     var source: Source?
-    /// The latest gift of a row without a transaction id. This and ``holders`` need ``FeatureLevel/lineDecisions``.
+    /// The latest gift of a row without a transaction id. A row stored below level 6 lacks this and ``holders``.
     var gift: OfflineGiftID?
     var holders: [Holder] = []
     var unknownFields = UnknownFields()

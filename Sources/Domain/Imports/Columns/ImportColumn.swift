@@ -21,7 +21,7 @@ package enum ImportColumn: UInt64, Hashable, Sendable, CaseIterable {
 
     var isExtra: Bool { rawValue > Self.status.rawValue }
 
-    /// Whether it needs ``FeatureLevel/importPlans``.
+    /// Whether only a planned import can have this column: see ``ImportRules/isPlanned``.
     package var needsPlan: Bool { rawValue > Self.country.rawValue }
 
     /// The name used in the API.

@@ -1,6 +1,5 @@
 package import DomainCore
 import DomainDonors
-import KVStore
 
 /// How a file is read: what was detected, and what the organizer has corrected or answered.
 package struct ImportLayout: Record, Hashable {
@@ -27,15 +26,14 @@ package struct ImportLayout: Record, Hashable {
     /// one is nil, a row is read only if its date or amount has a single meaning.
     package internal(set) var dateOrder: ImportDate.Order?
     package internal(set) var decimalMark: DecimalMark?
-    /// Nil if the file was uploaded below ``FeatureLevel/importRules``. Every node then reads the file in the basic
-    /// way.
+    /// Nil if the import was stored below level 4. Its file is then read in the basic way.
     package internal(set) var rules: ImportRules?
     /// The encoding of cells that are not valid UTF-8. Nil means Windows-1252, and is the value if the file begins in
     /// UTF-8 or the import is not planned (``ImportRules/isPlanned``).
     package internal(set) var encoding: LegacyEncoding?
     /// The columns of text that staff chose for a statement. See ``textColumns``.
     var chosenTextColumns: TextColumns?
-    /// The column of directions that staff chose for a statement. Needs ``FeatureLevel/bankProof``.
+    /// The column of directions that staff chose for a statement.
     var chosenDirection: Direction?
     package var unknownFields = UnknownFields()
 
@@ -74,8 +72,7 @@ package struct ImportLayout: Record, Hashable {
     ///
     /// - Parameter head: The beginning of the file.
     /// - Throws: `invalid` if it is not a table.
-    @inline(never)
-    init(detectingIn head: [UInt8], isWhole: Bool, rules: ImportRules?, at level: FeatureLevel = .newest) throws {
+    @inline(never) init(detectingIn head: [UInt8], isWhole: Bool, rules: ImportRules) throws {
         // Workbooks are ZIP or OLE containers.
         let isBinary = [[0x50, 0x4B, 3, 4], [0xD0, 0xCF, 0x11, 0xE0], Array("%PDF".utf8)].contains {
             head.starts(with: $0)
@@ -87,8 +84,7 @@ package struct ImportLayout: Record, Hashable {
                 "must be a CSV file, or an .xlsx workbook without a password: save it as one of these"
             )
         }
-        var legacy = rules?.isPlanned == true ? LegacyEncoding(detectingIn: head) : nil
-        if legacy == .latin9, level < .latin9Imports { legacy = .western }
+        let legacy = LegacyEncoding(detectingIn: head)
         let candidates = ",;\t|".utf8.compactMap { Candidate(head, isWhole: isWhole, delimiter: $0, legacy) }
         guard let best = candidates.max(by: { $0.score < $1.score }), best.headers.count <= Self.maxColumns else {
             let rule = "must be a table of 2 to \(Self.maxColumns) columns, separated by commas, semicolons or tabs"
@@ -97,9 +93,8 @@ package struct ImportLayout: Record, Hashable {
         delimiter = best.delimiter
         start = best.start
         headers = best.headers.map { String($0.unicodeScalars.prefix(100)) }
-        columns =
-            rules == nil ? ImportColumn.detect(in: headers) : ImportColumn.detectAll(in: headers, checking: best.sample)
-        if rules?.isPlanned == true { ImportColumn.detectPlanned(in: headers, &columns) }
+        columns = ImportColumn.detectAll(in: headers, checking: best.sample)
+        ImportColumn.detectPlanned(in: headers, &columns)
         self.rules = rules
         encoding = legacy
     }

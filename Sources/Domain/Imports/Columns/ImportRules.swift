@@ -1,14 +1,8 @@
 package import DomainCore
 import DomainDonors
-package import KVStore
-
-extension FeatureLevel {
-    /// Imports have ``ImportRules``, further columns and transaction ids.
-    package static let importRules: FeatureLevel = 4
-}
 
 /// Decides which rows of a file are gifts: the columns that may say otherwise, and the organizer's choices. It also
-/// holds the answers about single rows, and the flags that the feature level fixed at the upload.
+/// holds the answers about single rows, and the flags that say which features the import has.
 package struct ImportRules: Record, Hashable {
     package static let maxExcludedLines = 2_000
 
@@ -25,7 +19,7 @@ package struct ImportRules: Record, Hashable {
     var hasChosenExtraColumns = false
     /// Whether every date is a spreadsheet's serial number. A single number among dates is more likely a mistake.
     var hasSerialDates = false
-    /// Whether the file was uploaded at ``FeatureLevel/importPlans`` or later. The members below require this.
+    /// False if the import was stored below level 5. The members below require this.
     package private(set) var isPlanned = false
     /// Staff's answers, by line number.
     var answers: [Int: ImportAnswer] = [:]
@@ -37,7 +31,7 @@ package struct ImportRules: Record, Hashable {
     /// Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere. If nil, nobody has said, and the
     /// gifts get no tax receipt here, and only a claim that sets `includeImported` has them.
     package internal(set) var certifiedElsewhere: Bool?
-    /// Whether the file was uploaded at ``FeatureLevel/lineDecisions`` or later. The members below require this.
+    /// False if the import was stored below level 6. The members below require this.
     var keepsDecisions = false
     /// Whether the file is a statement of the organization's bank account. Nil if nobody has said, about this file or
     /// an earlier one with the same headers.
@@ -51,7 +45,7 @@ package struct ImportRules: Record, Hashable {
     /// The donors that staff have named, by line number, and by ``ImportPlan/Question/payer`` if that payer's lines
     /// agree. They are removed when the import is done.
     var donors: [UInt64: DonorChoice] = [:]
-    /// Whether confirming only stores the lines, for staff to decide. Needs ``FeatureLevel/bankLines``.
+    /// Whether confirming only stores the lines, for staff to decide.
     var reconciles = false
     package var unknownFields = UnknownFields()
 

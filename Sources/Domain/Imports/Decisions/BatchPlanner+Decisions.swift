@@ -45,7 +45,7 @@ extension BatchPlanner {
         if let earlier = decisions[id], earlier.kind == kind { decision = earlier }
         decision.payer = candidate.payer
         if decision.answeredAt == nil { decision.standingOrder = candidate.standingOrder }
-        if kind == .open || kind == .ignored && candidate.isInStatement && level >= .bankLines {
+        if kind == .open || kind == .ignored && candidate.isInStatement {
             decision.text = BankText(candidate.payment)
         }
         if kind != .recorded, candidate.answer != nil, let match = candidate.question?.match {

@@ -101,8 +101,7 @@ extension GiftImports {
         try await planMemory(of: &decision, &batch, snapshot)
         decision.reset(to: new.kind)
         // Other kinds of decision may concern a sale, and an erasure would not find the text of a sale's line.
-        let keepsText = context.database.level >= .bankProof && (new.kind == .gift || new.kind == .ignored)
-        if keepsText { decision.text = old.text }
+        if new.kind == .gift || new.kind == .ignored { decision.text = old.text }
         let payer = old.gift == nil ? old.text?.payer : nil
         let entry = OfflineGiftEntry(
             amount: old.money.amount,
@@ -147,7 +146,6 @@ extension GiftImports {
     }
 
     private func planReopening(_ line: DecidedLine, _ batch: inout ImportBatch, _ snapshot: Snapshot) async throws {
-        guard context.database.level >= .bankLines else { throw DomainError.upgradeNotFinished }
         var decision = line.decision
         guard batch.upload.isStatement, decision.kind.isFinal || decision.kind == .open else {
             let rule = "can be open only for a bank's line that has not changed another line's gift"
@@ -163,11 +161,6 @@ extension GiftImports {
     /// Preserves what staff asked to remember or forget with a line, before the line's decision is changed.
     private func planMemory(of line: inout LineDecision, _ batch: inout ImportBatch, _ snapshot: Snapshot) async throws
     {
-        guard context.database.level >= .bankProof else {
-            line.answeredAt = nil
-            line.isRemembered = false
-            return
-        }
         line.formerAnswer = try await snapshot.rememberedAnswers(of: [line], line.organization)[line.id]
         if let donor = line.formerAnswer?.donor { batch.keptDonors.insert(donor) }
     }

@@ -1,11 +1,5 @@
 package import DomainCore
 package import DomainDonors
-package import KVStore
-
-extension FeatureLevel {
-    /// Imports store a ``LineDecision`` for their lines, pay invoices and promises, and list what an undo keeps.
-    package static let lineDecisions: FeatureLevel = 6
-}
 
 /// The stored decision about what a line of a file means for the books. The same line in a later file gets the same
 /// decision, unless staff tick an ignored line again or an undo has deleted the decision's gift.
@@ -26,7 +20,7 @@ package struct LineDecision: Record, Hashable {
         case refund
         /// The line contradicts an imported gift, and staff chose to keep that gift.
         case unchanged
-        /// Staff have yet to decide. Needs ``FeatureLevel/bankLines``.
+        /// Staff have yet to decide.
         case open
 
         package var name: String { "\(self)" }
@@ -69,7 +63,7 @@ package struct LineDecision: Record, Hashable {
     /// The imports that contain the line and are not undone, oldest first. Beyond ``maxAppearances``, those in the
     /// middle are dropped.
     package internal(set) var appearances: [Appearance] = []
-    /// The members below need ``FeatureLevel/bankLines``. A line with parts has no ``target``.
+    /// A line with parts has no ``target``.
     package internal(set) var parts: [LinePart] = []
     package internal(set) var text: BankText?
     /// A keyed digest of ``LineFacts/standingOrder``, until ``PayerMemory`` replaces it with a digest that includes the
@@ -78,7 +72,7 @@ package struct LineDecision: Record, Hashable {
     /// The timestamp at which staff have said whether to remember the decision for the payer.
     var answeredAt: UInt64?
     var isRemembered = false
-    /// The remembered decision, if the line has been decided again since. Needs ``FeatureLevel/bankProof``.
+    /// The remembered decision, if the line has been decided again since.
     var formerAnswer: RememberedAnswer?
     /// The ``LineAnswer/fingerprint(_:)`` of the answer that produced the parts.
     var answer: UInt64?
@@ -124,12 +118,12 @@ package struct LineDecision: Record, Hashable {
     /// Removes a booked line's text if the text is a placeholder, or if no erasure would find it. Only the erasure of a
     /// donor searches the lines, so the name of a buyer or a helper must not stay. A deposit's line may name a buyer
     /// too.
-    mutating func dropUnerasableText(at level: FeatureLevel) {
+    mutating func dropUnerasableText() {
         let namesOthers = parts.contains { part in
             let kind = part.target?.kind
             return kind == .sale || kind == .deposit || kind == .payout && part.amount < 0
         }
-        let isWorthKeeping = level >= .bankProof && !namesOthers && text?.isSubstitute == false
+        let isWorthKeeping = !namesOthers && text?.isSubstitute == false
         if isInBooks, !isWorthKeeping { text = nil }
     }
 

@@ -1,10 +1,3 @@
-import KVStore
-
-extension FeatureLevel {
-    /// An import can be in ``LegacyEncoding/latin9``.
-    static let latin9Imports: FeatureLevel = 6
-}
-
 /// How bytes that are not UTF-8 are read. The raw values are Windows code pages, and are persisted.
 package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
     case western = 1252

@@ -128,7 +128,7 @@ struct LineFacts {
         return payerAndPurpose(from: kept.map(\.0))
     }
 
-    /// Like ``regularPayment``, for the digests that are stored below ``FeatureLevel/bankProof``.
+    /// Like ``regularPayment``, for the digests that were stored below level 8.
     var standingOrder: String? { payerAndPurpose(from: words) }
 
     private func payerAndPurpose(from words: [String]) -> String? {

@@ -32,7 +32,7 @@ struct MoneyCatalog {
         )
         for provider in context.moneyProviders {
             for item in try await provider.money(matching: query, in: snapshot) {
-                // The plans of earlier feature levels can only refer to gifts and deposits.
+                // The plan of an import that keeps no decisions can only refer to gifts and deposits.
                 if item.money.currency == upload.currency, upload.keepsDecisions || item.id.kind == .deposit {
                     add(item)
                 }

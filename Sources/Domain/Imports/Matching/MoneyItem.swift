@@ -13,7 +13,7 @@ package struct MoneyReference: Record, Hashable {
         case invoice
         /// One person's commitments, under the id of the promiser.
         case promise
-        /// A payout and a Gift Aid claim. Both need ``FeatureLevel/bankLines``.
+        /// A payout and a Gift Aid claim.
         case payout, claim
 
         package var isGift: Bool { self == .offlineGift || self == .onlineGift }

@@ -61,12 +61,9 @@ extension GiftImports {
         let found = try await giftImport(id, for: user)
         var upload = found.record
         guard upload.status == .preview else { throw upload.illegalTransition }
-        if correction.direction != nil, context.database.level < .bankProof { throw DomainError.upgradeNotFinished }
         try upload.layout?.apply(correction, listed: found.record.preview.values)
         if correction.reconciles {
-            guard context.database.level >= .bankLines, upload.keepsDecisions else {
-                throw DomainError.upgradeNotFinished
-            }
+            guard upload.keepsDecisions else { throw ImportLayout.notAvailable("/file") }
             upload.layout?.rules?.reconciles = true
             let head = try await ImportFile.part(0, of: upload, context.database)
             upload.layout?.prepareAsStatement(head: head)
@@ -124,9 +121,6 @@ extension GiftImports {
         try errors.finish()
         rules.certifiedElsewhere = correction.certifiedElsewhere ?? rules.certifiedElsewhere
         if let encoding = correction.encoding {
-            if encoding == .latin9, context.database.level < .latin9Imports {
-                throw DomainError.invalid("/encoding", "not-available", "needs the site's upgrade to be finalized")
-            }
             if let old = layout.encoding { layout.headers = layout.headers.map { old.reread($0, as: encoding) } }
             layout.encoding = encoding
         }
@@ -136,7 +130,7 @@ extension GiftImports {
 }
 
 extension ImportLayout {
-    private static func notAvailable(_ member: String) -> DomainError {
+    fileprivate static func notAvailable(_ member: String) -> DomainError {
         .invalid(member, "not-available", "needs a file that was uploaded after the site's upgrade")
     }
 

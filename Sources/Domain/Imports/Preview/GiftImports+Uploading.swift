@@ -7,8 +7,6 @@ import KVStore
 
 /// Stores a file as it arrives, and reads it for the preview.
 extension GiftImports {
-    /// A user's daily limit on uploads below feature level 4, which has no quotas. A small file counts as a whole part.
-    private static let bytesPerDay = 2 << 30
     /// A file may need several analyses: a remembered notation reveals remembered lines, and leaving out those lines
     /// may change the links between the other lines.
     private static let maxAnalyses = 4
@@ -16,7 +14,7 @@ extension GiftImports {
     /// Stores a file in one commit for each part. The first commit schedules the job that deletes an abandoned upload.
     func stage(
         _ upload: inout GiftImport,
-        _ rules: ImportRules?,
+        _ rules: ImportRules,
         by user: UserID,
         _ nextChunk: () async throws -> [UInt8]?
     ) async throws {
@@ -41,12 +39,11 @@ extension GiftImports {
     @inline(never) private func accept(
         _ part: [UInt8],
         into upload: inout GiftImport,
-        _ rules: ImportRules?,
+        _ rules: ImportRules,
         isWhole: Bool
     ) throws {
         if upload.layout == nil {
-            let level = context.database.level
-            upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole, rules: rules, at: level)
+            upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole, rules: rules)
             if upload.isReconciled { upload.layout?.prepareAsStatement(head: part) }
         }
         guard upload.size + part.count <= GiftImport.maxBytes else {
@@ -63,12 +60,6 @@ extension GiftImports {
     ) async throws {
         do {
             _ = try await context.database.transact { txn in
-                if txn.level < .quotas {
-                    let allowance = Allowance(key: ImportKeys.uploads(of: user), limit: Self.bytesPerDay)
-                    guard try await allowance.take(GiftImport.partBytes, at: txn.now(), txn) else {
-                        throw DomainError.dailyLimitReached("You have uploaded too much today. Try again tomorrow.")
-                    }
-                }
                 // The storage stays charged after the file is deleted, to cover the booked gifts, until the import is
                 // undone. It is released earlier if the import books nothing, and stays if the undo keeps money.
                 try await context.notifications.quotas.charge(upload.size, at: upload.key, to: user, in: txn)

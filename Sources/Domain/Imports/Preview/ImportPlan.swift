@@ -1,11 +1,5 @@
 import DomainCore
 import DomainDonors
-package import KVStore
-
-extension FeatureLevel {
-    /// Imports are compared with the books before they are confirmed, and record their changes for an undo.
-    package static let importPlans: FeatureLevel = 5
-}
 
 /// How a row relates to what the books already contain.
 package enum ImportStanding: String, Sendable, CaseIterable {
@@ -81,7 +75,7 @@ struct ImportPlan: Record, Hashable {
         var match: MoneyReference?
         /// Whether its id, or an answer in an earlier import, says that the row is that gift.
         var isSettled = false
-        /// The likely answer, if there is one. This member and those below need ``FeatureLevel/lineDecisions``.
+        /// The likely answer, if there is one. This member and those below need ``ImportRules/keepsDecisions``.
         var proposal: ImportAnswer?
         /// The invoice or promise that the row may pay, and the part of the row that is due.
         var due: MoneyReference?

@@ -157,7 +157,7 @@ extension GiftImports {
             guard let match = lines[index].question?.match else { continue }
             let gift = gifts.first { match.kind.isGift && $0.id == match.id }
             lines[index].gift = gift
-            // A plan of an earlier feature level stores a deposit like an online gift.
+            // The plan of an import that keeps no decisions has a deposit in the form of an online gift.
             lines[index].match =
                 gift.map { MoneyItem($0) } ?? catalog[match] ?? catalog[MoneyReference(.deposit, match.id)]
         }

@@ -7,9 +7,9 @@ import KVStore
 /// Plans the undo of an import. The undo reverses the import's changes to other records, last first, and then deletes
 /// the import's gifts and decisions. ``ImportJob`` commits one planned batch at a time.
 ///
-/// From ``FeatureLevel/lineDecisions`` on, a gift that something relies on stays: see ``ImportDependents``. A gift that
-/// another import also contains passes to that import. A change to an earlier gift cannot stay in this way, so
-/// `checkReversible` refuses the whole undo before it starts if such a change can no longer be reversed.
+/// A gift that something relies on stays: see ``ImportDependents``. A gift that another import also contains passes to
+/// that import. A change to an earlier gift cannot stay in this way, so `checkReversible` refuses the whole undo before
+/// it starts if such a change can no longer be reversed.
 extension GiftImports {
     /// The usual number of operations that delete a gift, its contact and their index entries.
     private static let operationsPerRemoval = 25
@@ -176,13 +176,6 @@ extension GiftImports {
     func checkReversible(_ upload: GiftImport) async throws {
         guard upload.status == .done else { return }
         let snapshot = try await context.database.snapshot()
-        let refunded = DonorKeys.giftsRefundedByHand(in: upload.id, of: upload.organization)
-        if context.database.level < .lineDecisions,
-            let gift = try await snapshot.all(OfflineGift.refundedByHand, under: refunded).collect(limit: 1).items.first
-        {
-            let detail = "You have since recorded a refund of \(gift.record.mention). Remove that refund first."
-            throw DomainError(.conflict, "import-changed-since", detail)
-        }
         // Only the import's last change to a gift or a row shows the state in which the import left it.
         var seenGifts: Set<OfflineGiftID> = []
         var seenRows: Set<DonorDigest> = []

@@ -4,8 +4,8 @@ import DomainDonors
 /// What one row has changed in the records of earlier imports, or what one batch has changed in known donors. An undo
 /// reverses these changes, last first.
 ///
-/// A gift that the import adds needs no change record, because the gift names its import. An import that was uploaded
-/// below ``FeatureLevel/importPlans`` stores no such records, so its changes outlast its undo.
+/// A gift that the import adds needs no change record, because the gift names its import. An import that was stored
+/// below level 5 has no such records, so its changes outlast its undo.
 struct ImportChange: Record, Hashable {
     /// A change to an ``ImportedRow``. The count is stored as a difference, because later imports also change it.
     struct Row: Record, Hashable {
@@ -53,7 +53,7 @@ struct ImportChange: Record, Hashable {
     var rows: [Row] = []
     /// The changed donors. Their earlier details are kept in their own records, so that deleting a donor removes them.
     var donors: [DonorID] = []
-    /// The gift's earlier amount, if it was corrected in place, which needs ``FeatureLevel/lineDecisions``.
+    /// The gift's earlier amount, if it was corrected in place.
     var oldAmount: Int64?
     var unknownFields = UnknownFields()
 

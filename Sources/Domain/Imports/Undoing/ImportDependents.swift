@@ -3,7 +3,7 @@ import DomainDonors
 import DomainTickets
 import KVStore
 
-/// The records that rely on some of an import's gifts. It is empty below ``FeatureLevel/lineDecisions``.
+/// The records that rely on some of an import's gifts.
 struct ImportDependents {
     /// The gifts that something other than an import relies on.
     private(set) var reasons: [OfflineGiftID: KeptMoney.Reason] = [:]
@@ -21,7 +21,7 @@ struct ImportDependents {
         _ snapshot: Snapshot,
         _ context: DonorContext
     ) async throws {
-        guard context.database.level >= .lineDecisions, !gifts.isEmpty else { return }
+        if gifts.isEmpty { return }
         let found = try await snapshot.claims(of: gifts.map { MoneyReference($0.id) }, upload.organization)
         for (gift, decisions) in zip(gifts, found) { claims[gift.id] = decisions }
         for gift in gifts where gift.isChangedByStaff { reasons[gift.id] = .staff }

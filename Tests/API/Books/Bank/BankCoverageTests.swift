@@ -153,11 +153,7 @@ import Testing
             expectEqual(table.rows.map(\.decision), ["", ""])
             expectContains(table.rows[0].html, "Your books may have this money already")
 
-            scene.server.backend.level = .bankLines
             try await table.decideFirst(as: "Recorded: a gift · Ada Alder")
-            table.page.text.expect(has: "upgrade is not finished")
-            scene.server.backend.level = .newest
-            try await table.confirm()
             try await table.confirm()
             expect(table.rows.isEmpty && table.unexplained.isEmpty && table.outdated.isEmpty)
             try await expectEqual(
@@ -180,15 +176,12 @@ import Testing
         }
     }
 
-    @Test func aSpreadsheetsGiftIsPreselectedOnlyIfItCanBeConfirmed() async throws {
+    @Test func aSpreadsheetsGiftIsPreselectedByItsReference() async throws {
         try await TreasurerScene.run { scene in
             let gifts = ["2031-02-01,Ada Alder,40,RF771234"]
             try await scene.create(scene.previewStatement(gifts, header: "Date,Name,Amount,Reference") + "/confirm")
-            var table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,RF771234,40.00,,"])
+            let table = try await scene.bankTable(with: ["2031-02-03,Ada Alder,RF771234,40.00,,"])
             expectPrefix(table.rows[0].decisionText, "Recorded")
-            scene.server.backend.level = .bankLines
-            try await table.reload()
-            expectEqual(table.rows.map(\.decision), [""])
         }
     }
 }

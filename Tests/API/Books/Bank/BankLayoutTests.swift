@@ -80,9 +80,6 @@ import Testing
             }
             let columns = try await upload(table.page, file)
             let choice = ["direction": "3", "outgoing": "x, o"]
-            scene.server.backend.level = .bankLines
-            try await table.browser.send(columns.form(), choice).text.expect(has: "upgrade is not finished")
-            scene.server.backend.level = .newest
             _ = try await table.browser.send(columns.form(), choice)
 
             let next = try await upload(table.browser.open(table.path), file + "2031-02-05,Valley Water,7.00,O\n")

@@ -70,11 +70,9 @@ import Testing
             [10, 30].map { "2031-0\(number)-03,J SMITH,DONATION,\($0).00,," }
         }
         try await TreasurerScene.run { scene in
-            scene.server.backend.level = .bankLines
-            var table = try await scene.bankTable(with: month(1))
-            try await table.remember(donors: "John Smith", "Jane Smith")
-            scene.server.backend.level = .newest
-            table = try await scene.bankTable(with: month(2))
+            // Staff have remembered John Smith for the first line of `month(1)`, and Jane Smith for the second.
+            try await scene.server.migrate("remembered-payers")
+            var table = try await scene.bankTable(with: month(2))
             expectEqual(table.proposals, [.empty, RowProposal(decision: "gift", donor: "Jane Smith")])
             try await table.remember(donors: "John Smith")
             table = try await scene.bankTable(with: month(3))

@@ -24,9 +24,12 @@ import Testing
     @Test(arguments: [false, true])
     func aGiftPassesToTheNextImportThatHasIt(isFromLevel5: Bool) async throws {
         try await TreasurerScene.run { scene in
-            if isFromLevel5 { scene.server.backend.level = .importPlans }
-            let first = try await Self.book("T1,Ada,1", ",Bo,2", ",Bo,2", ",Cy,3", in: scene)
-            scene.server.backend.level = .newest
+            if isFromLevel5 {
+                try await scene.server.migrate("imported-cheques")
+            } else {
+                try await Self.book("T1,Ada,1", ",Bo,2", ",Bo,2", ",Cy,3", in: scene)
+            }
+            let first = try await "/v1/imports/" + require(scene.items("/imports").first?["id"].string)
             let second = try await Self.book("T1,Ada,1", ",Bo,2", in: scene)
             try await scene.undoStatement(Self.book("T1,Ada,1", ",Bo,2", ",Cy,3", in: scene))
             try await expectEqual(

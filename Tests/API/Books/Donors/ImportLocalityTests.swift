@@ -31,9 +31,8 @@ import Testing
     }
 
     @Test func anOfflineTotalIncludesThePartFromBeforeTheUpgrade() async throws {
-        try await DonorScene.run(level: .realMoney) { scene in
-            try await scene.record(100)
-            scene.server.backend.level = .newest
+        try await DonorScene.run { scene in
+            try await scene.server.migrate("offline-total")
             try await scene.record(30)
             try await expectEqual(scene.offline(), 130)
         }

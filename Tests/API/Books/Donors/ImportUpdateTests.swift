@@ -4,7 +4,9 @@ import ModelStore
 import TestAssertions
 import Testing
 
+@testable import APISiteServices
 @testable import APITestSupport
+@testable import DomainImports
 
 @Suite struct ImportUpdateTests {
     private static let header = "Transaction ID,Name,Amount,Date,Status,Refund Amount"
@@ -120,16 +122,54 @@ import Testing
         }
     }
 
-    /// Below level 4, files are read and booked as the last release did.
-    @Test(arguments: [
-        ("paypal-activity.csv", 99_035, 79_035), ("stripe-payments.csv", 184_500, 109_000),
-        ("donorbox.csv", 135_000, 135_000), ("civicrm.csv", 199_500, 113_000), ("zeffy.csv", 32_000, 26_000),
-    ])
-    func rowsBookedWithoutRulesAreRecognized(file: String, before: Int64, after: Int64) async throws {
-        try await DonorScene.run(level: .realMoney) { scene in
+    /// The totals of the sample exports: as they are booked without rules, and after a repetition with rules.
+    static let exports: [(String, Int64, Int64)] = [
+        ("paypal-activity", 99_035, 79_035), ("stripe-payments", 184_500, 109_000), ("donorbox", 135_000, 135_000),
+        ("civicrm", 199_500, 113_000), ("zeffy", 32_000, 26_000),
+    ]
+
+    /// Gives a preview the layout that it would have had below level 4.
+    private static func removeRules(of preview: APIResponse, in scene: DonorScene) async throws {
+        let key = ImportKeys.giftImport(try require(GiftImportID(preview.json["id"].string ?? "")))
+        _ = try await scene.server.platform.services.database.transact { txn in
+            let old = try require(await txn.record(GiftImport.self, at: key)?.record)
+            var layout = try require(old.layout)
+            layout.rules = nil
+            layout.encoding = nil
+            layout.columns = ImportColumn.detect(in: layout.headers)
+            var upload = old
+            upload.layout = layout
+            try await txn.save(upload, replacing: old)
+        }
+        try await expectEqual(scene.correctImport(preview, "{}").status, 200)
+    }
+
+    /// Imports the file of a finished import twice more, expects no new gift, and undoes all three imports.
+    private static func expectRepetition(
+        of old: APIResponse,
+        _ file: String,
+        total: Int64,
+        in scene: DonorScene
+    ) async throws {
+        let cause = try require(old.json["eventId"].string)
+        var imports = [old]
+        for _ in 0..<2 {
+            let again = try await scene.upload(DonorScene.sampleExport(file + ".csv"), to: cause)
+            imports.append(again)
+            try await expectEqual(scene.finish(again)["progress"]["booked"].int, 0)
+            // Refunds and failed payments are corrected. Rows of other types stay until the import is undone.
+            try await expectEqual(scene.offline(of: cause), total)
+        }
+        for upload in imports.reversed() { try await scene.finish(upload, "undo") }
+        try await expectEqual(scene.items("/gifts"), [])
+    }
+
+    @Test(arguments: exports)
+    func aPreviewWithoutRulesIsBookedAndThenRecognized(file: String, before: Int64, after: Int64) async throws {
+        try await DonorScene.run { scene in
             let cause = try await scene.causeInNewYork(currency: "USD")
-            let bytes = try DonorScene.sampleExport(file)
-            let old = try await scene.upload(bytes, to: cause)
+            let old = try await scene.upload(DonorScene.sampleExport(file + ".csv"), to: cause)
+            try await Self.removeRules(of: old, in: scene)
             try await expectEqual(scene.correctImport(old, #"{"lines": [{"line": 2, "include": false}]}"#).status, 422)
             if file.hasPrefix("stripe") {
                 let columns = #"{"date": 1, "amount": 2, "currency": 4, "status": 9, "email": 10, "name": 11}"#
@@ -137,19 +177,18 @@ import Testing
             }
             try await scene.finish(old)
             try await expectEqual(scene.offline(of: cause), before)
+            try await Self.expectRepetition(of: old, file, total: after, in: scene)
+        }
+    }
 
-            scene.server.backend.level = .newest
-            try await scene.server.backfill([DonorsCapability.self])
-            var imports = [old]
-            for _ in 0..<2 {
-                let again = try await scene.upload(bytes, to: cause)
-                imports.append(again)
-                try await expectEqual(scene.finish(again)["progress"]["booked"].int, 0)
-                // Refunds and failed payments are corrected. Rows of other types stay until the import is undone.
-                try await expectEqual(scene.offline(of: cause), after)
-            }
-            for upload in imports.reversed() { try await scene.finish(upload, "undo") }
-            try await expectEqual(scene.items("/gifts"), [])
+    @Test(arguments: exports.filter { $0.0 != "zeffy" })
+    func rowsBookedAtLevel3AreRecognized(file: String, before: Int64, after: Int64) async throws {
+        try await DonorScene.run { scene in
+            try await scene.server.migrate("imported-\(file)")
+            let id = try await require(scene.items("/imports").first?["id"].string)
+            let old = try await scene.get("/v1/imports/\(id)")
+            try await expectEqual(scene.offline(of: require(old.json["eventId"].string)), before)
+            try await Self.expectRepetition(of: old, file, total: after, in: scene)
         }
     }
 
