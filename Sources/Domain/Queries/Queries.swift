@@ -78,7 +78,7 @@ package struct Queries: Sendable {
             in: snapshot,
             receipts: receipts,
             limits: limits,
-            after: cursor ?? QueryCursor(at: services.database.level)
+            after: cursor ?? QueryCursor()
         )
     }
 

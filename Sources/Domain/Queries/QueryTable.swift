@@ -32,7 +32,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
     }
 
     /// The columns of orders that agree with the ledger.
-    static let netOrderFields: [(QueryField, String)] = [
+    private static let netOrderFields: [(QueryField, String)] = [
         (.settlement, "paid, partly-refunded, refunded or charged-back; null without an invoice"),
         (.net, "What was paid, less refunds and chargebacks; null without an invoice"),
         (.netDiscount, "The discount on net"), (.netTax, "The tax in net"), (.netTip, "The tip in net"),

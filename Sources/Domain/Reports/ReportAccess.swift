@@ -42,11 +42,8 @@ struct ReportAccess: Sendable {
     }
 
     /// Returns an id for a new record of an organization.
-    ///
-    /// - Throws: `upgrade-not-finished` while such records must not be written.
     func mint<ID: HomedIdentifier>(for organization: OrganizationID) async throws -> ID {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-        return ID(try await services.ids.mint(at: [Home(of: organization)])[0])
+        ID(try await services.ids.mint(at: [Home(of: organization)])[0])
     }
 }
 

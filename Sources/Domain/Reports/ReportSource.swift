@@ -37,15 +37,7 @@ package enum ReportSource: Hashable, Sendable {
     func resolve(for organization: OrganizationID, in txn: Transaction) async throws -> ReportContent {
         switch self {
         case .builtIn(let report):
-            let query =
-                switch txn.level {
-                case ..<FeatureLevel.extendedReports: report.level3Query
-                case ..<FeatureLevel.salePrices: report.level4Query
-                case ..<FeatureLevel.paymentMovements: report.level5Query
-                case ..<FeatureLevel.netOrders: report.level6Query
-                default: report.query
-                }
-            return ReportContent(title: report.title, query: query, reference: reference)
+            return ReportContent(title: report.title, query: report.query, reference: reference)
         case .query(let text):
             return ReportContent(title: ReportContent.untitled, query: text, reference: nil)
         case .definition(let id):
@@ -91,36 +83,15 @@ package struct ReportContent: Record, Hashable {
         writer.number(4, version)
     }
 
-    /// - Throws: `QueryError`, `upgrade-not-finished`, or `invalid` if the result does not fit the format.
-    func validate(for format: ReportFormat, at level: FeatureLevel) throws {
-        guard format.fits(try QueryPlan.storable(query, at: level)) else {
+    /// - Throws: `QueryError`, or `invalid` if the result does not fit the format.
+    func validate(for format: ReportFormat) throws {
+        guard format.fits(try QueryPlan(query)) else {
             throw DomainError.invalid(
                 "/format",
                 ReportFailure.tooManyColumns.rawValue,
                 "must be csv or json for more than \(ReportLimits.pdfColumns) columns"
             )
         }
-    }
-}
-
-extension FeatureLevel {
-    /// Extended queries, periods and recurrence rules in reports, definitions and schedules.
-    static let extendedReports: FeatureLevel = 4
-    /// The columns of tickets that include offline and unpaid orders.
-    static let salePrices: FeatureLevel = 5
-    /// The columns of orders that deduct refunds and chargebacks.
-    static let netOrders: FeatureLevel = 7
-}
-
-extension QueryPlan {
-    /// Checks a query that is about to be stored, after which any node may have to run it.
-    static func storable(_ text: String, at level: FeatureLevel) throws -> QueryPlan {
-        let plan = try QueryPlan(text)
-        if plan.isExtended, level < .extendedReports { throw DomainError.upgradeNotFinished }
-        if plan.readsSalePrices, level < .salePrices { throw DomainError.upgradeNotFinished }
-        if plan.readsOfflineMovements, level < .paymentMovements { throw DomainError.upgradeNotFinished }
-        if plan.readsNetOrders, level < .netOrders { throw DomainError.upgradeNotFinished }
-        return plan
     }
 }
 

@@ -50,9 +50,9 @@ package final class Reports: Sendable {
 
     /// Queues a report. Only under `security.staffLogins: strict` is the request checked and logged as sensitive.
     ///
-    /// - Throws: `QueryError`; ``DomainError`` `invalid`, `forbidden` or `upgrade-not-finished`; or
-    ///   ``TransactionError``. The conflicts `too-many-reports` and `storage-quota-exceeded` are not thrown if there is
-    ///   an idempotency key, but stored as its result.
+    /// - Throws: `QueryError`; ``DomainError`` `invalid` or `forbidden`; or ``TransactionError``. The conflicts
+    ///   `too-many-reports` and `storage-quota-exceeded` are not thrown if there is an idempotency key, but stored as
+    ///   its result.
     package func request(
         _ draft: Draft,
         by user: UserID,
@@ -75,7 +75,7 @@ package final class Reports: Sendable {
             )
             let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
             let content = try await draft.source.resolve(for: organization, in: txn)
-            try content.validate(for: draft.format, at: txn.level)
+            try content.validate(for: draft.format)
             try await quotas.requireStorage(1, for: user, in: txn)
             let report = Report(
                 id,

@@ -113,7 +113,7 @@ import Testing
         "select id as distinct, at as asc, donor as having, event as nulls from gifts order by asc desc, having, nulls",
         "select id from gifts where amount in (-9223372036854775808, -1) and message = '--'",
     ])
-    func ordinaryQueriesAreAccepted(text: String) throws { expect(try !QueryPlan(text).isExtended) }
+    func ordinaryQueriesAreAccepted(text: String) throws { _ = try QueryPlan(text) }
 
     @Test(arguments: [
         "distinct id from gifts", "id from gifts;", "id from gifts -- all", "amount-1 from gifts", "(id) from gifts",
@@ -122,7 +122,7 @@ import Testing
         "id from gifts where amount <> 1", "id from gifts where amount > returned", "id from gifts where :to > at",
         "id from gifts where amount not in (1)", "id from gifts where day(at) is null",
     ])
-    func whatOlderNodesRefuseIsExtended(text: String) throws { expect(try QueryPlan("select " + text).isExtended) }
+    func lessCommonSyntaxIsAccepted(text: String) throws { _ = try QueryPlan("select " + text) }
 
     @Test func itemsAreNamedByTheirText() throws {
         let plan = try QueryPlan(

@@ -27,7 +27,7 @@ import Testing
         expectComparison(nonEmpty, >, 180)
     }
 
-    @Test func textIsSortedAlphabeticallyOnceEveryNodeCanResumeThatOrder() async throws {
+    @Test func textIsSortedAlphabeticallyUnlessAnOlderCursorIsResumed() async throws {
         let world = try await QueryFixture()
         for name in ["Zoe", "Émile", "de Vries", "Eva"] {
             try await world.give([(world.event(name), 100)])
@@ -36,7 +36,17 @@ import Testing
             world.column("select event from gifts order by event"),
             ["de Vries", "Émile", "Eva", "Zoe"]
         )
-        expectEqual(QueryCursor(at: 6).encoded, QueryCursor().encoded)
+
+        // A cursor of level 6 lacks the last field, which is the order. It has returned "Eva".
+        var afterFirst = QueryCursor()
+        afterFirst.rows = 1
+        let cursor = try QueryCursor(encoded: Array(afterFirst.encoded.dropLast(2)))
+        let plan = try QueryPlan("select event from gifts order by event")
+        let snapshot = try await world.node.database.snapshot()
+        var run = try world.queries.start(plan, world.scope, in: snapshot, limits: .report, after: cursor)
+        var rest: [[QueryValue]] = []
+        while let batch = try await run.next() { rest += batch.rows }
+        expectEqual(rest, [[.text("Zoe")], [.text("de Vries")], [.text("Émile")]])
     }
 
     @Test func noQueryDependsOnAnotherOrganization() async throws {

@@ -84,6 +84,20 @@ import Testing
         try await expectEqual(world.breaches(), [])
     }
 
+    @Test func aReportBeginsAgainIfItsSnapshotIsOlderThanTheMigrations() async throws {
+        let world = try await QueryFixture()
+        let events = try await world.giveToEvents(3)
+        let id = try await world.request()
+        try await world.runReportJobs()
+        let first = try require(try await world.report(id).at)
+        try await world.give([(events[0], 999)])
+        try await Backfills(world.node.database, capabilities: Capabilities.all).complete()
+        try await world.runReportJobs(times: 15)
+        try expectComparison(require(try await world.report(id).at), >, first)
+        try await expectEqual(world.file(id), world.csv())
+        try await expectEqual(world.breaches(), [])
+    }
+
     @Test(arguments: 1...3) func lostAndLateCommitsLeaveOneWholeFile(rounds: Int) async throws {
         let world = try await QueryFixture()
         try await world.giveToEvents(3)
@@ -206,11 +220,5 @@ import Testing
             world.model.damage(entry.key, nil)
         }
         expect(try await world.breaches().contains("report-notice"))
-    }
-
-    @Test func nothingIsWrittenBeforeTheUpgradeIsFinished() async throws {
-        let world = try await QueryFixture()
-        world.model.level = .jobs
-        await expectThrows(DomainError.upgradeNotFinished) { try await world.request() }
     }
 }

@@ -159,21 +159,6 @@ import Testing
         try await expectEqual(scene.world.breaches(), [])
     }
 
-    @Test func whatOlderNodesCannotRunWaitsForTheUpgrade() async throws {
-        let scene = try await ScheduleFixture()
-        scene.world.model.level = .realMoney
-        let id = try await scene.create()
-        var changes = [ReportSchedules.Change](repeating: .init(), count: 3)
-        changes[0].period = .quarter
-        changes[1].source = .query("select distinct donor from gifts")
-        changes[2].recurrence = "FREQ=MONTHLY;BYMONTHDAY=1,27"
-        for change in changes {
-            await expectThrows(DomainError.upgradeNotFinished) {
-                try await scene.world.schedules.change(id, change, seen: nil, by: scene.manager)
-            }
-        }
-    }
-
     @Test func theLast31MissedSlotsAreCaughtUp() async throws {
         let scene = try await ScheduleFixture()
         let id = try await scene.create()

@@ -38,7 +38,7 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: ReportBodies.schedule,
                 reply: .recorded(ReportSchemas.schedule, hasVersion: true),
-                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, .upgradeNotFinished, Self.tooMany]
+                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, Self.tooMany]
             ) { call in
                 try await schedules.create(call.body, by: call.user(), once: call.key, answer: ReportSchemas.scheduled)
             },
@@ -68,7 +68,7 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: ReportBodies.scheduleChange,
                 reply: .stored(ReportSchemas.schedule.stored),
-                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, .upgradeNotFinished]
+                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence]
             ) { call in
                 try await schedules.change(call.id("schedule"), call.body, seen: call.version, by: call.user())
             },

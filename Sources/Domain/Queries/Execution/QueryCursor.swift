@@ -1,5 +1,4 @@
 package import DomainCore
-import KVStore
 
 /// The point up to which a run has returned its rows. It is valid only with the same query, scope and snapshot.
 package struct QueryCursor: Record, Hashable {
@@ -7,15 +6,12 @@ package struct QueryCursor: Record, Hashable {
     package internal(set) var rows = 0
     /// Stays at the start for a query that groups, sorts or has an offset, which must read the whole table again.
     var position = TablePosition()
-    /// A resumed run skips rows by their number, so it must sort like the node that began it.
-    var textOrder = TextOrder.codePoints
+    /// A resumed run skips rows by their number, so it must sort as it did when it began.
+    var textOrder = TextOrder.alphabetical
     package var unknownFields = UnknownFields()
 
     /// The start of a result.
     package init() {}
-
-    /// The start of a result that any node of a cluster at this level can resume.
-    init(at level: FeatureLevel) { textOrder = level >= .alphabeticalOrder ? .alphabetical : .codePoints }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         func count(_ number: UInt64) throws(RecordError) -> Int {

@@ -1,8 +1,8 @@
 import DomainCore
-import KVStore
 
 /// How `order by` sorts text.
 enum TextOrder: Hashable, Sendable {
+    /// The order of a result whose cursor was stored below level 7.
     case codePoints
     /// Ignores case and accents. Code points break ties, so that equal texts stay together.
     case alphabetical
@@ -12,9 +12,4 @@ enum TextOrder: Hashable, Sendable {
         guard self == .alphabetical, case .text(let text) = value else { return value }
         return .text(text.searchable + "\0" + text)
     }
-}
-
-extension FeatureLevel {
-    /// The level from which `order by` sorts text as ``TextOrder/alphabetical``.
-    static let alphabeticalOrder: FeatureLevel = 7
 }

@@ -51,13 +51,11 @@ extension QueryChecker {
     /// As in SQL, a column hides an item of the same name. Only a sort key that is just a name prefers the item.
     private mutating func name(_ value: QuerySyntax.Value, _ context: Context) -> Resolved? {
         if let field = field(named: value) {
-            if [.attendee, .donorId, .reference].contains(field) { plan.isExtended = true }
             if let index = plan.fields.firstIndex(of: field) { return (.field(index), field.type) }
             plan.fields.append(field)
             return (.field(plan.fields.count - 1), field.type)
         }
         if context.knowsItems, let item = item(named: value) {
-            plan.isExtended = true
             return resolve(item.value, Context(rowClause: context.rowClause, knowsItems: false))
         }
         let known = plan.table.columns.map(\.name).joined(separator: ", ")

@@ -34,7 +34,6 @@ struct QueryChecker {
         let syntax = syntax
         plan.limit = syntax.limit
         plan.offset = syntax.offset
-        plan.isExtended = syntax.isExtended || plan.table == .allGifts
         plan.filter = syntax.filter.flatMap { test($0, Context(rowClause: "where")) }
         for value in syntax.groups { addGroup(value) }
         // After a mistake in these clauses, an error about an item's grouping or currency would point away from it.

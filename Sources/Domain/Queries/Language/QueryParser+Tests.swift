@@ -1,5 +1,4 @@
-/// Parses the *tests* of a query, which are the conditions in `where` and `having`. `isExtended` marks syntax that
-/// nodes below feature level 4 refuse.
+/// Parses the *tests* of a query, which are the conditions in `where` and `having`.
 extension QueryParser {
     mutating func disjunction(depth: Int) throws(QueryError) -> QuerySyntax.Test {
         var parts: [QuerySyntax.Test] = []
@@ -40,14 +39,11 @@ extension QueryParser {
     private mutating func simpleTest() throws(QueryError) -> QuerySyntax.Test {
         tests += 1
         guard tests <= QueryPlan.maxTests else { throw error("A query has at most \(QueryPlan.maxTests) tests.") }
-        let value = try reference()
+        let value = try sum(depth: 0)
         if case .symbol(let symbol) = next.kind, let comparison = QueryComparison(symbol: symbol) {
             index += 1
-            let other = try sum(depth: 0)
-            if other.literal == nil || symbol != comparison.rawValue { isExtended = true }
-            return .compare(value, comparison, other)
+            return .compare(value, comparison, try sum(depth: 0))
         }
-        if !value.isName || next.kind == .word("not") { isExtended = true }
         if take(.word("not")) { return .not(try match(value, expecting: "“in”, “between”, “like” or “contains”")) }
         guard take(.word("is")) else {
             return try match(value, expecting: "“in”, “between”, “like”, “contains”, “is” or one of = != < <= > >=")

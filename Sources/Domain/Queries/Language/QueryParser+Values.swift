@@ -1,12 +1,5 @@
-/// Parses expressions. Syntax that needs feature level 4 before a query can be stored sets ``isExtended``.
+/// Parses expressions.
 extension QueryParser {
-    /// Parses a value anywhere but on the right of a comparison. A literal in such a position sets ``isExtended``.
-    mutating func reference() throws(QueryError) -> QuerySyntax.Value {
-        let value = try sum(depth: 0)
-        if value.literal != nil { isExtended = true }
-        return value
-    }
-
     mutating func sum(depth: Int) throws(QueryError) -> QuerySyntax.Value {
         let first = next
         var left = try product(depth: depth)
@@ -50,7 +43,6 @@ extension QueryParser {
             return value(.arithmetic(zero, .subtract, operand), since: first)
         }
         if take(.symbol("(")) {
-            isExtended = true
             let inner = try sum(depth: nested(depth))
             try expect(.symbol(")"), "“)”")
             return inner.isName ? inner : value(inner.kind, since: first)
@@ -64,11 +56,7 @@ extension QueryParser {
 
     private mutating func call(of function: QueryToken, depth: Int) throws(QueryError) -> QuerySyntax.Value.Kind {
         let name = function.spelling.lowercased()
-        if let period = QueryPeriod(rawValue: name) {
-            let argument = try sum(depth: depth)
-            if period == .quarter || !argument.isName { isExtended = true }
-            return .period(period, argument)
-        }
+        if let period = QueryPeriod(rawValue: name) { return .period(period, try sum(depth: depth)) }
         guard let aggregate = QueryAggregate(rawValue: name) else {
             let known = QueryAggregate.allCases.map(\.rawValue) + QueryPeriod.allCases.map(\.rawValue)
             let detail = "There is no function “\(function.spelling)”. The functions are "
@@ -76,9 +64,7 @@ extension QueryParser {
         }
         if aggregate == .count, take(.symbol("*")) { return .aggregate(.count, nil, isDistinct: false) }
         let isDistinct = take(.word("distinct"))
-        let argument = try sum(depth: depth)
-        if aggregate == .count || !argument.isName { isExtended = true }
-        return .aggregate(aggregate, argument, isDistinct: isDistinct)
+        return .aggregate(aggregate, try sum(depth: depth), isDistinct: isDistinct)
     }
 
     private mutating func takeOperator(_ wanted: [QueryOperator]) throws(QueryError) -> QueryOperator? {
@@ -88,7 +74,6 @@ extension QueryParser {
         }
         index = index + 1
         operators = operators + 1
-        isExtended = true
         return found
     }
 }

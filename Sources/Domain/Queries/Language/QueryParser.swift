@@ -5,10 +5,6 @@ struct QueryParser {
         "select", "from", "where", "group", "order", "by", "limit", "as", "desc", "and", "or", "not", "in", "is",
         "null", "contains", "true", "false",
     ]
-    /// Tokens that nodes below feature level 4 refuse.
-    private static let extensions = Set(
-        ["distinct", "having", "asc", "nulls", "offset", "between", "like"].map(QueryToken.Kind.word) + [.symbol(";")]
-    )
     /// Advice for users who know SQL, by the word at which parsing fails.
     private static let hints = [
         "*": "Name the columns instead of “*”.",
@@ -22,8 +18,6 @@ struct QueryParser {
     var index = 0
     var tests = 0
     var operators = 0
-    /// See ``QueryPlan/isExtended``.
-    var isExtended = false
     private let scalars: [Unicode.Scalar]
 
     var next: QueryToken { tokens[index] }
@@ -50,7 +44,7 @@ struct QueryParser {
         }
         if take(.word("group")) {
             try expect(.word("by"), "“by”")
-            repeat { query.groups.append(try reference()) } while take(.symbol(","))
+            repeat { query.groups.append(try sum(depth: 0)) } while take(.symbol(","))
             following = "“,”, “having”, “order by”, “limit” or "
         }
         if take(.word("having")) {
@@ -69,22 +63,17 @@ struct QueryParser {
         }
         if take(.symbol(";")) { following = "" }
         guard next.kind == .end else { throw expected(following + "the end of the query") }
-        query.isExtended = isExtended || hasComments
         return query
     }
 
-    private var hasComments: Bool {
-        zip([0] + tokens.map(\.end), tokens).contains { scalars[$0..<$1.position.offset].contains("-") }
-    }
-
     private mutating func item() throws(QueryError) -> QuerySyntax.Item {
-        let value = try reference()
+        let value = try sum(depth: 0)
         let name = take(.word("as")) ? try name("a name").spelling : value.spelling
         return QuerySyntax.Item(value: value, name: name)
     }
 
     private mutating func sortKey() throws(QueryError) -> QuerySyntax.SortKey {
-        let value = try reference()
+        let value = try sum(depth: 0)
         let isDescending = !take(.word("asc")) && take(.word("desc"))
         var hasNullsFirst = isDescending
         if take(.word("nulls")) {
@@ -121,7 +110,6 @@ struct QueryParser {
 
     mutating func take(_ kind: QueryToken.Kind) -> Bool {
         guard next.kind == kind else { return false }
-        if Self.extensions.contains(kind) { isExtended = true }
         index += 1
         return true
     }

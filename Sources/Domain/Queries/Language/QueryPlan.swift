@@ -20,19 +20,6 @@ package struct QueryPlan: Sendable {
     package internal(set) var columns: [QueryColumn] = []
     /// The warnings that hold for any period.
     package internal(set) var warnings: [QueryWarning] = []
-    /// Whether the query has syntax or columns that nodes below feature level 4 refuse.
-    package internal(set) var isExtended = false
-
-    /// Whether the query has columns that nodes below feature level 5 refuse.
-    package var readsSalePrices: Bool { fields.contains { [.price, .paid, .paidBack, .due].contains($0) } }
-
-    /// Whether the query has a table that nodes below feature level 6 refuse.
-    package var readsOfflineMovements: Bool { [.allDonations, .allSales, .allRefunds].contains(table) }
-
-    /// Whether the query has columns that nodes below feature level 7 refuse.
-    package var readsNetOrders: Bool {
-        table == .orders && QueryTable.netOrderFields.contains { fields.contains($0.0) }
-    }
 
     /// The columns that are read from the table. A *source row* has their values in this order.
     var fields: [QueryField] = []

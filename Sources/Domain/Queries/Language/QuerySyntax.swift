@@ -9,8 +9,6 @@ struct QuerySyntax {
     var order: [SortKey] = []
     var limit: Int?
     var offset = 0
-    /// See ``QueryPlan/isExtended``.
-    var isExtended = false
 
     struct Item {
         let value: Value

@@ -10,8 +10,8 @@ package struct ReportDefinitions: Sendable {
     private var database: Database { access.services.database }
 
     /// - Parameter organization: Nil for the user's personal one.
-    /// - Throws: `QueryError`; ``DomainError`` `invalid`, `forbidden`, `too-many-definitions` or
-    ///   `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: `QueryError`; ``DomainError`` `invalid`, `forbidden` or `too-many-definitions`; or
+    ///   ``TransactionError``.
     package func create(
         name: String,
         query: String,
@@ -46,7 +46,7 @@ package struct ReportDefinitions: Sendable {
         var errors = ValidationErrorCollector()
         if let name { errors.check("/name", name, characters: ReportDefinition.nameCharacters) }
         try errors.finish()
-        if let query { _ = try QueryPlan.storable(query, at: database.level) }
+        if let query { _ = try QueryPlan(query) }
     }
 
     /// Returns all definitions of an organization, oldest first.

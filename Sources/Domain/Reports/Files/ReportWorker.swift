@@ -61,6 +61,7 @@ struct ReportWorker {
             guard let old = try await slice.current(in: txn), old.timer == nil else { return nil }
             var report = old
             report.status = .running
+            if let at = report.at, try await Queries.predatesMigrations(at, in: txn) { report.startOver() }
             if report.at == nil { report.at = try await txn.startTimestamp() }
             report.timer = now.advanced(by: report.lease)
             try await reports.admitWaiting(of: report.organization, in: txn)
@@ -80,8 +81,7 @@ struct ReportWorker {
             try await finish(report, .failed(.storageQuotaExceeded))
         } catch TransactionError.snapshotTooOld {
             try await commit { [now] report, txn in
-                report.at = nil
-                report.progress = ReportProgress()
+                report.startOver()
                 try report.handOver(at: now, in: txn)
             }
         } catch let error as TransactionError where error.isTemporary {
@@ -218,6 +218,12 @@ extension Report {
     /// The length of a slice's lease. It doubles after each of the first three interruptions, because their cause may
     /// be a step that takes longer than the lease.
     fileprivate var lease: Duration { .seconds(10 << min(interruptions, 3)) }
+
+    /// Drops the snapshot and the progress, so that the file is written again from a new snapshot.
+    fileprivate mutating func startOver() {
+        at = nil
+        progress = ReportProgress()
+    }
 }
 
 extension TransactionError {

@@ -18,9 +18,6 @@ package enum ReportPeriod: UInt64, Hashable, Sendable, CaseIterable {
 
     package var name: String { self == .endOfDay ? "end-of-day" : "\(self)" }
 
-    /// Whether nodes below feature level 4 cannot read it.
-    var isExtended: Bool { rawValue > Self.all.rawValue }
-
     /// Returns `:from` and `:to` for a slot.
     package func bounds(at slot: LocalDateTime, in zone: NamedTimeZone) -> (from: Instant?, to: Instant?) {
         func lastWhole(_ period: QueryPeriod) -> (Instant?, Instant?) {

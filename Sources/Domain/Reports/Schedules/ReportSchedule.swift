@@ -11,8 +11,7 @@ package struct ReportSchedule: Record, Hashable {
         case ownerLeft = 2
         /// Five reports in a row have failed (``ReportLimits/failures``).
         case failing = 3
-        /// The organization was hidden when a slot was due. Showing it again does not resume the schedule. Belongs to
-        /// feature level 4, as hiding does.
+        /// The organization was hidden when a slot was due. Showing it again does not resume the schedule.
         case hidden = 4
 
         package var name: String { self == .ownerLeft ? "owner-left" : "\(self)" }

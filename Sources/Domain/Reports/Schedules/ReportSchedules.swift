@@ -58,8 +58,8 @@ package struct ReportSchedules: Sendable {
         package init() {}
     }
 
-    /// - Throws: `QueryError`; ``DomainError`` `invalid`, `unsupported-recurrence`, `forbidden`, `too-many-schedules`
-    ///   or `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: `QueryError`; ``DomainError`` `invalid`, `unsupported-recurrence`, `forbidden` or
+    ///   `too-many-schedules`; or ``TransactionError``.
     package func create(
         _ draft: Draft,
         by user: UserID,
@@ -80,9 +80,9 @@ package struct ReportSchedules: Sendable {
             let now = try await txn.now()
             let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
             var schedule = ReportSchedule(id, draft, timeZone: zone.name, by: user, at: now)
-            try await schedule.source.resolve(for: organization, in: txn).validate(for: schedule.format, at: txn.level)
+            try await schedule.source.resolve(for: organization, in: txn).validate(for: schedule.format)
             schedule.recipients = try await members(draft.recipients, of: organization, in: txn)
-            try Self.normalizeTiming(of: &schedule, at: txn.level)
+            try Self.normalizeTiming(of: &schedule)
             let others = try await txn.allRecords(ReportIndexEntry.self, under: ReportKeys.schedules(of: organization))
             guard others.count < ReportLimits.schedules else {
                 throw DomainError(
@@ -179,15 +179,12 @@ package struct ReportSchedules: Sendable {
         schedule.recurrence = change.recurrence ?? schedule.recurrence
         schedule.period = change.period ?? schedule.period
         if change.source != nil || change.format != nil {
-            try await schedule.source.resolve(for: schedule.organization, in: txn).validate(
-                for: schedule.format,
-                at: txn.level
-            )
+            try await schedule.source.resolve(for: schedule.organization, in: txn).validate(for: schedule.format)
         }
         if let recipients = change.recipients {
             schedule.recipients = try await members(recipients, of: schedule.organization, in: txn)
         }
-        try Self.normalizeTiming(of: &schedule, at: txn.level)
+        try Self.normalizeTiming(of: &schedule)
         let isRetimed =
             (schedule.start, schedule.timeZone, schedule.recurrence) != (
                 before.start, before.timeZone, before.recurrence
@@ -217,20 +214,15 @@ package struct ReportSchedules: Sendable {
     // MARK: Validation
 
     /// Validates the time zone and the recurrence, and replaces them with their canonical forms.
-    private static func normalizeTiming(of schedule: inout ReportSchedule, at level: FeatureLevel) throws(DomainError) {
+    private static func normalizeTiming(of schedule: inout ReportSchedule) throws(DomainError) {
         guard let zone = NamedTimeZone(schedule.timeZone) else { throw .unknownReportZone }
         schedule.timeZone = zone.name
-        let rule: RecurrenceRule?
         do {
-            rule = try schedule.series().rule
+            schedule.recurrence = try schedule.series().rule?.description
         } catch {
             let code = "unsupported-recurrence"
             throw DomainError(.invalid, code, error.reason, faults: [.init("/recurrence", code, error.reason)])
         }
-        if level < .extendedReports, schedule.period.isExtended || rule?.isExtended == true {
-            throw .upgradeNotFinished
-        }
-        schedule.recurrence = rule?.description
     }
 
     private static func plan(_ schedule: inout ReportSchedule, from now: Instant) throws {

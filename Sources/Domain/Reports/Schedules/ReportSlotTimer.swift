@@ -123,15 +123,10 @@ extension ReportSchedule {
     }
 }
 
-extension FeatureLevel {
-    /// Older nodes would take a recheck for the timer, and make the report early.
-    fileprivate static let slotRechecks: FeatureLevel = 6
-}
-
 extension Transaction {
     /// Call it after setting ``ReportSchedule/nextAt``. The recheck of an earlier value stays, and does nothing.
     func scheduleRecheck(of schedule: ReportSchedule) async throws(TransactionError) {
-        guard level >= .slotRechecks, let next = schedule.nextAt else { return }
+        guard let next = schedule.nextAt else { return }
         let time = next.advanced(by: .zero - ReportSlotTimer.recheckLead)
         guard try await now() < time else { return }
         var recheck = ReportSlotTimer(schedule.id, due: next)

@@ -33,9 +33,7 @@ struct ScheduleHandover: Sendable {
             hasStopped = hasStopped || old.nextAt != nil
             try await txn.save(schedule, replacing: old)
         }
-        guard hasStopped, txn.level >= .handovers, let name = try await txn.organization(organization)?.name else {
-            return
-        }
+        guard hasStopped, let name = try await txn.organization(organization)?.name else { return }
         try await txn.notifyOwners(
             of: organization,
             Notices.schedulesPaused,

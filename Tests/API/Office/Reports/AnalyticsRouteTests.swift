@@ -19,7 +19,6 @@ import Testing
             let code = try require(try await site.reserve(as: site.dora).json["tickets"].array?.first?["code"].string)
             _ = try await site.reserve(as: olga)
             _ = try await site.post("/v1/check-ins", #"{"code": "\#(code)", "gate": "A", "nonce": "1"}"#, as: olga)
-            try await site.server.backfill()
 
             let dashboard = try await client.send(.get, "/v1/organizations/\(olga.id)/dashboard", as: olga).json
             let row = try require(dashboard["events"].array?.first)
