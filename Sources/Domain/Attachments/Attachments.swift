@@ -73,7 +73,6 @@ package struct Attachments: Sendable {
     }
 
     private func describe(_ upload: FileUpload, by user: UserID?) async throws -> AttachedFile {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         let id = AttachmentID(try await services.ids.mint(1)[0])
         return AttachedFile(id, upload, by: user, at: try await services.database.snapshot().timestamp.instant)
     }

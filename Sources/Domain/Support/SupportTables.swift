@@ -27,12 +27,6 @@ extension Table {
     static let heldMailsOfSenders = Table.extended(82)
 }
 
-extension Backfill {
-    static let supportAddresses = Backfill("support-addresses", since: .supportMail)
-    static let supportDeadlines = Backfill("support-deadlines", since: .declaredTables)
-    static let supportWords = Backfill("support-words", since: .declaredTables)
-}
-
 extension SupportCase: TableRecord {
     package static let table = RecordTable<SupportCase>(
         TableDeclaration(
@@ -129,7 +123,7 @@ extension SupportSearchText: TableRecord {
         key: { SupportKeys.searchText($0.source, of: $0.caseID) }
     )
 
-    /// The index needs no backfill of its own, because `Backfill.supportWords` writes its records.
+    /// The index needs no backfill of its own, because the migration `support-words` writes its records.
     static let byWord = TableIndex<Self>(
         .supportWords,
         "support-words",
@@ -222,13 +216,6 @@ extension SupportCapability {
             personalData: .none,
             references: { SupportKeys.supportCase(try $0.record(InboundReceipt.self).caseID) }
         ),
-    ]
-
-    package static let backfillScans = [
-        SupportHandover.scan,
-        BackfillScan(.supportWords, over: SupportCase.table) { rows, _, database in
-            for row in rows { try await SupportIndexer(database).backfill(ScannedEntry(row).record()) }
-        },
     ]
 
     private static func messages(_ table: Table, _ name: String) -> TableDeclaration {

@@ -24,7 +24,7 @@ struct SupportFixture: DomainFixture {
     var cases: SupportCases { registry[SupportCases.self] }
     var services: Services { registry.services }
 
-    init(isIndexed: Bool = true) async throws {
+    init() async throws {
         let fixture = TestDomain()
         model = fixture.model
         backend = CountingBackend(model: model)
@@ -37,10 +37,19 @@ struct SupportFixture: DomainFixture {
         workers = JobWorkers(services, JobHandlers(indexing + [dropped]), .init(sleep: { _ in }))
         jo = try await fixture.user("joanna").actor
         gil = try await fixture.user("gil", roles: [.donor, .agent]).actor
-        if isIndexed { try await backfill() }
     }
 
-    func backfill() async throws { try await Backfills(database, capabilities: [SupportCapability.self]).complete() }
+    /// Replaces the store with frozen rows, and migrates them.
+    func migrate(_ name: String) async throws { try await FrozenRows(name).migrate(in: model, services) }
+
+    /// Drops the rows that cases lack below level 4, and has the migrations write them again.
+    func rebuildIndexes() async throws {
+        try await runJobs()
+        let derived: [Table] = [.supportSearchTexts, .supportWords, .supportDeadlines, .supportCasesOfAddresses]
+        let kept = try model.contents.filter { try !derived.contains(KeyReader($0.key).table) }
+        model.replaceContents(with: kept, elapsedNanoseconds: 0)
+        try await Backfills(database, capabilities: [SupportCapability.self]).complete()
+    }
 
     @discardableResult
     func open(_ subject: String, _ text: String = "Hi", by requester: SupportParty? = nil) async throws -> SupportCase {

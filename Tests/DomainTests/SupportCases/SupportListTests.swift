@@ -9,8 +9,8 @@ import Testing
 @testable import DomainSupport
 
 @Suite struct SupportListTests {
-    @Test(arguments: [false, true]) func theQueueIsMostUrgentFirstAcrossPages(isIndexed: Bool) async throws {
-        let world = try await SupportFixture(isIndexed: isIndexed)
+    @Test(arguments: [false, true]) func theQueueIsMostUrgentFirstAcrossPages(isMigrated: Bool) async throws {
+        let world = try await SupportFixture()
         var all: [SupportCase] = []
         for number in 0..<120 { all.append(try await world.open("\(number)")) }
         try await world.edit(all[60]) { $0.priority = .urgent }
@@ -18,31 +18,29 @@ import Testing
         try await world.take(.close, in: all[1])
         for number in [0, 60] { try await world.take(.claim, in: all[number]) }
         let unassigned = (2..<120).filter { $0 != 60 }.map { "\($0)" }
-        for _ in 0..<2 {
-            try await expectEqual(world.list { $0.order = .deadline }, ["60"] + unassigned + ["0"])
-            try await expectEqual(
-                world.list {
-                    $0.order = .deadline
-                    $0.assignee = .some(nil)
-                },
-                unassigned
-            )
-            try await expectEqual(
-                world.list {
-                    $0.order = .deadline
-                    $0.assignee = world.gil.user
-                },
-                ["60", "0"]
-            )
-            try await expectEqual(
-                world.list {
-                    $0.order = .deadline
-                    $0.priority = .low
-                },
-                ["0"]
-            )
-            try await world.backfill()
-        }
+        if isMigrated { try await world.rebuildIndexes() }
+        try await expectEqual(world.list { $0.order = .deadline }, ["60"] + unassigned + ["0"])
+        try await expectEqual(
+            world.list {
+                $0.order = .deadline
+                $0.assignee = .some(nil)
+            },
+            unassigned
+        )
+        try await expectEqual(
+            world.list {
+                $0.order = .deadline
+                $0.assignee = world.gil.user
+            },
+            ["60", "0"]
+        )
+        try await expectEqual(
+            world.list {
+                $0.order = .deadline
+                $0.priority = .low
+            },
+            ["0"]
+        )
         try await expectEqual(world.list(as: world.jo) { $0.order = .deadline }, ["60"] + unassigned + ["0"])
         try await expectEqual(world.list { _ in }, all.reversed().map(\.subject))
         try await expectEqual(world.breaches(), [])

@@ -27,32 +27,11 @@ import Testing
         expectEqual(numbers.sorted(), Array(1_001...1_020))
     }
 
-    @Test func aCaseThatOverlapsTheSwitchToTheCounterTakesAnotherNumber() async throws {
-        let world = try await SupportFixture(isIndexed: false)
-        try await world.open("Old")
-        var attempts = 0
-        let late = try await world.database.transact { txn in
-            let found = try await world.open("Late", in: txn)
-            attempts += 1
-            if attempts == 1 {
-                try await world.backfill()
-                try await expectEqual(world.open("New").number, 1_002)
-            }
-            return found
-        }
-        expectEqual(late.value.number, 1_003)
+    @Test func numbersContinueAfterTheCasesOfAnEarlierRelease() async throws {
+        let world = try await SupportFixture()
+        try await world.migrate("former-agent")
+        try await expectEqual(world.open("New").number, 1_031)
+        try await expectEqual(world.open("Next").number, 1_032)
         try await expectEqual(world.breaches(), [])
-    }
-
-    @Test func level3WritesNoNewTable() async throws {
-        let world = try await SupportFixture(isIndexed: false)
-        world.model.level = .realMoney
-        try await world.backfill()
-        try await world.merge(world.open("A"), into: world.open("B"))
-        expect(try world.model.contents.allSatisfy { try KeyReader($0.key).table.extendedNumber == 0 })
-        try await expectEqual(
-            world.database.snapshot().record(SupportCaseCount.self, at: SupportKeys.caseCount)?.record.count,
-            2
-        )
     }
 }

@@ -8,30 +8,28 @@ import Testing
 @testable import DomainSupport
 
 @Suite struct SupportSearchTests {
-    @Test(arguments: [false, true]) func everyPartOfACaseIsSearched(isIndexed: Bool) async throws {
-        let world = try await SupportFixture(isIndexed: isIndexed)
+    @Test(arguments: [false, true]) func everyPartOfACaseIsSearched(isMigrated: Bool) async throws {
+        let world = try await SupportFixture()
         let found = try await world.open("Benefizkonzert", "My receipt")
         try await world.open("Other", "My receipt", by: .mail("zoe@example.org"))
         for _ in 0..<101 { try await world.say("Well?", in: found) }
         try await world.say("Café", in: found)
         try await world.note("fraud", in: found)
         for category in ["Payouts", "Refunds"] { try await world.edit(found) { $0.category = category } }
-        for _ in 0..<2 {
-            for words in ["konzert", "CAFE", "refund", "anna", "fraud", "joanna rece café benefiz fraud"] {
-                try await expectEqual(world.search(words), ["Benefizkonzert"], "\(words)")
-            }
-            let inside = try await world.list(as: nil) {
-                $0.words = "raud rt"
-                $0.matchesSubstrings = true
-            }
-            expectEqual(inside, ["Benefizkonzert"])
-            try await expectEqual(world.search("receipt"), ["Other", "Benefizkonzert"])
-            try await expectEqual(world.search("zoe@example.org"), ["Other"])
-            for words in ["payouts", "zoe café"] { try await expectEqual(world.search(words), []) }
-            try await expectEqual(world.search("receipt cafe", as: world.jo), ["Benefizkonzert"])
-            try await expectEqual(world.search("fraud", as: world.jo), [])
-            try await world.backfill()
+        if isMigrated { try await world.rebuildIndexes() }
+        for words in ["konzert", "CAFE", "refund", "anna", "fraud", "joanna rece café benefiz fraud"] {
+            try await expectEqual(world.search(words), ["Benefizkonzert"], "\(words)")
         }
+        let inside = try await world.list(as: nil) {
+            $0.words = "raud rt"
+            $0.matchesSubstrings = true
+        }
+        expectEqual(inside, ["Benefizkonzert"])
+        try await expectEqual(world.search("receipt"), ["Other", "Benefizkonzert"])
+        try await expectEqual(world.search("zoe@example.org"), ["Other"])
+        for words in ["payouts", "zoe café"] { try await expectEqual(world.search(words), []) }
+        try await expectEqual(world.search("receipt cafe", as: world.jo), ["Benefizkonzert"])
+        try await expectEqual(world.search("fraud", as: world.jo), [])
         try await expectEqual(world.breaches(), [])
     }
 
@@ -51,8 +49,8 @@ import Testing
         expectNil(page.next)
     }
 
-    @Test(arguments: [false, true]) func targetsAreFoundByTheMessagesOfMergedCases(isIndexed: Bool) async throws {
-        let world = try await SupportFixture(isIndexed: isIndexed)
+    @Test(arguments: [false, true]) func targetsAreFoundByTheMessagesOfMergedCases(isMigrated: Bool) async throws {
+        let world = try await SupportFixture()
         let a = try await world.open("A")
         let b = try await world.open("B", "banana")
         let c = try await world.open("C", "cherry")
@@ -60,11 +58,11 @@ import Testing
         try await world.say("apple", in: a)
         try await world.merge(a, into: b)
         try await world.merge(b, into: c)
+        if isMigrated { try await world.rebuildIndexes() }
         for _ in 0..<2 {
             try await expectEqual(world.search("apple"), ["C", "B", "A"])
             try await expectEqual(world.search("apple banana cherry"), ["C"])
             try await expectEqual(world.breaches(), [])
-            try await world.backfill()
             try await world.runJobs()
         }
         let ofEmptyDesk = try await SupportFixture().cost(results: 0) { $0.words = "nowhere" }

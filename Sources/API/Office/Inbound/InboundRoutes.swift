@@ -37,8 +37,7 @@ struct InboundRoutes: PlatformRouteGroup {
     private let support: SupportInbound
     private let secrets: [String]
 
-    /// Whether an email was a bounce or a spam complaint that stops email to an address. Clients of earlier releases
-    /// know only these values.
+    /// Whether an email was a bounce or a spam complaint that stops email to an address.
     private enum Result: String, CaseIterable {
         case bounced
         case ignored
@@ -76,7 +75,7 @@ struct InboundRoutes: PlatformRouteGroup {
                 largeBody: Self.body,
                 bytesLimit: bytesLimit,
                 reply: .value(Self.outcome),
-                problems: [.badSignature, .rateLimited, .upgradeNotFinished],
+                problems: [.badSignature, .rateLimited],
                 take
             )
         ]

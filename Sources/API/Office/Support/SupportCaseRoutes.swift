@@ -61,7 +61,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                 bodyBytesLimit: SupportSchemas.bodyBytesLimit,
                 body: SupportSchemas.draft,
                 reply: .recorded(SupportSchemas.supportCase, hasVersion: true),
-                problems: [.tooManyCases, .upgradeNotFinished]
+                problems: [.tooManyCases]
             ) { call in
                 try await cases.raise(call.body, by: call.user(), once: call.key, answer: SupportSchemas.raised)
             },
@@ -216,7 +216,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                 key: .optional,
                 body: SupportSchemas.merge,
                 reply: .recorded(SupportSchemas.supportCase, statuses: [200]),
-                problems: [.illegalTransition, .notMergeable, .requesterFixed, .upgradeNotFinished]
+                problems: [.illegalTransition, .notMergeable, .requesterFixed]
             ) { call in
                 let id: SupportCaseID = try call.id("case")
                 return try await cases.merge(
@@ -235,7 +235,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                 for: .users(foreign: 404),
                 body: SupportSchemas.requester,
                 reply: .value(SupportSchemas.supportCase),
-                problems: [.requesterFixed, .upgradeNotFinished]
+                problems: [.requesterFixed]
             ) { call in
                 try await cases.setRequester(of: call.id("case"), to: call.body, by: call.actor())
             },
@@ -244,8 +244,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                 "Erases the texts, files, addresses and original mails of a case and of those merged with it.",
                 details: "For agents. The case is closed, and keeps its number and history. A job erases the messages.",
                 for: .users(foreign: 404),
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await cases.erase(call.id("case"), by: call.actor())
             },

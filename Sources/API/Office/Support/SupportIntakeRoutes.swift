@@ -32,8 +32,7 @@ struct SupportIntakeRoutes: PlatformRouteGroup {
                 rate: .addresses(rate),
                 bodyBytesLimit: SupportSchemas.bodyBytesLimit,
                 body: SupportSchemas.question,
-                reply: .value(Self.receipt, status: .accepted),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.receipt, status: .accepted)
             ) { call in
                 var question = call.body
                 question.language = question.language ?? PageLanguage.of(call.request)
@@ -47,8 +46,7 @@ struct SupportIntakeRoutes: PlatformRouteGroup {
                 key: .optional,
                 bodyBytesLimit: SupportSchemas.bodyBytesLimit,
                 body: SupportSchemas.phoneCall,
-                reply: .recorded(SupportSchemas.supportCase, hasVersion: true),
-                problems: [.upgradeNotFinished]
+                reply: .recorded(SupportSchemas.supportCase, hasVersion: true)
             ) { call in
                 try await platform.supportCases.log(
                     call.body,

@@ -53,8 +53,7 @@ struct SupportTeamRoutes: SimpleRouteGroup {
                 texts: Self.texts,
                 bodyBytesLimit: 64 << 10,
                 body: Content.read,
-                reply: .value(SupportSchemas.team),
-                problems: [.upgradeNotFinished]
+                reply: .value(SupportSchemas.team)
             ) { call in
                 let name = try Self.name(call.context)
                 let team = SupportTeam(name: name, members: call.body.members, categories: call.body.categories)

@@ -15,8 +15,7 @@ enum SupportCaseCandidates {
         let isGlobal = filter.coversAllRequesters(for: actor) && filter.organization == nil
         switch filter.order {
         case .newest:
-            if isGlobal, !search.isEmpty, try await snapshot.state(of: .supportWords) == .readable,
-                !filter.matchesSubstrings,
+            if isGlobal, !search.isEmpty, !filter.matchesSubstrings,
                 let words = try await WordSearch(search, scopes: [SupportKeys.words], in: snapshot)
             {
                 self = .words(words)
@@ -24,7 +23,7 @@ enum SupportCaseCandidates {
                 self = .lists(lists)
             }
         case .deadline:
-            if isGlobal, try await snapshot.isReadable(SupportCase.byDeadline) {
+            if isGlobal {
                 self = .lists([filter.assignee.map(SupportKeys.deadlines(assignedTo:)) ?? SupportKeys.deadlines])
             } else {
                 self = try await Self.lists(lists).sortedByDeadline(filter, snapshot)

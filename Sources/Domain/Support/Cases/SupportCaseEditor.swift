@@ -179,7 +179,7 @@ struct SupportCaseEditor {
         try await txn.index(SupportSearchText(message, in: current), isNew: true)
         if kind == .note { thread.internalCount += 1 } else { thread.visibleCount += 1 }
         if let mailID = draft.mailID, kind == .request, !draft.isAutomatic { thread.mailID = mailID }
-        if original == nil, draft.language != .english, txn.level >= .heldAnswers { thread.language = draft.language }
+        if original == nil, draft.language != .english { thread.language = draft.language }
 
         let colleague = kind == .request && draft.author != current.requester ? draft.author.user : nil
         if let colleague, current.organization != nil { follow([colleague]) }

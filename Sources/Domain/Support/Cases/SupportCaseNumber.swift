@@ -7,8 +7,7 @@ import KVStore
 /// Additions do not conflict and no two commits have the same timestamp, so numbers are unique and in real-time order
 /// across nodes. A gap is left only by a case that fails afterwards, and by a ``DataGap``.
 ///
-/// Nodes of feature level 3 rewrite ``SupportCaseCount`` instead. All nodes do so until a backfill of level 4 has begun,
-/// which they check in that transaction. The record then never changes again, and the counter continues from it.
+/// The counter continues from the ``SupportCaseCount``.
 package final class SupportCaseNumber {
     private static let first: UInt64 = 1_001
 
@@ -16,13 +15,8 @@ package final class SupportCaseNumber {
 
     package init() {}
 
-    func take(from database: Database, in txn: Transaction) async throws -> UInt64 {
+    func take(from database: Database) async throws -> UInt64 {
         if let taken { return taken }
-        guard try await txn.maintains(.supportDeadlines) else {
-            let count = try await SupportCaseCount.read(txn)
-            txn.put(SupportCaseCount(count + 1), at: SupportKeys.caseCount)
-            return Self.first + count
-        }
         let commit = try await database.transact { try $0.add(1, to: SupportKeys.numberCounter.bytes) }
         let snapshot = try await database.snapshot(at: commit.timestamp)
         let counted = UInt64(clamping: try await snapshot.count(at: SupportKeys.numberCounter))
@@ -30,21 +24,5 @@ package final class SupportCaseNumber {
         let number = try await Self.first + SupportCaseCount.read(snapshot) + skipped + counted - 1
         taken = number
         return number
-    }
-}
-
-/// The number of cases that were opened before the counter took over.
-struct SupportCaseCount: Record {
-    let count: UInt64
-    var unknownFields = UnknownFields()
-
-    init(_ count: UInt64) { self.count = count }
-
-    init(from reader: inout RecordReader) throws(RecordError) { count = try reader.number(1) }
-
-    func write(to writer: inout RecordWriter) { writer.number(1, count) }
-
-    fileprivate static func read(_ view: some RecordView) async throws -> UInt64 {
-        try await view.record(Self.self, at: SupportKeys.caseCount)?.record.count ?? 0
     }
 }

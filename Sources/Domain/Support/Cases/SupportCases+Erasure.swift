@@ -8,13 +8,12 @@ import KVStore
 extension SupportCases {
     /// Erases a case with all that are merged with it. A job erases the messages. Requires an agent. Idempotent.
     ///
-    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`not-found`, `forbidden`), or a store error.
     package func erase(_ id: SupportCaseID, by actor: Actor) async throws {
         _ = try await services.database.transact { txn in
             txn.allowDiskReserve()
             guard let found = try await txn.supportCase(following: id) else { throw DomainError.notFound }
             guard try await role(of: actor, in: found, txn) == .agent else { throw DomainError.forbidden }
-            try requireMailLevel()
             var editor = try await SupportCaseEditor(found, settings, in: txn)
             if found.requester.user == nil { try await editor.pass(to: SupportRequester(party: .erased), in: txn) }
             try await editor.erase(by: actor.user)

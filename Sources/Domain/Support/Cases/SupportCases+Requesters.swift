@@ -19,7 +19,7 @@ extension SupportCases {
 
     /// Opens a case for somebody who has telephoned. Requires an agent.
     ///
-    /// - Throws: ``DomainError`` (`forbidden`, `invalid`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`forbidden`, `invalid`), or a store error.
     package func log(
         _ call: PhoneCall,
         by actor: Actor,
@@ -27,7 +27,6 @@ extension SupportCases {
         answer: (SupportCase) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try actor.require(.agent)
-        try requireMailLevel()
         let ids = try await services.ids.mint(2)
         let id = SupportCaseID(ids[0])
         let number = SupportCaseNumber()
@@ -46,8 +45,7 @@ extension SupportCases {
     /// Gives a case, and those merged into it, to another requester. Requires an agent. Idempotent. The requester is
     /// fixed if a user raised one of these cases, or if the case belongs to an organization.
     ///
-    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `requester-fixed`, `upgrade-not-finished`), or a
-    ///   store error.
+    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `requester-fixed`), or a store error.
     package func setRequester(
         of id: SupportCaseID,
         to contact: SupportContact,
@@ -56,7 +54,6 @@ extension SupportCases {
         try await services.database.transact { txn in
             let (stored, role) = try await find(id, for: actor, txn)
             guard role == .agent else { throw DomainError.forbidden }
-            try requireMailLevel()
             let found = stored.record
             let new = try await contact.resolve(txn)
             if new.party == found.requester, new.name == found.requesterName { return found }

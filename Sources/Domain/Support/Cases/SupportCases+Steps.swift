@@ -120,9 +120,7 @@ extension SupportCases {
 
     /// Returns whether a user is an agent and is not a party to the case.
     func mayHandle(_ user: UserID, _ found: SupportCase, _ view: some RecordView) async throws -> Bool {
-        guard try await view.isAgent(user, for: .access(under: policy, at: services.database.level)) else {
-            return false
-        }
+        guard try await view.isAgent(user, for: .access(under: policy)) else { return false }
         return try await !view.isParty(user, to: found)
     }
 
@@ -160,7 +158,6 @@ extension SupportCases {
                 guard isIntended, found.canChangeRequester else {
                     throw DomainError.notMergeable("The cases have different requesters.")
                 }
-                try requireMailLevel()
                 try await source.pass(to: SupportRequester(of: other), in: txn)
             }
             source.current.mergedInto = targetID

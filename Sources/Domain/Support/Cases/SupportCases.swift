@@ -54,14 +54,13 @@ package final class SupportCases: Sendable {
         }
     }
 
-    /// - Throws: ``DomainError`` (`invalid`, `too-many-cases`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`invalid`, `too-many-cases`), or a store error.
     package func raise(
         _ draft: Draft,
         by user: UserID,
         once key: RequestKey?,
         answer: (SupportCase) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try requireLevel()
         let ids = try await services.ids.mint(2)
         let id = SupportCaseID(ids[0])
         var first = SupportMessageDraft(SupportMessageID(ids[1]), text: draft.text, author: .user(user))
@@ -101,7 +100,6 @@ package final class SupportCases: Sendable {
         _ first: SupportMessageDraft,
         in txn: Transaction
     ) async throws -> SupportCase {
-        try requireLevel()
         let subject = subject.withoutOuterWhitespace
         var errors = ValidationErrorCollector()
         errors.check("/subject", subject, characters: 1...SupportLimits.subjectCharacters)
@@ -109,7 +107,7 @@ package final class SupportCases: Sendable {
         if let category { errors.check("/category", category, characters: 1...SupportLimits.categoryCharacters) }
         try errors.finish()
 
-        let number = try await number.take(from: services.database, in: txn)
+        let number = try await number.take(from: services.database)
         let now = try await txn.now()
         var new = SupportCase(id, number: number, subject: subject, organization: organization, from: first, at: now)
         new.category = category
@@ -240,17 +238,6 @@ package final class SupportCases: Sendable {
         guard actor.roles.handlesCases else { return nil }
         if found.organization != nil, try await view.isParty(actor.user, to: found) { return nil }
         return .agent
-    }
-
-    /// Throws `upgrade-not-finished` below feature level 3, which introduced support cases.
-    func requireLevel() throws(DomainError) {
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
-    }
-
-    var storesEnvelopes: Bool { services.database.level >= .supportMail }
-
-    func requireMailLevel() throws(DomainError) {
-        guard storesEnvelopes else { throw .upgradeNotFinished }
     }
 }
 

@@ -1,11 +1,5 @@
 package import DomainAttachments
 package import DomainCore
-import KVStore
-
-extension FeatureLevel {
-    /// The level that adds envelopes, held emails, correspondents, and changes of a case's requester.
-    static let supportMail: FeatureLevel = 4
-}
 
 /// How a message arrived. A chat message has no envelope, nor has one that a signed-in user wrote on the site.
 /// In a case, requesters see only the channel. An export also has the original and omitted text of their own messages.

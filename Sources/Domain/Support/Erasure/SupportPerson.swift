@@ -41,19 +41,12 @@ struct SupportPerson {
 
     /// Returns a page of the cases of which they are the requester or a correspondent, newest first.
     func cases(_ request: PageRequest, _ snapshot: Snapshot) async throws -> Page<SupportCase> {
-        var lists = [SupportKeys.cases(raisedBy: user)]
-        if !addresses.isEmpty {
-            let isIndexed = try await snapshot.isReadable(SupportCase.ofAddress)
-            lists =
-                isIndexed
-                ? lists + addresses.flatMap { [SupportKeys.cases(from: $0), SupportKeys.cases(copiedTo: $0)] }
-                : [SupportKeys.numbers]
-        }
+        let ofAddresses = addresses.flatMap { [SupportKeys.cases(from: $0), SupportKeys.cases(copiedTo: $0)] }
+        let lists = [SupportKeys.cases(raisedBy: user)] + ofAddresses
         let page = try await snapshot.page(SupportCase.byNumber, under: lists, request)
         var items = [SupportCase]()
         var places = [[UInt8]]()
         for (found, place) in zip(page.items.map(\.record), page.places) where place != places.last {
-            guard matches(found.requester) || found.correspondents.contains(where: addresses.contains) else { continue }
             items.append(found)
             places.append(place)
         }

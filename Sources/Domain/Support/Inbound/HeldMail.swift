@@ -2,11 +2,6 @@ package import DomainAttachments
 package import DomainCore
 import KVStore
 
-extension FeatureLevel {
-    /// The level that adds held spam and answers, ``HeldMail/caseID``, and the language of a case.
-    static let heldAnswers: FeatureLevel = 7
-}
-
 /// An email that Gala cannot apply without a guess. It waits until an agent releases or discards it.
 package struct HeldMail: Record, Hashable {
     package enum Reason: UInt64, Hashable, Sendable, CaseIterable {
@@ -21,7 +16,6 @@ package struct HeldMail: Record, Hashable {
         case unverifiedAgent = 5
         /// See ``InboundMessage/isReport``.
         case report = 6
-        /// This and later reasons belong to feature level 7.
         case spam = 7
         /// An agent's answer could not be separated from the notification that it quotes.
         case unclearQuotation = 8

@@ -4,11 +4,6 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-extension FeatureLevel {
-    /// The level from which a refused answer becomes a note at once. An earlier node lacks the notice to its author.
-    fileprivate static let unsentAnswers: FeatureLevel = 8
-}
-
 /// Agents' replies to their notifications.
 ///
 /// A reply goes to the requester only if the case's page would accept it from an agent who has seen only that
@@ -69,16 +64,13 @@ extension SupportInbound {
     /// Adds or holds the reply of a verified agent. Returns nil if its case cannot take it.
     func take(verified reply: ReviewedReply) async throws -> Outcome? {
         if let reason = reasonToHold(reply) { return try await hold(reply.message, reason, claiming: reply.match) }
-        guard reply.objection == nil || services.database.level >= .unsentAnswers else { return nil }
         return try await add(reply.message.fromAgent(as: reply.match.kind), to: reply.match, objection: reply.objection)
     }
 
     private func reasonToHold(_ reply: ReviewedReply) -> HeldMail.Reason? {
         let message = reply.message
         let text = message.agentReply
-        if reply.match.kind == .answer, let reason = text.reasonToHold {
-            return services.database.level >= .heldAnswers ? reason : .unverifiedAgent
-        }
+        if reply.match.kind == .answer, let reason = text.reasonToHold { return reason }
         // A person's reply quotes the notification or asks for a note. An out-of-office reply does neither.
         return message.isRedirected && !text.hasMarker && !message.isMarkedAsNote ? .automaticReply : nil
     }

@@ -9,13 +9,12 @@ extension SupportInbound {
     /// The most notices about held replies for one agent a day. It ends a loop with a program that answers each one.
     private static let heldNoticesPerDay = 10
 
-    /// Holds an email for an agent's review. Below feature level 4 it throws, so that the mail server keeps the email.
+    /// Holds an email for an agent's review.
     func hold(
         _ message: InboundMessage,
         _ reason: HeldMail.Reason,
         claiming claim: InboundMatcher.Match? = nil
     ) async throws -> Outcome {
-        try cases.requireMailLevel()
         try await requireAllowance(for: message)
         let original = try await stageOriginal(of: message)
         let id: SupportCaseID = try await services.ids.mint()
@@ -40,7 +39,7 @@ extension SupportInbound {
             digest: digest(of: message),
             at: try await txn.now()
         )
-        if let claim, txn.level >= .heldAnswers {
+        if let claim {
             held.setReply(message, claim)
             if !message.isAutomatic { try await notifyAgent(of: held, claim, in: txn) }
         }

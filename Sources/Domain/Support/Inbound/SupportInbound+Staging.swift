@@ -8,7 +8,7 @@ extension SupportInbound {
         by author: SupportParty,
         joining match: InboundMatcher.Match?
     ) async throws -> SupportMessageDraft {
-        let hasEnvelope = cases.storesEnvelopes && message.channel == .mail
+        let hasEnvelope = message.channel == .mail
         let content = InboundContent(
             message,
             joining: match,

@@ -27,9 +27,8 @@ extension SupportInbound {
     ///
     /// The address proves nothing, so the visitor gets no access to the case, and the question joins no other.
     ///
-    /// - Throws: ``DomainError`` (`invalid`, `upgrade-not-finished`), ``TooManyAttempts``, or a store error.
+    /// - Throws: ``DomainError`` (`invalid`), ``TooManyAttempts``, or a store error.
     package func ask(_ question: SupportQuestion) async throws -> UInt64 {
-        try cases.requireLevel()
         let isOwn = FoldedAddress(question.email).mailbox == ownMailbox
         if let rule = isOwn ? "must be your own address" : Profile.violatedRule(ofNewAddress: question.email) {
             throw DomainError.invalid("/email", "no-address", rule)
@@ -48,7 +47,7 @@ extension SupportInbound {
         var draft = SupportMessageDraft(SupportMessageID(ids[0]), text: question.text, author: message.sender)
         draft.authorName = question.name
         draft.language = question.language
-        if cases.storesEnvelopes { draft.envelope = SupportEnvelope(.form) }
+        draft.envelope = SupportEnvelope(.form)
         let outcome = try await commit(message) { txn in
             try await Allowance.messages(to: "visitors", perDay: settings[.supportVisitorCases]).require(
                 at: txn.now(),

@@ -58,10 +58,9 @@ package final class SupportInbound: Sendable {
 
     /// Adds a message to the case that it answers, opens one, or holds the message. Idempotent.
     ///
-    /// - Throws: ``TooManyAttempts``, `upgrade-not-finished` or a store error. The sender should try again later.
+    /// - Throws: ``TooManyAttempts`` or a store error. The sender should try again later.
     package func take(_ message: InboundMessage) async throws -> Outcome {
         guard isEnabled else { return .ignored }
-        try cases.requireLevel()
         var message = message
         message.avoid(mailbox: ownMailbox)
         message.maskAgentTokens(matcher.tokens)
@@ -78,7 +77,7 @@ package final class SupportInbound: Sendable {
             let reason: HeldMail.Reason = message.isAutomatic ? .automaticReply : .unverifiedAgent
             return try await hold(reply.message, reason, claiming: reply.match)
         }
-        if message.isSpam, services.database.level >= .heldAnswers { return try await hold(message, .spam) }
+        if message.isSpam { return try await hold(message, .spam) }
         if message.isAutomatic, !message.references.isEmpty || !matcher.signedCases(in: message).isEmpty {
             return try await hold(message, .automaticReply)
         }
@@ -158,8 +157,10 @@ package final class SupportInbound: Sendable {
         let number = SupportCaseNumber()
         let automatic = Allowance.messages(to: "automatic \(mailbox(of: message))", perDay: Self.automaticCasesPerDay)
         return try await commit(message) { txn in
-            if message.mayBeAutomatic, try await !automatic.take(at: txn.now(), txn) {
-                guard let original = draft.envelope?.original else { throw DomainError.upgradeNotFinished }
+            // Only an email can be automatic, and each email has an original.
+            if message.mayBeAutomatic, let original = draft.envelope?.original,
+                try await !automatic.take(at: txn.now(), txn)
+            {
                 return try await hold(message, .automaticLimit, as: id, original: original, in: txn)
             }
             try await open(id, number, for: message, draft, in: txn)

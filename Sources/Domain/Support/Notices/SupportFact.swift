@@ -18,7 +18,7 @@ struct SupportFact: Job {
         case answerOverdue = 10
         case closeOverdue = 11
         case undelivered = 12
-        /// The case was unassigned because its assignee is no longer an agent. Belongs to feature level 7.
+        /// The case was unassigned because its assignee is no longer an agent.
         case handedOver = 13
     }
 

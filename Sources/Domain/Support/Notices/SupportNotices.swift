@@ -13,7 +13,7 @@ enum SupportNotices {
     static let received = "received"
     /// The `news` that tells an agent that their reply waits among the held emails.
     static let held = "held"
-    /// The `news` that tells an agent that their reply became a note. It belongs to feature level 8.
+    /// The `news` that tells an agent that their reply became a note.
     static let notSent = "notSent"
 
     static let all = [created, message, changed, overdue]

@@ -13,18 +13,6 @@ struct SupportIndexer {
 
     init(_ database: Database) { self.database = database }
 
-    func backfill(_ found: SupportCase) async throws {
-        _ = try await database.transact { txn in
-            guard let current = try await txn.supportCase(found.id)?.record else { return }
-            try await txn.index(SupportSearchText(subjectOf: current))
-            try await txn.indexRequester(of: current)
-        }
-        let messages = ListCursor(pageSize: Self.pageSize) {
-            try await database.snapshot().allMessages(of: found, $0)
-        }
-        for try await message in messages { try await index(message.locator, in: found) }
-    }
-
     func requesterChanged(in id: SupportCaseID) async throws {
         _ = try await database.transact { txn in
             if let found = try await txn.supportCase(id)?.record { try await txn.indexRequester(of: found) }
@@ -49,13 +37,11 @@ struct SupportIndexer {
 extension Transaction {
     /// - Parameter isNew: Whether this transaction creates the original, so that there is no copy to read.
     func index(_ text: SupportSearchText, isNew: Bool = false) async throws {
-        guard try await maintains(.supportWords) else { return }
         let old: SupportSearchText? = isNew ? nil : try await record(at: SupportSearchText.table.key(text))?.record
         if text != old { try await save(text, replacing: old) }
     }
 
     func indexRequester(of found: SupportCase, isNew: Bool = false) async throws {
-        guard try await maintains(.supportWords) else { return }
         var account: User?
         if let id = found.requester.user, try await !isErased(id) { account = try await user(id) }
         try await index(SupportSearchText(requesterOf: found, account: account), isNew: isNew)

@@ -17,7 +17,6 @@ struct SupportMergeIndexing: Job {
     private init(_ merged: SupportCaseID) { self.merged = merged }
 
     static func start(_ merged: SupportCaseID, into target: SupportCase, in txn: Transaction) async throws {
-        guard try await txn.maintains(.supportWords) else { return }
         try await txn.index(SupportSearchText(awaitingMessagesOf: merged, in: target), isNew: true)
         try await txn.scheduleUnconditionally(Self(merged), at: Home(of: target.id), due: txn.now())
     }

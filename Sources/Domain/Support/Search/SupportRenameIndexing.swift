@@ -50,7 +50,7 @@ struct SupportRenameIndexing: Job {
 
 extension SupportCapability: ProfileObserver {
     package static func profileChanged(from old: User, to new: User, in txn: Transaction) async throws {
-        guard new.profile.name != old.profile.name, try await txn.maintains(.supportWords) else { return }
+        guard new.profile.name != old.profile.name else { return }
         let first = try await txn.allEntries(under: SupportKeys.cases(raisedBy: new.id)).collect(limit: 1)
         if first.items.isEmpty { return }
         let now = try await txn.startTimestamp()

@@ -1,20 +1,17 @@
 import DomainCore
 
-/// Verifies that search texts equal their subjects and messages and, once the backfill is complete, that each case has
-/// those of its subject, its requester and its own messages.
+/// Verifies that search texts equal their subjects and messages, and that each case has those of its subject, its
+/// requester and its own messages.
 ///
 /// Renames, merges and erasures update search texts in later commits, so a snapshot may lack their effects. A case and
 /// its messages precede its search texts in its bucket.
-struct SupportSearchRule: GlobalVerificationRule {
+struct SupportSearchRule: VerificationRule {
     private static let rule = "support-search"
-    private static let maxReported = 100
 
     private var bucket: Bucket?
     private var cases: [SupportCaseID: SupportCase] = [:]
     /// The sources in the current bucket whose search texts have not been seen.
     private var awaited: [SupportCaseID: Set<UInt64>] = [:]
-    private var incomplete: [SupportCaseID] = []
-    private var isBackfilled = false
 
     mutating func check(_ row: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         if bucket != row.bucket { finish(&report) }
@@ -28,10 +25,7 @@ struct SupportSearchRule: GlobalVerificationRule {
             let message: SupportMessage = try row.record()
             awaited[message.caseID]?.insert(message.id.rawValue)
         case .supportSearchTexts: return check(try row.record(SupportSearchText.self), &report)
-        default:
-            if row.keyBytes == Backfill.supportWords.stateKey.bytes {
-                isBackfilled = try row.record(State.self).isComplete
-            }
+        default: break
         }
         return []
     }
@@ -55,30 +49,10 @@ struct SupportSearchRule: GlobalVerificationRule {
     }
 
     mutating func finish(_ report: inout VerificationReport) {
-        if cases.isEmpty { return }
-        if incomplete.count < Self.maxReported { incomplete += awaited.filter { !$0.value.isEmpty }.keys.sorted() }
-        cases = [:]
-        awaited = [:]
-    }
-
-    mutating func merge(_ later: Self, _ report: inout VerificationReport) {
-        incomplete += later.incomplete
-        isBackfilled = isBackfilled || later.isBackfilled
-    }
-
-    func conclude(_ report: inout VerificationReport) {
-        guard isBackfilled else { return }
-        for id in incomplete.prefix(Self.maxReported) {
+        for id in awaited.filter({ !$0.value.isEmpty }).keys.sorted() {
             report.breach(Self.rule, "support case \(id) lacks a search text")
         }
-    }
-
-    private struct State: Record {
-        let isComplete: Bool
-        var unknownFields = UnknownFields()
-
-        init(from reader: inout RecordReader) throws(RecordError) { isComplete = try reader.flag(2) }
-
-        func write(to writer: inout RecordWriter) { writer.flag(2, isComplete) }
+        cases = [:]
+        awaited = [:]
     }
 }

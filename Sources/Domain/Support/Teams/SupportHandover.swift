@@ -35,24 +35,6 @@ enum SupportHandover {
             try await editor.save()
         }
     }
-
-    /// Unassigns the cases of agents who left at an earlier feature level, without a notification or a history entry.
-    static let scan = BackfillScan(Backfill("former-agents", since: .handovers), over: SupportCase.table) {
-        rows,
-        _,
-        database in
-        let cases = try rows.map { try ScannedEntry($0).record(SupportCase.self) }
-        for seen in cases where seen.status.isActive && seen.assignee != nil {
-            _ = try await database.transact { txn in
-                guard let old = try await txn.supportCase(seen.id)?.record, let agent = old.assignee,
-                    try await txn.isFormerAgent(agent)
-                else { return }
-                var unassigned = old
-                unassigned.assignee = nil
-                try await txn.save(unassigned, replacing: old)
-            }
-        }
-    }
 }
 
 extension RecordView {

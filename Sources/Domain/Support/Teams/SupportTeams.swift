@@ -63,10 +63,9 @@ package struct SupportTeams: Sendable {
 
     /// Creates or replaces a team, without repeated members and categories. Requires an admin.
     ///
-    /// - Throws: ``DomainError`` (`forbidden`, `invalid`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`forbidden`, `invalid`), or a store error.
     package func put(_ team: SupportTeam, _ actor: Actor) async throws -> SupportTeam {
         try actor.require(.admin)
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         try team.checkForm()
         var members = Set<UserID>()
         var categories = Set<String>()

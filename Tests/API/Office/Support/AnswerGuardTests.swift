@@ -165,22 +165,6 @@ import Testing
             try await expectEqual(scene.recipients(of: "Dear Una"), [])
         }
     }
-
-    @Test func beforeTheUpgradeARefusedAnswerIsHeldAsANote() async throws {
-        try await SupportScene.runDesk { scene in
-            scene.server.backend.level = 7
-            let path = try await scene.open(for: Address.una)
-            let notification = try await scene.lastMail(to: Address.gil)
-            let result = try await scene.reply("A chargeback?", to: notification, "Cc: hana@example.org")
-            try await expectEqual(scene.lastMail(to: Address.gil).subject, "[#1001] Your reply was held")
-            try await scene.post("\(SupportScene.held)/\(result.json["heldId"].string ?? "")/release", as: scene.gil)
-            try await expectEqual(scene.lastMessage(path)["internal"], .bool(true))
-
-            scene.server.backend.level = 8
-            try await scene.reply("Thank you.\n\n" + notification.quoted, to: notification)
-            try await expectEqual(scene.recipients(of: "Thank you."), [Address.una])
-        }
-    }
 }
 
 extension ParsedMail {

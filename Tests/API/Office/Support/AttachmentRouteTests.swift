@@ -84,10 +84,6 @@ import Testing
             try await expectEqual(scene.upload(name: "", as: ada).status, 422)
             try await expectEqual(scene.client.send(.post, "/v1/attachments", as: ada, body: "a").status, 422)
             try await expectEqual(scene.upload(type: "multipart/form-data; boundary=x", as: ada).status, 415)
-            let level = scene.server.backend.level
-            scene.server.backend.level = .tickets
-            try await expectEqual(scene.upload(as: ada).code, "upgrade-not-finished")
-            scene.server.backend.level = level
             expectEqual(scene.server.backend.contents, before)
             try await expectEqual(scene.upload([1, 2, 3], as: ada).status, 201)
         }

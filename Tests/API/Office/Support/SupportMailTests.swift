@@ -229,19 +229,6 @@ import Testing
         }
     }
 
-    @Test func beforeTheUpgradeTheMailServerKeepsDoubtfulMail() async throws {
-        try await SupportScene.withInbound { scene in
-            scene.server.backend.level = 3
-            defer { scene.server.backend.level = 4 }
-            try await expectEqual(scene.receive("Subject: Help\n\nHello").code, "upgrade-not-finished")
-            let path = try await scene.mail("Hello")
-            try await scene.mail("More\n\nOn Monday, Gala wrote:\n> Old", reply)
-            let message = try await scene.lastMessage(path)
-            expectNil(message["envelope"]["channel"].string)
-            expectEqual(message["attachmentIds"].array?.count, 1)
-        }
-    }
-
     @Test func largeMailsShareADailyLimit() async throws {
         try await SupportScene.withInbound { scene in
             scene.settings.set(.supportInboundMiB, to: 1)

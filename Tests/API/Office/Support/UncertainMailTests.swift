@@ -247,11 +247,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [6, 7] as [FeatureLevel]) func anAnswerWithAnAccessLinkInAFileIsHeld(
-        level: FeatureLevel
-    ) async throws {
+    @Test func anAnswerWithAnAccessLinkInAFileIsHeld() async throws {
         try await SupportScene.withInbound { scene in
-            scene.server.backend.level = level
             try await scene.runJobs()
             _ = try await scene.raise()
             let mail = """
@@ -272,8 +269,7 @@ import Testing
             let browser = try await scene.browser(scene.gil)
             let refused = try await browser.send(browser.open("/support/held").form(), ["answer": id, "text": "Kept"])
             refused.html.expect(has: "files no longer works", "Kept")
-            let reason = level == 7 ? "masked-link" : "unverified-agent"
-            try await expectEqual(scene.list("reason", SupportScene.held, as: scene.gil), [reason])
+            try await expectEqual(scene.list("reason", SupportScene.held, as: scene.gil), ["masked-link"])
         }
     }
 
