@@ -89,7 +89,8 @@ package struct RecurrenceRule: Hashable, Sendable, CustomStringConvertible {
         return frequency == .monthly && days.count == 1 ? days[0] : nil
     }
 
-    /// Whether storing the rule needs feature level 4, because older nodes cannot parse it.
+    /// Whether the rule says more than the fields of a simple picker can: a frequency, an interval below 100, the
+    /// weekdays of a week or one day of a month, and an end that is no local time.
     package var isExtended: Bool {
         if case .untilLocal = end { return true }
         let basic = RecurrenceRule(

@@ -1,7 +1,6 @@
 package import DomainAttachments
 package import DomainCalendar
 import DomainCore
-import KVStore
 
 package enum MeetingLimits {
     package static let nameCharacters = 1...200
@@ -50,8 +49,8 @@ package struct MeetingDetails: Hashable, Sendable {
 
     /// Returns the details with the time zone's canonical name and the rule's canonical form.
     ///
-    /// - Throws: `invalid`, `unsupported-recurrence`, `upgrade-not-finished`.
-    func validated(at level: FeatureLevel) throws(DomainError) -> MeetingDetails {
+    /// - Throws: `invalid`, `unsupported-recurrence`.
+    func validated() throws(DomainError) -> MeetingDetails {
         var errors = ValidationErrorCollector()
         errors.check("/name", name, characters: MeetingLimits.nameCharacters)
         errors.check("/durationMinutes", durationMinutes, in: MeetingLimits.durationMinutes)
@@ -72,7 +71,6 @@ package struct MeetingDetails: Hashable, Sendable {
         } catch {
             throw .unsupportedRecurrence(error)
         }
-        if details.recurrence?.isExtended == true { try level.requireMeetingRevisions() }
         details.timeZone = zone.name
         return details
     }

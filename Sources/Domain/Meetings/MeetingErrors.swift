@@ -1,6 +1,5 @@
 package import DomainCalendar
 package import DomainCore
-import KVStore
 
 extension DomainError {
     static let meetingArchived = DomainError(.conflict, "archived", "The meeting is archived and cannot be changed.")
@@ -32,15 +31,6 @@ extension DomainError {
 
     /// Returns `illegal-transition` for a step that the time forbids, whatever the status.
     static func meetingStep(_ detail: String) -> DomainError { DomainError(.conflict, "illegal-transition", detail) }
-}
-
-extension FeatureLevel {
-    /// Extended recurrence rules, split series, hidden meetings, reasons, attendees' messages and feedback requests.
-    static let meetingRevisions: FeatureLevel = 4
-    /// Files and time sequences of occurrences, held details, occurrences outside the rule, and successors.
-    static let meetingDates: FeatureLevel = 7
-
-    func requireMeetingRevisions() throws(DomainError) { if self < .meetingRevisions { throw .upgradeNotFinished } }
 }
 
 extension Meeting {

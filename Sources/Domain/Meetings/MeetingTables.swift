@@ -65,7 +65,7 @@ extension MeetingAttendee: TableRecord {
         "meetings-of-addresses",
         key: "folded address │ newest meeting first",
         value: .record(MeetingIndexEntry.self),
-        backfill: Backfill("meetings-of-addresses", since: .meetingRevisions),
+        backfill: .meetingsOfAddresses,
         entries: { guest in
             guard guest.user == nil, let email = guest.email else { return [] }
             let key = MeetingKeys.invitations(to: FoldedAddress(email)).appendingNewestFirst(guest.meeting)

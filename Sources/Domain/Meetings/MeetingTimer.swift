@@ -108,13 +108,13 @@ extension Meetings {
             let timetable = MeetingTimetable(meeting)
             for (next, number) in zip(overdue(state, meeting, timetable, at: now), numbers) {
                 state.reminded.append(next.startsAt)
-                if txn.level >= .meetingRevisions { state.remindedLocal.append(next.start) }
+                state.remindedLocal.append(next.start)
                 try announce(
                     MeetingFact(.reminder(occurrence: next.occurrence), of: meeting, number: number, by: nil),
                     in: txn
                 )
             }
-            if txn.level >= .meetingRevisions, let held = awaitingFeedback(state, timetable, at: now) {
+            if let held = awaitingFeedback(state, timetable, at: now) {
                 let change = MeetingFact.Change.feedbackDue(occurrence: held.occurrence)
                 try announce(MeetingFact(change, of: meeting, number: numbers[Self.remindersPerRun], by: nil), in: txn)
             }
@@ -206,7 +206,7 @@ extension Meetings {
         switch meeting.status {
         case .scheduled:
             // An overdue timer may still owe a request.
-            if txn.level >= .meetingRevisions, state.due ?? .latest > now { state.feedbackAskedUntil = now }
+            if state.due ?? .latest > now { state.feedbackAskedUntil = now }
             due = nextRun(state, of: meeting, at: now)
             state.archiveAt = nil
         case .ended, .cancelled:

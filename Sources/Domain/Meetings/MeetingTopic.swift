@@ -1,5 +1,4 @@
 import DomainCalendar
-import KVStore
 
 /// The subject of a change that attendees can see, other than a name, a time or a place.
 package enum MeetingTopic: UInt64, Hashable, Sendable, CaseIterable {
@@ -27,14 +26,9 @@ package enum MeetingTopic: UInt64, Hashable, Sendable, CaseIterable {
 
 extension MeetingFact.Change {
     /// Returns the announcement of the topics that have changed, or nil if none has.
-    static func revision(
-        _ topics: KeyValuePairs<MeetingTopic, Bool>,
-        of occurrence: LocalDateTime?,
-        at level: FeatureLevel
-    ) -> Self? {
+    static func revision(_ topics: KeyValuePairs<MeetingTopic, Bool>, of occurrence: LocalDateTime?) -> Self? {
         let changed = topics.filter(\.value).map(\.key)
         guard let first = changed.first else { return nil }
-        guard level >= .meetingRevisions else { return .changed(occurrence: occurrence) }
         return .revised(changed.count == 1 ? first : .details, occurrence: occurrence)
     }
 }

@@ -19,7 +19,7 @@ extension Meetings {
     ) async throws -> MeetingFact.Change? {
         let before = meeting
         let old = meeting.details
-        let new = try details.validated(at: txn.level)
+        let new = try details.validated()
         let isSameEntry = new.hasSameEntry(as: old)
         let keepsSlots = new.hasSameSlots(as: old)
         let isCorrection = try await isCorrection(of: before, to: new, at: now, in: txn)
@@ -51,16 +51,12 @@ extension Meetings {
                 .agenda: new.agenda != old.agenda, .minutes: new.minutes != old.minutes,
                 .files: Set(new.attachments) != Set(old.attachments), .capacity: new.capacity != old.capacity,
             ]
-            return .revision(topics, of: nil, at: txn.level)
+            return .revision(topics, of: nil)
         }
         meeting.sequence += 1
         if !keepsSlots || new.durationMinutes != old.durationMinutes { meeting.timeSequence = meeting.sequence }
-        if !keepsSlots, txn.level >= .meetingRevisions {
-            meeting.backdatedAt = MeetingTimetable(meeting).hasBegun(at: now) ? now : nil
-        }
-        guard txn.level >= .meetingDates, let dropped = meeting.firstOccurrenceDropped(from: before) else {
-            return .changed(occurrence: nil)
-        }
+        if !keepsSlots { meeting.backdatedAt = MeetingTimetable(meeting).hasBegun(at: now) ? now : nil }
+        guard let dropped = meeting.firstOccurrenceDropped(from: before) else { return .changed(occurrence: nil) }
         return .shortened(from: dropped, isContinued: false)
     }
 

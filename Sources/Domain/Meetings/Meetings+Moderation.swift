@@ -18,10 +18,9 @@ extension Meetings {
     /// Hides a meeting from its attendees, or shows it again. Idempotent. Nobody is notified, and the notifications
     /// that were dropped while it was hidden are not sent later.
     ///
-    /// - Throws: `forbidden`, `not-found`, `upgrade-not-finished`.
+    /// - Throws: `forbidden`, `not-found`.
     package func setHidden(_ isHidden: Bool, _ id: MeetingID, _ actor: Actor) async throws {
         guard actor.isAdmin else { throw DomainError.forbidden }
-        try services.database.level.requireMeetingRevisions()
         _ = try await services.database.transact { txn in
             txn.allowDiskReserve()
             let old = try await txn.meeting(id).record

@@ -36,7 +36,7 @@ package final class Meetings: Sendable {
 
     /// Creates a meeting. One that is already over is accepted, so that it can be recorded afterwards.
     ///
-    /// - Throws: `invalid`, `unsupported-recurrence`, `forbidden`, `upgrade-not-finished`.
+    /// - Throws: `invalid`, `unsupported-recurrence`, `forbidden`.
     package func create(
         _ details: MeetingDetails,
         for owner: Owner,
@@ -44,8 +44,7 @@ package final class Meetings: Sendable {
         once key: RequestKey?,
         answer: (MeetingView) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-        let details = try details.validated(at: services.database.level)
+        let details = try details.validated()
         let id: MeetingID = try await services.ids.mint()
         return try await requests.run(key, .init(.meeting, id)) { txn in
             let (organization, event) = try await resolve(owner, in: txn)
@@ -154,7 +153,7 @@ package final class Meetings: Sendable {
             var view =
                 try await isAdmin && step == .cancel
                 ? moderated(id, by: user, in: txn) : organized(id, by: user, in: txn)
-            try Self.validate(reason: reason, at: "/reason", in: txn)
+            try Self.validate(reason: reason, at: "/reason")
             let parts = scope == .series ? try await txn.parts(of: view.meeting) : []
             // If no part can be cancelled, the named one gives the error.
             let due = parts.filter { step == .archive || $0.status == .cancelled || $0.isComing(at: view.now) }
@@ -186,9 +185,8 @@ package final class Meetings: Sendable {
         }
     }
 
-    static func validate(reason: String?, at pointer: String, in txn: Transaction) throws(DomainError) {
+    static func validate(reason: String?, at pointer: String) throws(DomainError) {
         guard let reason else { return }
-        try txn.level.requireMeetingRevisions()
         var errors = ValidationErrorCollector()
         errors.check(pointer, reason, characters: MeetingLimits.reasonCharacters)
         try errors.finish()

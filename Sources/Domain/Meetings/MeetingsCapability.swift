@@ -31,8 +31,6 @@ package enum MeetingsCapability: Capability {
         MeetingInvitations.register(in: &registry)
     }
 
-    package static let backfillScans = [GuestErasure.scan]
-
     package static func verificationRules() -> [any VerificationRule] { [MeetingRule(), CalendarRule()] }
 
     package static let requestSubjects = ownRequestSubjects + MeetingInvitations.requestSubjects

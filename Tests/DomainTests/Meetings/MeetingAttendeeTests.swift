@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import KVStore
 import ModelStore
 import TestAssertions
@@ -221,17 +222,12 @@ import Testing
         }
     }
 
-    @Test func aLocaleNeedsLevelSevenAndIsErased() async throws {
+    @Test func aLocaleIsStoredAndErased() async throws {
         try await MeetingFixture.run { world in
-            world.model.level = 6
             let id = try await world.create("2027-03-09T10:00")
             try await world.invite(["berta"], to: id)
             var reply = MeetingReply(answer: .accepted)
             reply.locale = AttendeeLocale(language: .german, timeZone: "Asia/Tokyo")
-            _ = try await world.meetings.answer(reply, as: .user(world.berta, of: id))
-            try await expectEqual(world.attendees(of: id).map(\.locale), [nil])
-
-            world.model.level = 7
             _ = try await world.meetings.answer(reply, as: .user(world.berta, of: id))
             try await expectEqual(world.attendees(of: id).map(\.locale), [reply.locale])
 
@@ -253,12 +249,13 @@ import Testing
                     }
                 }
             }
-            world.model.level = 5
-            let id = try await world.create()
-            let guests = try await world.invite(addresses, to: id)
-            try await world.meetings.remove(guests[0], from: id, by: world.ada)
-            world.model.level = .guestErasure
-            try await Backfills(world.registry.services.database, capabilities: Capabilities.all).complete()
+            try await FrozenRows("removed-guest").migrate(in: world.model, world.services)
+            try await world.verify()
+            let id = try require(await world.database.snapshot().meetings(of: .personal(world.ada)).first?.meeting)
+            let attendees = try await world.database.snapshot()
+                .allRecords(MeetingAttendee.self, under: MeetingKeys.attendees(of: id))
+            let guests = attendees.map(\.record.id)
+            expectEqual(attendees.map(\.record.email), addresses)
             for guest in guests[1...2] { try await world.meetings.remove(guest, from: id, by: world.ada) }
             try await world.invite([addresses[2]], to: id)
             try await world.advance(to: "2027-03-08T00:00")

@@ -215,27 +215,4 @@ import Testing
             try await expectEqual(world.registry[Attachments.self].files([file]), [])
         }
     }
-
-    @Test func levelSixStoresNoNewFormatAndLosesNoNotes() async throws {
-        try await MeetingFixture.run { world in
-            world.model.level = 6
-            let id = try await world.create(first, "FREQ=WEEKLY;COUNT=4")
-            let file = try await world.upload()
-            try await world.change(third, of: id) {
-                $0.agenda = "Budget"
-                $0.durationMinutes = 30
-            }
-            try await world.advance(to: "2027-03-03T00:00")
-            let refusals = [
-                try await world.refusal { try await world.change(third, of: id) { $0.attachments = [file] } },
-                try await world.refusal { try await world.change(id) { $0.recurrence?.end = .count(2) } },
-            ]
-            expectEqual(refusals, ["upgrade-not-finished", "illegal-transition"])
-            try await world.change(id) { $0.location = "Hall" }
-            let meeting = try await world.change(id) { $0.recurrence?.end = .count(3) }
-            expectEqual(meeting.heldDetails, [])
-            expectNil(meeting.changes[0].timeSequence)
-            try await expectEqual(world.facts().last, .changed(occurrence: nil))
-        }
-    }
 }

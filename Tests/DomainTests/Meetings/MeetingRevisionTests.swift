@@ -188,25 +188,4 @@ import Testing
             try await expectEqual(world.facts(), [.feedbackDue(occurrence: MeetingFixture.local("2027-03-09T10:00"))])
         }
     }
-
-    @Test func newFormatsWaitForTheUpgrade() async throws {
-        try await MeetingFixture.run { world in
-            world.model.level = .realMoney
-            let id = try await world.create("2027-03-02T18:00", "FREQ=WEEKLY;WKST=SU") { $0.reminderMinutes = nil }
-            let refusals = [
-                try await world.refusal { try await world.create("2027-03-02T18:00", "FREQ=MONTHLY;BYDAY=1TU,3TU") },
-                try await world.refusal { try await Self.split(id, at: "2027-03-09T18:00", world) { $0.name = "New" } },
-                try await world.refusal {
-                    try await world.change("2027-03-09T18:00", of: id) {
-                        $0.isCancelled = true
-                        $0.cancelReason = "Snow"
-                    }
-                },
-            ]
-            expectAll(refusals) { $0 == "upgrade-not-finished" }
-            try await world.change(id) { $0.agenda = "Budget" }
-            try await world.advance(to: "2027-03-03T00:00")
-            try await expectEqual(world.facts(), [.changed(occurrence: nil)])
-        }
-    }
 }

@@ -192,10 +192,6 @@ import Testing
                 }
                 expectEqual(error?.faults.map(\.pointer), [pointer])
             }
-            world.model.level = 2
-            let early = try await world.refusal { try await world.create() }
-            expectEqual(early, "upgrade-not-finished")
-            world.model.level = .realMoney
             expectEqual(world.model.contents, before)
         }
     }

@@ -37,7 +37,7 @@ struct AttendeeRoutes: SimpleRouteGroup {
                 query: [MeetingRoutes.allParts],
                 body: AttendeeBodies.reply,
                 reply: .value(MeetingSchemas.attendee),
-                problems: Self.closed + [Self.full, Self.meetingChanged, .upgradeNotFinished]
+                problems: Self.closed + [Self.full, Self.meetingChanged]
             ) { call in
                 let view = try await meetings.enter(
                     call.body,
@@ -203,7 +203,7 @@ struct AttendeeRoutes: SimpleRouteGroup {
             bodyBytesLimit: 32 << 10,
             body: AttendeeBodies.ownReply,
             reply: .value(MeetingSchemas.attendee),
-            problems: Self.closed + [Self.full, Self.meetingChanged, .upgradeNotFinished]
+            problems: Self.closed + [Self.full, Self.meetingChanged]
         ) { call in
             let view = try await meetings.answer(call.body, as: caller(call), scope: call.meetingScope())
             return try Self.answered(view, call.body.occurrence)

@@ -95,7 +95,7 @@ struct MeetingRoutes: SimpleRouteGroup {
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: NewMeetingBody.read,
                 reply: .recorded(MeetingSchemas.meeting, hasVersion: true),
-                problems: [Self.unsupportedRecurrence, .upgradeNotFinished]
+                problems: [Self.unsupportedRecurrence]
             ) { call in
                 try await meetings.create(
                     call.body.details(),
@@ -131,7 +131,7 @@ struct MeetingRoutes: SimpleRouteGroup {
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: MeetingInput.fields.readChanges,
                 reply: reply,
-                problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
+                problems: [.illegalTransition] + Self.problems
             ) { call in
                 try await meetings.change(
                     call.id("meeting"),
@@ -157,7 +157,7 @@ struct MeetingRoutes: SimpleRouteGroup {
                 isBodyOptional: true,
                 body: Self.reason,
                 reply: reply,
-                problems: [.illegalTransition, Self.archived, .upgradeNotFinished]
+                problems: [.illegalTransition, Self.archived]
             ) { call in
                 try await meetings.take(
                     .cancel,
@@ -207,8 +207,7 @@ struct MeetingRoutes: SimpleRouteGroup {
             .post("/v1/meetings/{meeting}/" + step),
             summary,
             for: .admins,
-            reply: .nothing,
-            problems: [.upgradeNotFinished]
+            reply: .nothing
         ) { call in
             try await meetings.setHidden(step == "hide", call.id("meeting"), call.actor())
         }
@@ -233,7 +232,7 @@ struct MeetingRoutes: SimpleRouteGroup {
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: MeetingInput.fields.readChanges,
                 reply: reply,
-                problems: [.illegalTransition, .upgradeNotFinished] + Self.problems
+                problems: [.illegalTransition] + Self.problems
             ) { call in
                 try await meetings.change(
                     from: call.occurrence(),
@@ -303,9 +302,7 @@ struct MeetingRoutes: SimpleRouteGroup {
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: MeetingInput.occurrenceFields.readChanges,
                 reply: reply,
-                problems: [
-                    .illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges, .upgradeNotFinished,
-                ]
+                problems: [.illegalTransition, Self.archived, Self.alreadyBegun, Self.tooManyChanges]
             ) { call in
                 try await meetings.change(
                     call.occurrence(),

@@ -36,8 +36,7 @@ extension Transaction {
     /// Removes the same person's second record. If that record had accepted, `old` becomes accepted and takes over the
     /// place in the meeting's capacity. Returns the record that remains.
     func mergeTwin(into old: MeetingAttendee) async throws -> MeetingAttendee {
-        guard level >= .meetingRevisions, let twin = try await twin(user: old.user, email: old.email, in: old.meeting)
-        else { return old }
+        guard let twin = try await twin(user: old.user, email: old.email, in: old.meeting) else { return old }
         var kept = old
         var removed = twin
         removed.isRemoved = true
@@ -57,9 +56,7 @@ extension Transaction {
     /// Gives a guest's invitation to a user, who keeps it when their address changes. Returns the stored record.
     func claim(_ guest: MeetingAttendee, for user: UserID, in meeting: Meeting) async throws -> MeetingAttendee {
         let key = MeetingKeys.invitation(to: meeting.id, of: user)
-        guard level >= .meetingRevisions, guest.user == nil, let oldKey = guest.indexKey,
-            try await get(key.bytes) == nil
-        else { return guest }
+        guard guest.user == nil, let oldKey = guest.indexKey, try await get(key.bytes) == nil else { return guest }
         var claimed = guest
         claimed.user = user
         try await save(claimed, replacing: guest)

@@ -1,7 +1,7 @@
 package import DomainCore
 package import DomainNotifications
 
-/// The language and time zone of the browser in which an attendee last answered. Needs feature level 7.
+/// The language and time zone of the browser in which an attendee last answered.
 package struct AttendeeLocale: Record, Hashable {
     /// Applies to guests. Users have a language in their account.
     let language: Language?

@@ -2,10 +2,6 @@ import DomainAccounts
 import DomainCore
 import KVStore
 
-extension FeatureLevel {
-    static let guestErasure: FeatureLevel = 6
-}
-
 /// Erases a guest without an account whom no organizer can see: the guest was removed, or the organizer was erased.
 /// An erased organizer counts only in a personal meeting, which has no other.
 struct GuestErasure: Job {
@@ -39,7 +35,7 @@ struct GuestErasure: Job {
     }
 
     /// Returns whether an attendee is to be erased. A merged guest has an account, and is erased with that account.
-    private static func applies(to guest: MeetingAttendee, in view: some RecordView) async throws -> Bool {
+    static func applies(to guest: MeetingAttendee, in view: some RecordView) async throws -> Bool {
         guard guest.user == nil, !guest.isErased, guest.mergedInto == nil else { return false }
         if guest.isRemoved { return true }
         let meeting = try await view.meeting(guest.meeting).record
@@ -49,7 +45,7 @@ struct GuestErasure: Job {
 
     /// Schedules the erasure of a guest whom no organizer can see. Does nothing for any other attendee.
     static func schedule(for guest: MeetingAttendee, in txn: Transaction) async throws {
-        guard txn.level >= .guestErasure, try await applies(to: guest, in: txn) else { return }
+        guard try await applies(to: guest, in: txn) else { return }
         let due = try await txn.now().advanced(by: delay)
         let job = Self(guest, revision: try await txn.startTimestamp().rawValue)
         try txn.schedule(job, at: Home(of: guest.meeting), due: due)
@@ -76,17 +72,6 @@ struct GuestErasure: Job {
                 try await meetings.eraseAttendee(MeetingIndexEntry(guest)) { $0.invitedAt == guest.invitedAt }
             }
             return { _ in }
-        }
-    }
-
-    static let scan = BackfillScan(Backfill("removed-guests", since: .guestErasure), over: MeetingAttendee.table) {
-        rows,
-        snapshot,
-        database in
-        for row in rows {
-            let guest = try Stored<MeetingAttendee>(row.entry, at: row.key).record
-            guard try await applies(to: guest, in: snapshot) else { continue }
-            _ = try await database.transact { try await schedule(for: guest, in: $0) }
         }
     }
 }

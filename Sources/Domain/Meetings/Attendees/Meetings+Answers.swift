@@ -63,7 +63,7 @@ extension Meetings {
     /// Records an answer that an organizer has received in another way, and notifies the attendee.
     ///
     /// - Returns: The organizer's view, with that attendee.
-    /// - Throws: As ``answer(_:as:scope:)``, and `forbidden`, `upgrade-not-finished`.
+    /// - Throws: As ``answer(_:as:scope:)``, and `forbidden`.
     @discardableResult package func enter(
         _ reply: MeetingReply,
         for attendee: AttendeeID,
@@ -71,7 +71,6 @@ extension Meetings {
         by user: UserID,
         scope: MeetingScope = .part
     ) async throws -> MeetingView {
-        try services.database.level.requireMeetingRevisions()
         let snapshot = try await services.database.snapshot()
         return try await record(reply) { txn, numbers in
             var view = try await organized(id, by: user, in: txn)
@@ -150,7 +149,7 @@ extension Meetings {
         let occurrence = try meeting.occurrence(answeredBy: reply)
         let confirmsEntry = organizer == nil && old.isEntered(for: occurrence)
         var attendee = old
-        if let new = reply.locale, txn.level >= .meetingDates {
+        if let new = reply.locale {
             attendee.locale = AttendeeLocale(
                 language: new.language ?? old.locale?.language,
                 timeZone: new.timeZone ?? old.locale?.timeZone

@@ -8,9 +8,8 @@ extension Meetings {
     /// Stores a message and notifies the meeting's host, unless it repeats a recent one. If the host is no longer an
     /// organizer, an owner or a manager is notified instead.
     ///
-    /// - Throws: `invalid` if the attendee has written too many; `upgrade-not-finished`.
+    /// - Throws: `invalid` if the attendee has written too many.
     func add(_ message: AttendeeMessage, to meeting: Meeting, in txn: Transaction) async throws {
-        try txn.level.requireMeetingRevisions()
         let earlier = try await txn.messages(of: message.attendee, in: meeting.id)
         let recent = earlier.filter { message.createdAt.duration(since: $0.createdAt) < Self.repeatWindow }
         if recent.contains(where: { $0.text == message.text }) { return }

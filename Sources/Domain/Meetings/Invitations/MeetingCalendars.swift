@@ -78,14 +78,11 @@ package struct MeetingCalendars: Sendable {
     }
 
     /// Gives a user's feed a new URL. The former one stops working.
-    ///
-    /// - Throws: `upgrade-not-finished`.
     package func renewFeed(
         of user: UserID,
         once key: RequestKey?,
         answer: (_ url: String) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         let secret = secrets.random(CalendarFeed.secretBytes)
         return try await meetings.requests.run(key, .init(.calendarFeed, user)) { txn in
             guard try await !txn.isErased(user) else { throw DomainError.notFound }

@@ -20,7 +20,7 @@ extension MeetingFact {
             ) -> MeetingMessage {
                 var message = MeetingMessage(kind, about: meeting, occurrence: occurrence, at: run.writtenAt.instant)
                 message.topic = topic
-                if meetings.services.database.level >= .meetingRevisions { message.author = fact.actor }
+                message.author = fact.actor
                 return message
             }
             var toAll: MeetingMessage
@@ -38,7 +38,7 @@ extension MeetingFact {
             case .changed(let occurrence):
                 toAll = message(.changed, occurrence)
                 let isOver = occurrence == nil && MeetingTimetable(meeting).isOver(at: toAll.createdAt)
-                if isOver, meetings.services.database.level >= .meetingDates { toAll.ending = .over }
+                if isOver { toAll.ending = .over }
             case .revised(let topic, let occurrence): toAll = message(.changed, occurrence, topic)
             case .cancelled(let occurrence): toAll = message(.cancelled, occurrence)
             case .shortened(let first, let isContinued):
@@ -84,7 +84,6 @@ extension MeetingFact {
         return { txn in
             // An answer names the attendee, and erasure looks for that name only in the inboxes of hosts.
             if !meeting.hosts.contains(user), message.kind == .answered {
-                guard txn.level >= .meetingDates else { return }
                 let old = try await txn.meeting(meeting.id).record
                 var noted = old
                 // The host stays the last, so they get their notifications back with their rights.

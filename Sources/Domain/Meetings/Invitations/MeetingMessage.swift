@@ -36,7 +36,7 @@ struct MeetingMessage: Record, Hashable {
         }
     }
 
-    /// Why a changed meeting has no next start to announce. Needs feature level 7.
+    /// Why a changed meeting has no next start to announce.
     enum Ending: UInt64, Hashable, Sendable {
         /// The occurrence and all after it are cancelled.
         case following = 1

@@ -29,7 +29,7 @@ extension Meetings {
         var operations = 0
         var bytes = 0
         for old in changes {
-            guard let new = try mapping.carried(old, at: now, level: txn.level) else { continue }
+            guard let new = try mapping.carried(old, at: now) else { continue }
             if new != OccurrenceChange(new.occurrence) { target.changes.append(new) }
             let from = MeetingKeys.notes(old.occurrence, of: source.id)
             let to = MeetingKeys.notes(new.occurrence, of: target.id)
@@ -81,7 +81,7 @@ private struct DateMapping {
     }
 
     /// Returns the change under the new rule, or nil if nothing of it remains.
-    func carried(_ old: OccurrenceChange, at now: Instant, level: FeatureLevel) throws -> OccurrenceChange? {
+    func carried(_ old: OccurrenceChange, at now: Instant) throws -> OccurrenceChange? {
         var new = old.moved(to: target.slot(onDateOf: old.occurrence))
         let wasInRule = before.series.contains(old.occurrence)
         if series.rule != nil, series.contains(new.occurrence) {
@@ -106,7 +106,7 @@ private struct DateMapping {
             let detail = "The occurrence \(old.occurrence) has begun and has notes, so it must stay in the series."
             throw DomainError(.conflict, DomainError.meetingBegun.code, detail)
         }
-        guard series.rule != nil, level >= .meetingDates else {
+        guard series.rule != nil else {
             let detail = "This would delete the agenda, minutes or files of \(old.occurrence.date). Remove them first."
             throw DomainError.meetingStep(detail)
         }

@@ -10,7 +10,7 @@ extension Meetings {
     /// the occurrence is the first or nothing changes.
     ///
     /// - Parameter edit: Gets the result of ``Meeting/details(from:)``.
-    /// - Throws: As ``change(_:seen:by:scope:_:)``, and `upgrade-not-finished`.
+    /// - Throws: As ``change(_:seen:by:scope:_:)``.
     package func change(
         from local: LocalDateTime,
         of id: MeetingID,
@@ -32,8 +32,7 @@ extension Meetings {
             }
             if local == meeting.start { return try await apply(details, to: &meeting, by: user, at: now, in: txn) }
             if details == meeting.details(from: local) { return nil }
-            try txn.level.requireMeetingRevisions()
-            details = try details.validated(at: txn.level)
+            details = try details.validated()
             var new = try meeting.continuation(MeetingID(numbers[0]), from: local, with: details, at: now)
             let changes = meeting.changes.filter { $0.occurrence >= local }
             try await carry(changes, of: meeting, from: local, to: &new, at: now, in: txn)
@@ -48,7 +47,7 @@ extension Meetings {
             meeting.recurrence = meeting.rule(endingBefore: local)
             meeting.next = new.id
             meeting.sequence += 1
-            return txn.level >= .meetingDates ? .shortened(from: local, isContinued: true) : .changed(occurrence: nil)
+            return .shortened(from: local, isContinued: true)
         }
         // One commit wrote both meetings, so they have the same version.
         if let later {

@@ -136,9 +136,9 @@ extension Meetings {
         var details = OccurrenceDetails(old, oldNotes)
         try edit(&details)
         try details.validate()
-        try Self.validate(reason: details.cancelReason, at: "/cancelReason", in: txn)
+        try Self.validate(reason: details.cancelReason, at: "/cancelReason")
 
-        var new = try meeting.change(old, to: details, at: now, level: txn.level)
+        var new = try meeting.change(old, to: details, at: now)
         var notes = oldNotes
         let seriesAgenda = try await txn.seriesAgenda(forStart: new.start ?? local, in: meeting)
         notes.agenda = details.agenda == seriesAgenda && details.agenda != oldNotes.agenda ? nil : details.agenda
@@ -147,7 +147,6 @@ extension Meetings {
         new.hasNotes = notes != OccurrenceNotes()
 
         if notes.attachments != oldNotes.attachments {
-            guard txn.level >= .meetingDates else { throw DomainError.upgradeNotFinished }
             let owner = AttachmentOwner(.meeting, meeting.id)
             try await txn.bindAttachments(notes.attachments, replacing: oldNotes.attachments, to: owner, by: user)
         }
@@ -167,7 +166,7 @@ extension Meetings {
                 .files: Set(notes.attachments) != Set(oldNotes.attachments),
                 .details: new.cancelReason != old.cancelReason,
             ]
-            return .revision(topics, of: local, at: txn.level)
+            return .revision(topics, of: local)
         }
         meeting.reopenIfUnfinished(at: now)
         try meeting.requireScheduled()
@@ -207,7 +206,7 @@ extension Meetings {
     // Inlined into an async function, the two error paths crash the optimizer of Swift 6.3.1.
     @inline(never)
     private func cancel(_ meeting: inout Meeting, reason: String?, at now: Instant, in txn: Transaction) throws {
-        try Self.validate(reason: reason, at: "/cancelReason", in: txn)
+        try Self.validate(reason: reason, at: "/cancelReason")
         try meeting.requireScheduled()
         try meeting.take(.cancel, at: now)
         meeting.cancelReason = reason
@@ -227,8 +226,7 @@ extension Meeting {
     fileprivate func change(
         _ old: OccurrenceChange,
         to details: OccurrenceDetails,
-        at now: Instant,
-        level: FeatureLevel
+        at now: Instant
     ) throws -> OccurrenceChange {
         let timetable = MeetingTimetable(self)
         let start = details.start ?? old.occurrence
@@ -245,7 +243,7 @@ extension Meeting {
         new.isCancelled = details.isCancelled
         new.cancelReason = details.isCancelled ? details.cancelReason : nil
         // Correcting a time in the past does not outdate the answers.
-        if level >= .meetingDates, !new.hasSameTime(as: old, in: series), timetable.zone.instant(of: start) > now {
+        if !new.hasSameTime(as: old, in: series), timetable.zone.instant(of: start) > now {
             new.timeSequence = sequence + 1
         }
         return new

@@ -66,8 +66,7 @@ extension Meeting {
     /// Makes the occurrences that have ended keep the details that the series had before an edit.
     mutating func keepHeldDetails(of before: Meeting, at now: Instant, in txn: Transaction) {
         var details = SeriesDetails(before)
-        guard txn.level >= .meetingDates, recurrence != nil, details != SeriesDetails(self) || agenda != before.agenda
-        else { return }
+        guard recurrence != nil, details != SeriesDetails(self) || agenda != before.agenda else { return }
         let timetable = MeetingTimetable(before)
         guard let latest = timetable.held(by: now, limit: 1).first, seriesDetails(forStart: latest.start).until == nil
         else { return }

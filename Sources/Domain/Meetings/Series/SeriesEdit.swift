@@ -9,13 +9,13 @@ struct SeriesEdit {
     let new: MeetingDetails
 
     /// Makes the new details canonical. An unchanged end may still move, so it is not yet checked against the start.
-    fileprivate func validated(at level: FeatureLevel) throws -> SeriesEdit {
+    fileprivate func validated() throws -> SeriesEdit {
         guard let end = old.recurrence?.end, end == new.recurrence?.end else {
-            return SeriesEdit(old: old, new: try new.validated(at: level))
+            return SeriesEdit(old: old, new: try new.validated())
         }
         var details = new
         details.recurrence?.end = .never
-        details = try details.validated(at: level)
+        details = try details.validated()
         details.recurrence?.end = end
         return SeriesEdit(old: old, new: details)
     }
@@ -167,7 +167,7 @@ extension Meetings {
             try edit.requireStart(after: await txn.parts(of: meeting).filter { !$0.wasCancelled })
         }
         let later = try await txn.parts(after: meeting).filter { $0.isComing(at: now) }
-        let canonical = try edit.validated(at: txn.level)
+        let canonical = try edit.validated()
         let edited = try canonical.applied(to: later.map(\.details))
         for (old, details) in zip(later, edited.dropFirst()) where details != old.details {
             var part = old

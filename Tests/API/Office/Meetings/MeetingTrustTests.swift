@@ -13,11 +13,6 @@ import Testing
     private static let guest = InvitationScene.guest
     private static let accept = #"{"answer": "accepted"}"#
 
-    private static func indexAddresses(_ scene: InvitationScene) async throws {
-        let database = scene.site.server.platform.services.database
-        try await Backfills(database, capabilities: [MeetingsCapability.self]).complete()
-    }
-
     @Test func aNameIsShownOnlyAfterItsUserAccepts() async throws {
         try await InvitationScene.run { scene in
             let invited = try await scene.items("attendees")[0]
@@ -37,7 +32,6 @@ import Testing
     @Test(arguments: [false, true])
     func aUserAndTheirConfirmedAddressTakeOnePlace(acceptsFirst: Bool) async throws {
         try await InvitationScene.run { first in
-            try await Self.indexAddresses(first)
             try await first.confirmAddress(of: first.ada)
             let scene = try await first.another(#", "capacity": 1"#)
             try await scene.invite(#"{"email": "Ada@example.org"}"#)
@@ -54,11 +48,11 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true])
-    func invitationsToAConfirmedAddressAreExportedAndErased(isClaimed: Bool) async throws {
+    @Test(arguments: [false, true], [false, true])
+    func invitationsToAConfirmedAddressAreExportedAndErased(isClaimed: Bool, isMigrated: Bool) async throws {
         try await InvitationScene.run { scene in
             try await scene.reply("ACCEPTED", to: scene.newest("invited"), more: "COMMENT:With my dog")
-            try await Self.indexAddresses(scene)
+            if isMigrated { try await scene.site.server.migrate("invited-address") }
             let gus = try await scene.client.signedUp("gus", email: Self.guest)
             try await expectEqual(scene.client.send(.get, scene.path, as: gus).status, 404)
             try await scene.confirmAddress(of: gus)
