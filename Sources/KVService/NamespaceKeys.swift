@@ -21,11 +21,11 @@ package struct NamespaceID: Hashable, Comparable, Sendable, CustomStringConverti
 ///                    │ 04 │ due │ key                      a key with a TTL
 ///                    │ 05 │ lease │ table │ rest           an attachment: a key or lock ends with the lease; a lock's slot
 ///                    │ 06 │ lease                          counter: the lease's attachments
-///                    │ 07 │ key                            marks the version of a key as temporary; a TTL's due time (level 7)
+///                    │ 07 │ key                            marks the version of a key as temporary; a TTL's due time
 ///                    │ 08 │ id │ 00 │ prefix               the outcome of a transaction
 ///                    │ 09                                  counter: the leases
 ///                    │ 16                                  the ``HistoryRecord``
-///                    │ 17 │ hash of a range                a ``QuietRecord`` (level 7)
+///                    │ 17 │ hash of a range                a ``QuietRecord``
 ///
 /// Rows of tables 04, 05 and 07 apply only to the version that was written in the same commit, so a plain put or
 /// deletion need not read or remove them. Watches follow tables 01 and 02, and expiry follows 03 and 04.

@@ -29,7 +29,7 @@ extension NamespaceService {
         try await withThrowingDiscardingTaskGroup { group in
             var running: [NamespaceRuntime] = []
             while true {
-                do { if database.level >= .namespaces { try await refresh() } } catch { report(error) }
+                do { try await refresh() } catch { report(error) }
                 running.removeAll(where: \.isRetired)
                 let views = lastViews
                 for view in views {
@@ -63,27 +63,18 @@ extension NamespaceService {
             for view in lastViews {
                 let id = view.namespace.id
                 let load = view.load
-                let began = database.now
-                guard leads(id), turns[id]?.next ?? .zero <= began else { continue }
+                guard leads(id), turns[id]?.next ?? .zero <= database.now else { continue }
                 do { try await view.prepareHistory() } catch { report(error) }
                 guard needsMeasuring(view.namespace.usage, hasRequests: turns[id]?.load != load) else { continue }
                 var backlog = MeasurementBacklog.routine
                 do { backlog = try await measure(id, timeSlice: Self.measurementTimeSlice) } catch { report(error) }
-                let pause = pause(afterMeasuringFor: database.now - began, backlog)
+                let isSiteBusy = shared.throttle.spacing != nil
+                let pause = backlog == .urgent && !isSiteBusy ? .zero : Self.measurementInterval
                 turns[id] = (database.now + pause, backlog == .empty ? load : nil)
             }
             // The next leader may leave work too.
             turns = turns.filter { lastView(of: $0.key) != nil && (leads($0.key) || $0.value.next > database.now) }
         }
-    }
-
-    private func pause(afterMeasuringFor duration: Duration, _ backlog: MeasurementBacklog) -> Duration {
-        let isSiteBusy = shared.throttle.spacing != nil
-        guard database.level >= .sizeChanges else {
-            // Whole scans take a fiftieth of the time at most, and less of it while the site needs the node.
-            return max(Self.measurementInterval, min(duration * (isSiteBusy ? 500 : 50), options.retention / 6))
-        }
-        return backlog == .urgent && !isSiteBusy ? .zero : Self.measurementInterval
     }
 
     /// Stores the quiet periods of this node's watches, and sweeps the namespaces whose first partition it leads.

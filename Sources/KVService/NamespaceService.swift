@@ -96,8 +96,7 @@ package final class NamespaceService: Sendable {
         cache.withLock { cache in cache.catalog.namespaces.compactMap { cache.byName[$0.name] } }
     }
 
-    /// Reads the catalog, and begins a new epoch if that is due. A node may learn the feature level late, so an earlier
-    /// level does not prove that there are no namespaces.
+    /// Reads the catalog, and begins a new epoch if that is due.
     @discardableResult
     func refresh() async throws -> Catalog {
         while true {

@@ -37,7 +37,7 @@ package final class NamespaceView: Sendable {
     package var keys: KeyStore { KeyStore(self) }
 
     package var maxValueBytes: Int {
-        namespace.hasKeyMetadata ? KeyRecord.maxValueBytes(at: database.level) : KeyValueLimits.valueBytes
+        namespace.hasKeyMetadata ? ServiceLimits.largeValueBytes : KeyValueLimits.valueBytes
     }
 
     /// This node's share of the namespace's load.

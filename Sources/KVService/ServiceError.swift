@@ -10,7 +10,6 @@ package struct ServiceError: Error, Hashable, Sendable {
         case quotaExceeded = "quota-exceeded"
         case limitExceeded = "limit-exceeded"
         case overloaded
-        case upgradeNotFinished = "upgrade-not-finished"
         case cursorExpired = "cursor-expired"
         case leaseNotFound = "lease-not-found"
         case lockHeld = "lock-held"
@@ -42,6 +41,5 @@ package struct ServiceError: Error, Hashable, Sendable {
         return error
     }
 
-    static let upgradeNotFinished = ServiceError(.upgradeNotFinished, "An operator must run galactl upgrade finalize.")
     static let leaseNotFound = ServiceError(.leaseNotFound, "It has ended, or is from before a restore or recovery.")
 }

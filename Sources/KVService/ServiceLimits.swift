@@ -20,7 +20,7 @@ package enum ServiceLimits {
     package static let leases = 50_000
     /// Keys and locks per lease.
     package static let attachments = 10_000
-    /// Those that one transaction deletes, with four operations each. Below feature level 6, a lease has no more.
+    /// Those that one transaction deletes, with four operations each.
     package static let atomicAttachments = 240
 
     package static let lockNameBytes = 1...400

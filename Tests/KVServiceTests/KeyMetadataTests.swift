@@ -16,10 +16,8 @@ import Testing
         try require(try await view.transact(bytes: 0) { try await $0.get(b(key)) }.value)
     }
 
-    @Test(arguments: [5, .newest] as [FeatureLevel])
-    func aKeyThatIsWrittenIntoADeletedRangeIsNew(level: FeatureLevel) async throws {
-        let (world, shop) = try await make()
-        world.model.level = level
+    @Test func aKeyThatIsWrittenIntoADeletedRangeIsNew() async throws {
+        let (_, shop) = try await make()
         try await shop.put(count: 2, prefix: "c/")
         let result = try await shop.run { request in
             request.rangeDeletions = [KeySelection(prefix: b("c/"))]
@@ -81,14 +79,12 @@ import Testing
         try await expectEqual(record("a", shop).writes, 3)
     }
 
-    @Test(arguments: [(5, (1 << 20) - 25), (6, 3 << 19)] as [(FeatureLevel, Int)])
-    func countersAndValuesBeyondTheLevelsLimitAreRefused(level: FeatureLevel, limit: Int) async throws {
-        let (world, shop) = try await make()
-        world.model.level = level
+    @Test func countersAndValuesBeyondTheLimitAreRefused() async throws {
+        let (_, shop) = try await make()
         try await shop.put("a")
         try await expectEqual(code { try await shop.add(1, to: "b") }, .wrongType)
         try await expectEqual(code { try await shop.import([(b("a"), .counter(1))]) }, .wrongType)
-        let largest = [UInt8](repeating: 0, count: limit)
+        let largest = [UInt8](repeating: 0, count: 3 << 19)
         try await expectEqual(code { try await shop.keys.put(largest + [0], at: b("a")) }, .invalid)
         try await expectEqual(shop.contents, ["a": "1"])
         try await shop.keys.put(largest, at: b("a"))

@@ -32,17 +32,15 @@ import Testing
         expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
     }
 
-    @Test(arguments: [5, 6] as [FeatureLevel])
-    func aRevocationTakesAlongAKeyThatWasAttachedAfterItsRead(level: FeatureLevel) async throws {
+    @Test func aRevocationTakesAlongAKeyThatWasAttachedAfterItsRead() async throws {
         let (world, shop) = try await World.make()
-        world.model.level = level
         let lease = try await shop.grantLease(ttlSeconds: 30)
         let snapshot = try await world.service.database.snapshot()
         try await shop.put("late", "1", .lease(lease.id))
         let commits = try await world.commits {
             _ = try await LeaseRemoval(world.service.database, shop.layout).revoke(lease, in: snapshot)
         }
-        expectEqual(commits.joined().contains(shop.layout.closedLease(lease.id)), level == 6)
+        expect(commits.joined().contains(shop.layout.closedLease(lease.id)))
         expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
     }
 

@@ -81,18 +81,13 @@ import Testing
         try await expectEqual(shop.contents, [:])
     }
 
-    @Test func belowLevel6ALeaseHasOnlyAsManyKeysAsOneTransactionDeletes() async throws {
+    @Test func oneTransactionDeletesAClosedLeaseWithTheLongestKeys() async throws {
         let (world, shop) = try await World.make()
-        world.model.level = .namespaces
         let lease = try await shop.grant(1)
         let prefix = String(repeating: "k", count: KeyValueLimits.keyBytes - 3)
         try await shop.put(count: ServiceLimits.atomicAttachments, prefix: prefix, .lease(lease))
-        try await expectEqual(code { try await shop.put("more", "1", .lease(lease)) }, .limitExceeded)
-        try await shop.put(prefix + "0", "2", .lease(lease))
-        try await shop.keys.delete(b(prefix + "1"))
-        try await shop.put("more", "1", .lease(lease))
         var worker = try await world.worker()
-        try await expectEqual(world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count, 1)
+        try await expectEqual(world.model.commitSpans { try await world.pass(seconds: 1.5, &worker) }.count, 2)
         try await expectEqual(shop.contents, [:])
     }
 

@@ -22,7 +22,7 @@ import Testing
         expectEqual(world.model.contents.count, 2, "only the epoch and the new namespace remain")
     }
 
-    @Test func namesLimitsAndTheLevelAreChecked() async throws {
+    @Test func namesAndLimitsAreChecked() async throws {
         let (world, shop) = try await World.make()
         let service = world.service
         for name in ["", "-a", "A", "a/b", "é", String(repeating: "a", count: 64)] {
@@ -36,8 +36,6 @@ import Testing
         try await expectEqual(code { try await shop.put("") }, .invalid)
         try await expectEqual(code { try await shop.keys.list(KeySelection(start: [2], end: [1])) }, .invalid)
         try await expectEqual(code { try await shop.keys.get([1], at: .max) }, .invalid)
-        world.model.level = 4
-        try await expectEqual(code { try await service.create("a") }, .upgradeNotFinished)
     }
 
     @Test func aSmallNamespaceCommitsInOneLogEntry() async throws {

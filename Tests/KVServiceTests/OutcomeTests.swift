@@ -46,16 +46,14 @@ import Testing
         try await expectEqual(world.measured().namespace.usage.outcomeBytes, 0)
     }
 
-    @Test(arguments: [5, 6] as [FeatureLevel])
-    func anIDIsKeptAtLeastAsLongAsItAsks(level: FeatureLevel) async throws {
+    @Test func anIDIsKeptAtLeastAsLongAsItAsks() async throws {
         let (world, shop) = try await World.make()
-        world.model.level = level
         try await write(id: "short", seconds: 600, in: shop)
         try await write(id: "long", in: shop)
         world.model.advance(by: .seconds(599))
         expect(try await world.measured().keys.outcome(of: "short") != nil)
         world.model.advance(by: .seconds(2))
-        try await expectEqual((world.measured().keys.outcome(of: "short") == nil), level == 6)
+        try await expectNil(world.measured().keys.outcome(of: "short"))
         expect(try await shop.keys.outcome(of: "long") != nil)
     }
 

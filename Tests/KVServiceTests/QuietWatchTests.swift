@@ -69,10 +69,9 @@ struct QuietWatchTests {
     }
 
     @Test func aKeyThatExistsNeedsNoRecord() async throws {
-        world.model.level = 6
         let key = KeySelection(key: b("q/a"))
         let put = try await shop.put("q/a")
-        try await pass(minutes: 90, watching: open())
+        try await pass(minutes: 90, watching: nil)
         try await expectEqual(recordCount, 0)
         try await expectEqual(events(of: key, from: put), [[.put(key: "q/a", value: "1")]])
         try await expectNil(events(of: KeySelection(key: b("q/absent")), from: put))

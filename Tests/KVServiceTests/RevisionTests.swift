@@ -9,9 +9,8 @@ import Testing
 /// Revisions, compaction and progress.
 @Suite(.timeLimit(.minutes(1)))
 struct RevisionTests {
-    private func make(level: FeatureLevel = .newest) async throws -> (World, NamespaceView) {
+    private func make() async throws -> (World, NamespaceView) {
         let world = World(ModelBackend())
-        world.model.level = level
         _ = try await world.service.create("shop", quotaBytes: 1 << 20, hasKeyMetadata: true)
         return (world, try await world.shop)
     }
@@ -27,18 +26,29 @@ struct RevisionTests {
         try await expectEqual(shop.present().revision, deleted)
     }
 
-    @Test func anUpgradeNeverTakesTheRevisionBack() async throws {
-        let (world, shop) = try await make(level: 5)
+    /// Returns a namespace without its ``HistoryRecord``, as stored below level 6, on a node that has just started.
+    private func makeWithoutHistoryRecord() async throws -> (World, NamespaceView) {
+        let (earlier, shop) = try await make()
+        _ = try await earlier.service.database.transact { $0.delete(shop.layout.key(.history)) }
+        let world = World(earlier.model)
+        return (world, try await world.shop)
+    }
+
+    @Test func compactionCreatesAMissingHistoryRecord() async throws {
+        let (world, shop) = try await makeWithoutHistoryRecord()
         let put = try await shop.put("a")
-        try await expectEqual(code { try await shop.compact(to: put) }, .upgradeNotFinished)
-        world.model.level = 6
+        _ = try await shop.compact(to: put)
+        try await expectEqual(shop.floor(in: world.service.database.snapshot()), put)
+    }
+
+    @Test func creatingTheHistoryRecordNeverTakesTheRevisionBack() async throws {
+        let (world, shop) = try await makeWithoutHistoryRecord()
+        let put = try await shop.put("a")
         let before = try await shop.present().revision
         try await shop.prepareHistory()
         let after = try await shop.present().revision
         expectComparison(put, <, before)
         expectComparison(before, <, after)
-        // This node has not learned of the level yet.
-        world.model.level = 5
         try await expectEqual(World(world.model).shop.present().revision, after)
     }
 

@@ -10,7 +10,6 @@ import Testing
 @Suite struct TransactionModelTests {
     @Test(arguments: 0..<8 as Range<UInt64>) func aTransactionIsDoneAsAskedOrRefused(seed: UInt64) async throws {
         let world = World(ModelBackend())
-        world.model.level = seed & 2 == 0 ? 6 : 5
         _ = try await world.service.create("shop", hasKeyMetadata: seed & 1 == 1)
         let shop = try await world.shop
         var model = SequentialModel(hasCounters: !shop.namespace.hasKeyMetadata)

@@ -9,20 +9,31 @@ import Testing
 @Suite struct UsageTests {
     private let month = KeyLifetime.seconds(30 * 86_400)
 
+    /// Stores keys with a TTL of a month as levels below 7 did: their marks do not say when they are due.
+    private func putWithUndatedMarks(_ keys: [String], _ value: String, in shop: NamespaceView) async throws {
+        _ = try await shop.database.transact { transaction in
+            for key in keys {
+                let row = try shop.scope.stored(b(key))
+                try shop.scope.write(.put(b(value)), at: row, in: transaction)
+                try await shop.setExpiry(of: row, seconds: 30 * 86_400, in: transaction)
+                transaction.put([], at: shop.layout.key(.marks, b(key)))
+            }
+        }
+    }
+
     @Test(arguments: 0..<6 as Range<UInt64>)
     func afterAnyWorkloadItEqualsAScanAndDeletingEverythingFreesIt(seed: UInt64) async throws {
         var random = SeededGenerator(seed: seed)
         let world = World(ModelBackend())
-        world.model.level = 6
         _ = try await world.service.create("shop", hasKeyMetadata: seed.isMultiple(of: 2))
         let shop = try await world.shop
         var lease = try await shop.grant()
         for step in 0..<400 {
-            if step == 100 { world.model.level = .newest }
             let key = "k\(Int.random(in: 0..<30, using: &random))"
             let value = String(repeating: "x", count: Int.random(in: 0..<200, using: &random))
             switch Int.random(in: 0..<14, using: &random) {
             case 0: try await shop.put(key, value)
+            case 1 where step < 200: try await putWithUndatedMarks([key], value, in: shop)
             case 1, 2: try await shop.put(key, value, month)
             case 3: try await shop.put(key, value, .lease(lease))
             case 4: try await shop.keys.delete(b(key))
@@ -106,13 +117,21 @@ import Testing
         expectEqual(world.expiries(of: shop), 8)
     }
 
+    @Test func aUsageFromLevel5IsReadAndMeasuredAgain() async throws {
+        let (world, shop) = try await World.make()
+        try await shop.put(count: 3, prefix: "k")
+        let id = shop.namespace.id
+        let row = Row([try await world.now.rawValue, 2, 70, 0, 0, 0, 0], id.createdAt.rawValue.bytes + UInt64(0).bytes)
+        _ = try await world.service.database.transact { $0.put(row.encoded, at: Catalog.key(.usage, id)) }
+        try await expectEqual(world.shop.namespace.usage.liveBytes, 70)
+        try await expectEqual(world.exactUsage().keys, 3)
+    }
+
     @Test func expiriesFromLevel6AreCollected() async throws {
         let (world, shop) = try await World.make()
-        world.model.level = 6
-        for _ in 0..<3 { try await shop.put(count: 100, prefix: "k", month) }
+        for _ in 0..<3 { try await putWithUndatedMarks((0..<100).map { "k\($0)" }, "1", in: shop) }
         try await shop.put(count: 300, prefix: "permanent")
         expectEqual(world.expiries(of: shop), 300)
-        world.model.level = .newest
         try await expectEqual(world.exactUsage().keys, 400)
         expectEqual(world.expiries(of: shop), 100)
     }

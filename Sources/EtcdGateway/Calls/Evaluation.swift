@@ -42,7 +42,6 @@ struct Evaluation {
 
     /// Returns the keys that the steps put and need not read.
     private func unreadKeys(of steps: [Step]) -> Set<[UInt8]> {
-        guard transaction.canPutWithoutReading else { return [] }
         var keys = Set<[UInt8]>()
         for case .put(let put) in steps where put.isPlain { keys.insert(put.key) }
         for case .range(let range) in steps { keys.subtract(keys.filter(range.span.contains)) }

@@ -125,7 +125,6 @@ extension EtcdError {
         case .outsidePrefix: self = .permissionDenied
         case .namespaceNotFound: self.init(.failedPrecondition, "gala: the namespace does not exist")
         case .namespaceWaiting: self.init(.unavailable, "gala: no lease is granted yet. \(rejection.detail)")
-        case .upgradeNotFinished: self.init(.failedPrecondition, "gala: \(rejection.detail)")
         case .quotaExceeded: self = .noSpace
         case .overloaded: self = .tooManyRequests
         case .cursorExpired: self = .compacted

@@ -7,8 +7,8 @@ import KVStore
 ///        │ 02 │ id          its measured usage
 ///        │ 03 │ id          counter: the bytes written to it
 ///        │ 04 │ id          the name of a deleted namespace whose rows remain
-///        │ 05 │ id          counter: the bytes of the outcomes written to it (level 6)
-///        │ 06 │ id          its ``UsageLedger``, which only a measurement reads (level 7)
+///        │ 05 │ id          counter: the bytes of the outcomes written to it
+///        │ 06 │ id          its ``UsageLedger``, which only a measurement reads
 struct Catalog: Sendable {
     enum Table: UInt8 {
         case epoch, namespaces, usage, written, deleted, outcomes, ledger

@@ -10,7 +10,6 @@ extension NamespaceService {
         maxLeaseSeconds: Int64? = nil,
         hasKeyMetadata: Bool = false
     ) async throws -> Namespace {
-        guard database.level >= .namespaces else { throw ServiceError.upgradeNotFinished }
         guard Namespace.isName(name) else {
             throw ServiceError.invalid("name", "must be 1 to 63 lower-case letters, digits or hyphens")
         }

@@ -72,7 +72,7 @@ extension KeyStore {
 
     /// Returns false if the id has an outcome already.
     private func record(_ rejection: ServiceError, _ identity: TransactionRequest.Identity) async throws -> Bool {
-        let record = TransactionRecord(rejection: rejection, of: identity, level: database.level).encoded
+        let record = TransactionRecord(rejection: rejection, of: identity).encoded
         do {
             _ = try await database.transact { try $0.insert(record, at: recordKey(of: identity.id)) }
             countOutcome(rejection, of: identity)
@@ -106,13 +106,9 @@ extension KeyStore {
     private func countOutcome(_ rejection: ServiceError?, of identity: TransactionRequest.Identity, plus extra: Int = 0)
     {
         guard let runtime = view?.runtime else { return }
-        let record = TransactionRecord(rejection: rejection, of: identity, level: database.level)
+        let record = TransactionRecord(rejection: rejection, of: identity)
         let bytes = recordKey(of: identity.id).count - NamespaceKeys.headerBytes + record.encoded.count + extra
-        if database.level >= .outcomeQuotas {
-            runtime.countOutcomes(bytes: bytes + NamespaceUsage.rowBytes)
-        } else {
-            runtime.countWritten(rows: 1, bytes: bytes)
-        }
+        runtime.countOutcomes(bytes: bytes + NamespaceUsage.rowBytes)
     }
 
     /// Returns the recorded outcome, if there is one.

@@ -44,7 +44,6 @@ package struct KeyStore: Sendable {
         limit: Int = KeyValueLimits.pageEntries,
         keysOnly: Bool = false
     ) async throws -> KeyPage {
-        guard !isReversed || database.level >= .namespaces else { throw ServiceError.upgradeNotFinished }
         let range = try scope.stored(selection)
         // A page of keys is no larger than one value.
         return try await admitted(reading: keysOnly ? 1 : limit) {

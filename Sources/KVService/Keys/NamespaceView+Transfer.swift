@@ -196,7 +196,7 @@ extension NamespaceView {
         let key = try scope.stored(item.key)
         switch item.content {
         case nil: transaction.delete(key)
-        case .bytes(let value): try await scope.write(.put(value), at: key, in: transaction)
+        case .bytes(let value): try scope.write(.put(value), at: key, in: transaction)
         case .counter(let sum): try transaction.add(sum &- (await transaction.counter(key)), to: key)
         }
     }

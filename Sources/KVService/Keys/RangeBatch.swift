@@ -12,13 +12,12 @@ struct RangeBatch<Source: EntrySource> {
     /// - Parameters:
     ///   - limit: The most entries of each range.
     ///   - valueBytes: Zero for keys without their values, or nil for whole values.
-    init(_ ranges: [KeyRange], in source: Source, limit: Int, valueBytes: Int?, level: FeatureLevel) async throws {
+    init(_ ranges: [KeyRange], in source: Source, limit: Int, valueBytes: Int?) async throws {
         self.source = source
         self.ranges = ranges
         self.limit = limit
         self.valueBytes = valueBytes
-        // Below level 6, each partition would send a whole value, however small the part.
-        guard ranges.count > 1, level >= 6 else {
+        guard ranges.count > 1 else {
             firstPages = ranges.map { EntryPage(entries: [], next: $0.lower) }
             return
         }

@@ -53,8 +53,7 @@ extension TransactionPlan {
                 indexes.map { rangeReads[$0] },
                 in: source,
                 limit: limit + 1,
-                valueBytes: nil,
-                level: store.database.level
+                valueBytes: nil
             )
             for (number, index) in indexes.enumerated() {
                 let items = try await batch.entries(at: number) { item, position in
@@ -87,7 +86,7 @@ extension TransactionPlan {
     }
 
     private func firstKey(of ranges: [KeyRange], in transaction: Transaction) async throws -> [UInt8]? {
-        let batch = try await RangeBatch(ranges, in: transaction, limit: 1, valueBytes: 0, level: store.database.level)
+        let batch = try await RangeBatch(ranges, in: transaction, limit: 1, valueBytes: 0)
         for index in ranges.indices {
             if let first = try await batch.entries(at: index).first { return first.key }
         }
@@ -116,12 +115,6 @@ extension TransactionPlan {
         of ranges: [KeyRange],
         in source: Source
     ) async throws -> RangeBatch<Source> {
-        try await RangeBatch(
-            ranges,
-            in: source,
-            limit: ServiceLimits.rangeKeys + 1,
-            valueBytes: 0,
-            level: store.database.level
-        )
+        try await RangeBatch(ranges, in: source, limit: ServiceLimits.rangeKeys + 1, valueBytes: 0)
     }
 }

@@ -29,7 +29,6 @@ struct TransactionPlan {
             try seconds.check("ttlSeconds", in: ServiceLimits.keySeconds)
         }
         try request.identity?.keptSeconds?.check("idSeconds", in: ServiceLimits.idSeconds)
-        if request.hasRanges, store.database.level < .namespaces { throw ServiceError.upgradeNotFinished }
         let isPlain = request.lockChecks.isEmpty && request.writes.allSatisfy { $0.lifetime == .permanent }
         precondition(isPlain || store.view != nil, "only a namespace has leases and locks")
     }
@@ -46,20 +45,20 @@ struct TransactionPlan {
         if !rangeChecks.isEmpty { try await checkRanges(in: transaction) }
         for check in request.lockChecks { try await store.view?.require(check.token, holds: check.name, transaction) }
         for (key, check) in zip(checks, request.checks) { transaction.check(key, check.condition) }
-        try await write(after: deletions, in: transaction)
+        try write(after: deletions, in: transaction)
         try await store.view?.setLifetimes(Array(zip(writes, request.writes.map(\.lifetime))), in: transaction)
         if request.hasWrites, !request.addsData { transaction.allowDiskReserve() }
         // One operation is reserved for the record.
         guard transaction.operationCount < TransactionLimits.operations else { throw Self.tooManyOperations }
         if let identity = request.identity {
-            let record = TransactionRecord(rejection: nil, of: identity, level: transaction.level)
+            let record = TransactionRecord(rejection: nil, of: identity)
             try transaction.insert(record.encoded, at: store.recordKey(of: identity.id))
         }
         try await store.view?.removeExpiries(replacedBy: request.writes, in: transaction)
         return found
     }
 
-    private func write(after deletions: [EntryPage.Entry], in transaction: Transaction) async throws {
+    private func write(after deletions: [EntryPage.Entry], in transaction: Transaction) throws {
         // A put after the transaction's own deletion is a first write, but an addition after it would be refused.
         var counters: Set<[UInt8]> = []
         for case (let key, .add) in zip(writes, request.writes.lazy.map(\.kind)) { counters.insert(key) }
@@ -72,7 +71,7 @@ struct TransactionPlan {
             if case .add(let addition) = change, let old = replaced[key] {
                 change = .add(try Self.combine(deletionOf: old, with: addition))
             }
-            try await store.scope.write(change, at: key, lifetime: write.lifetime, in: transaction)
+            try store.scope.write(change, at: key, lifetime: write.lifetime, in: transaction)
         }
     }
 
@@ -95,8 +94,7 @@ struct TransactionPlan {
         .limitExceeded,
         """
         A transaction has at most \(TransactionLimits.operations - 1) operations. A range counts as one, and so does \
-        each of its keys that is deleted. A write with a lease counts as four, and one with a TTL as three. \
-        With keyMetadata and below feature level 6, a put counts as one more.
+        each of its keys that is deleted. A write with a lease counts as four, and one with a TTL as three.
         """
     )
 

@@ -3,9 +3,9 @@ package import KVStore
 /// The final outcome of a transaction with an id. Its version is the transaction's timestamp.
 ///
 ///     format: 1 │ outcome │ digest: 32 bytes │ rest
-///     format: 2 │ outcome │ digest: 32 bytes │ seconds to keep it: 8 bytes │ rest        (level 6)
+///     format: 2 │ outcome │ digest: 32 bytes │ seconds to keep it: 8 bytes │ rest
 ///
-///     outcome   0 committed      1 to 5 see ``codes``: the caller's key      6 (level 5): code │ 00 │ detail
+///     outcome   0 committed      1 to 5 see ``codes``: the caller's key      6: code │ 00 │ detail
 package struct TransactionRecord {
     /// Nil if the transaction committed.
     let rejection: ServiceError?
@@ -19,10 +19,10 @@ package struct TransactionRecord {
     /// The records of transactions over the operators' keys.
     package static let operatorRange = KeyRange(prefix: [KeySpace.operatorTransactions])
 
-    init(rejection: ServiceError?, of identity: TransactionRequest.Identity, level: FeatureLevel) {
+    init(rejection: ServiceError?, of identity: TransactionRequest.Identity) {
         self.rejection = rejection
         digest = identity.digest
-        keptSeconds = level >= .outcomeQuotas ? identity.keptSeconds : nil
+        keptSeconds = identity.keptSeconds
     }
 
     init(_ entry: StoredEntry) throws(TransactionError) {
@@ -64,9 +64,4 @@ package struct TransactionRecord {
         guard let keptSeconds else { return [1, UInt8(outcome)] + digest }
         return [2, UInt8(outcome)] + digest + UInt64(keptSeconds).bytes
     }
-}
-
-extension FeatureLevel {
-    /// From this level, outcomes are counted apart from the data, and can be kept for a shorter time.
-    static let outcomeQuotas: FeatureLevel = 6
 }

@@ -7,7 +7,7 @@ import KVStore
 ///
 /// A removal must know all attachments, so it fails if one is added after its read, and busy writers can make it fail
 /// forever. Closing reads nothing, so it only has to wait for its turn. It moves the lease to another key, which fails
-/// the check of every later renewal and attachment, even on a node that does not know the feature level yet.
+/// the check of every later renewal and attachment.
 struct LeaseRemoval {
     /// The result of an attempt. The leases that it does not mention were renewed, closed or ended by others.
     struct Outcome {
@@ -46,13 +46,10 @@ struct LeaseRemoval {
         self.layout = layout
     }
 
-    private var canClose: Bool { database.level >= .closedLeases }
-
     // MARK: Expiry and revocation
 
     /// Closes the leases that were not renewed since their versions, and returns all that are ready for removal.
     func close(_ due: [Lease]) async throws -> [Lease] {
-        guard canClose else { return due }
         var open = due.filter { !$0.isClosed }
         while true {
             do {
@@ -64,16 +61,8 @@ struct LeaseRemoval {
         }
     }
 
-    /// Like ``remove(_:in:)``, but a single lease that could not be closed falls back to locking.
-    func expire(_ due: [Lease]) async throws -> Outcome {
-        let snapshot = try await database.snapshot()
-        do {
-            return try await remove(due, in: snapshot)
-        } catch TransactionError.refused where due.count == 1 && !due[0].isClosed {
-            let timestamp = try await removeLocking(due[0], if: .hasVersion(due[0].renewedAt))
-            return Outcome(ended: timestamp == nil ? 0 : 1, timestamp: timestamp ?? snapshot.timestamp)
-        }
-    }
+    /// Deletes as many of the closed leases as one transaction can.
+    func expire(_ closed: [Lease]) async throws -> Outcome { try await remove(closed, in: database.snapshot()) }
 
     /// Ends a lease of the snapshot, even if it is renewed meanwhile. Returns nil if another caller closes it first.
     func revoke(_ lease: Lease, in snapshot: Snapshot) async throws -> Timestamp? {
@@ -82,14 +71,12 @@ struct LeaseRemoval {
             let outcome = try await remove([lease], in: snapshot)
             if outcome.ended > 0 { return outcome.timestamp }
         } catch TransactionError.refused, TransactionError.conflict {
-            if !canClose, !lease.isClosed { return try await removeLocking(lease, if: .exists) }
+            // A writer has come between, so the lease must be closed first.
         }
         return try await closeAndDrain(lease, if: .exists)
     }
 
     /// Ends a lease of any size. Returns nil if it is open and the condition on its row fails.
-    ///
-    /// It needs feature level 6, which a large lease proves.
     func closeAndDrain(_ lease: Lease, if condition: TransactionDraft.Condition) async throws -> Timestamp? {
         let closed: Lease
         do {
@@ -138,7 +125,7 @@ struct LeaseRemoval {
         do {
             outcome.timestamp = try await commitRemoval(of: batch)
             outcome.ended = batch.count
-        } catch TransactionError.diskFull where canClose && batch.count == 1 && !batch[0].attachments.isEmpty {
+        } catch TransactionError.diskFull where batch.count == 1 && !batch[0].attachments.isEmpty {
             outcome.large.append(batch[0].lease)
             outcome.lacksSpace = true
         }
@@ -146,8 +133,7 @@ struct LeaseRemoval {
     }
 
     private func commitRemoval(of batch: [Candidate]) async throws -> Timestamp {
-        // Only without closing does this commit decide an expiry.
-        try await database.transact(patience: canClose ? .seconds(5) : Self.timeout) { transaction in
+        try await database.transact { transaction in
             for candidate in batch {
                 let lease = candidate.lease
                 let counter = layout.key(.attachmentCounts, candidate.lease.id)
@@ -180,28 +166,6 @@ struct LeaseRemoval {
         }
     }
 
-    /// Ends a lease below feature level 6. Returns nil if the condition on its row fails.
-    private func removeLocking(_ lease: Lease, if condition: TransactionDraft.Condition) async throws -> Timestamp? {
-        while !canClose {
-            do {
-                return try await database.transact { transaction in
-                    // This read conflicts with new attachments, and after a few conflicts blocks them.
-                    _ = try await transaction.get(layout.key(.attachmentCounts, lease.id))
-                    let snapshot = try await database.snapshot()
-                    let rows = try await snapshot.entries(in: layout.attachments(of: lease.id))
-                    // The level has just been raised.
-                    guard rows.count <= ServiceLimits.atomicAttachments else { throw TransactionError.overloaded }
-                    transaction.check(layout.key(of: lease), condition)
-                    try delete(lease, with: await Attachment.read(rows, layout, snapshot), in: transaction)
-                }.timestamp
-            } catch TransactionError.refused(_, let key) {
-                if key == layout.key(of: lease) { return nil }
-                // An attached key was written meanwhile, which detaches it.
-            }
-        }
-        return try await closeAndDrain(lease, if: condition)
-    }
-
     private func delete(_ lease: Lease, with attachments: [Attachment], in transaction: Transaction) throws {
         for attachment in attachments { attachment.remove(in: transaction) }
         transaction.delete(layout.key(of: lease))
@@ -209,9 +173,4 @@ struct LeaseRemoval {
         try transaction.add(-1, to: layout.key(.leaseCount))
         transaction.allowExpiryReserve()
     }
-}
-
-extension FeatureLevel {
-    /// Leases are closed before they are removed, and may have more keys than one transaction deletes.
-    static let closedLeases: FeatureLevel = 6
 }

@@ -2,10 +2,6 @@ import KVStore
 
 /// Making keys and locks end with a lease or a TTL.
 extension NamespaceView {
-    private var maxAttachments: Int {
-        database.level >= .closedLeases ? ServiceLimits.attachments : ServiceLimits.atomicAttachments
-    }
-
     /// Adds the rows that delete keys which the transaction writes.
     func setLifetimes(_ writes: [(key: [UInt8], lifetime: KeyLifetime)], in transaction: Transaction) async throws {
         var leased: [(key: [UInt8], id: LeaseID)] = []
@@ -64,7 +60,7 @@ extension NamespaceView {
         transaction.put(suffix, at: layout.attachment(of: row, to: lease.id))
         // Even adding zero changes the counter's version, which is how a removal notices every new attachment.
         let counter = layout.key(.attachmentCounts, lease.id)
-        try transaction.add(isNew ? 1 : 0, to: counter, ceiling: Int64(maxAttachments))
+        try transaction.add(isNew ? 1 : 0, to: counter, ceiling: Int64(ServiceLimits.attachments))
         if isNew { runtime.leases.noteNewAttachment(to: lease.id) }
     }
 
@@ -76,19 +72,16 @@ extension NamespaceView {
                 return try await transact()
             } catch TransactionError.refused(.boundReached, let key) where layout.table(of: key) == .attachmentCounts {
                 let id = LeaseID(rawValue: NamespaceKeys.number(in: key))
-                guard pruned.insert(id).inserted else { throw leaseIsFull }
+                guard pruned.insert(id).inserted else { throw Self.leaseIsFull }
                 try await pruneAttachments(of: id)
             }
         }
     }
 
-    private var leaseIsFull: ServiceError {
-        let advice = database.level >= .closedLeases ? "" : ", or have an operator run galactl upgrade finalize"
-        return ServiceError(
-            .limitExceeded,
-            "A lease has at most \(maxAttachments) keys and locks. Use another lease\(advice)."
-        )
-    }
+    private static let leaseIsFull = ServiceError(
+        .limitExceeded,
+        "A lease has at most \(ServiceLimits.attachments) keys and locks. Use another lease."
+    )
 
     /// Removes the attachments whose rows were deleted or written again before the call.
     func pruneAttachments(of id: LeaseID) async throws {

@@ -8,7 +8,7 @@ extension NamespaceView {
         let due = try await transaction.startTimestamp().advanced(by: .seconds(seconds) + margin).rawValue.bytes
         let name = row[NamespaceKeys.headerBytes...]
         transaction.put([], at: layout.key(.expiries, due + name))
-        transaction.put(transaction.level >= .datedMarks ? due : [], at: layout.key(.marks, name))
+        transaction.put(due, at: layout.key(.marks, name))
     }
 
     /// Removes the earlier expiries of keys that get a new TTL. Call it after the transaction's other operations.
@@ -17,18 +17,14 @@ extension NamespaceView {
     /// not conflict. The ``ExpirySweep`` removes those that it misses.
     func removeExpiries(replacedBy writes: [TransactionRequest.Write], in transaction: Transaction) async throws {
         let names = writes.compactMap { write in if case .seconds = write.lifetime { write.key } else { nil } }
-        guard !names.isEmpty, transaction.level >= .datedMarks else { return }
+        guard !names.isEmpty else { return }
         let snapshot = try await database.snapshot(at: transaction.startTimestamp())
         let marks = try await snapshot.get(names.map { layout.key(.marks, $0) })
         let expiries = zip(names, marks).compactMap { name, mark -> [UInt8]? in
+            // The mark is empty if the key has a lease, or got its TTL below level 7.
             guard case .bytes(let due)? = mark?.content, !due.isEmpty else { return nil }
             return layout.key(.expiries, due + name)
         }
         transaction.deleteIfPossible(expiries)
     }
-}
-
-extension FeatureLevel {
-    /// The mark of a key with a TTL holds the time of its expiry.
-    static let datedMarks: FeatureLevel = 7
 }

@@ -37,18 +37,9 @@ package struct KeyRecord: Hashable, Sendable {
         self.lease = lease == 0 ? nil : LeaseID(rawValue: lease)
     }
 
-    static func maxValueBytes(at level: FeatureLevel) -> Int {
-        level >= 6 ? ServiceLimits.largeValueBytes : KeyValueLimits.valueBytes - envelopeBytes
-    }
-
     /// Returns the stored form of a value that replaces `previous`.
-    static func envelope(
-        _ value: [UInt8],
-        after previous: KeyRecord?,
-        lease: LeaseID?,
-        level: FeatureLevel
-    ) throws -> [UInt8] {
-        let limit = maxValueBytes(at: level)
+    static func envelope(_ value: [UInt8], after previous: KeyRecord?, lease: LeaseID?) throws -> [UInt8] {
+        let limit = ServiceLimits.largeValueBytes
         guard value.count <= limit else {
             throw ServiceError.invalid("value", "must be at most \(limit) bytes in a namespace with keyMetadata")
         }
@@ -78,18 +69,14 @@ extension KeyScope {
         at row: [UInt8],
         lifetime: KeyLifetime = .permanent,
         in transaction: Transaction
-    ) async throws {
+    ) throws {
         let lease: LeaseID? = if case .lease(let id) = lifetime { id } else { nil }
-        func stored(_ value: [UInt8], after previous: KeyRecord? = nil) throws -> [UInt8] {
-            hasEnvelopes
-                ? try KeyRecord.envelope(value, after: previous, lease: lease, level: transaction.level) : value
+        func stored(_ value: [UInt8]) throws -> [UInt8] {
+            hasEnvelopes ? try KeyRecord.envelope(value, after: nil, lease: lease) : value
         }
         switch change {
-        case .put(let value) where !hasEnvelopes: transaction.put(value, at: row)
-        case .put(let value) where transaction.level >= .countedPuts: transaction.putCounted(try stored(value), at: row)
-        case .put(let value):
-            let previous = try await transaction.get([row], valueBytes: KeyRecord.envelopeBytes)[0]
-            transaction.put(try stored(value, after: previous.map { try KeyRecord(key: [], $0) }), at: row)
+        case .put(let value) where hasEnvelopes: transaction.putCounted(try stored(value), at: row)
+        case .put(let value): transaction.put(value, at: row)
         case .insert(let value): try transaction.insert(stored(value), at: row)
         case .delete: transaction.delete(row)
         case .add(let addition):

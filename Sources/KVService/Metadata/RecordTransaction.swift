@@ -73,7 +73,7 @@ package final class RecordTransaction {
         try view.checkSpace()
         let row = try view.scope.stored(key)
         let previous = try await records(at: nil).get(key, .metadata)
-        transaction.put(try KeyRecord.envelope(value, after: previous, lease: id, level: transaction.level), at: row)
+        transaction.put(try KeyRecord.envelope(value, after: previous, lease: id), at: row)
         if let id { try await view.attach(key: row, to: require(id), in: transaction) }
         added.rows += id == nil ? 1 : 4
         added.bytes += key.count + value.count + KeyRecord.envelopeBytes
@@ -81,14 +81,11 @@ package final class RecordTransaction {
         return previous
     }
 
-    /// Whether ``putWithoutReading(_:at:)`` is available.
-    package var canPutWithoutReading: Bool { transaction.level >= .countedPuts }
-
     /// Puts a key without a lease, as one operation instead of two. The transaction must not read the key afterwards.
     package func putWithoutReading(_ value: [UInt8], at key: [UInt8]) throws {
         try view.checkSpace()
         let row = try view.scope.stored(key)
-        transaction.putCounted(try KeyRecord.envelope(value, after: nil, lease: nil, level: transaction.level), at: row)
+        transaction.putCounted(try KeyRecord.envelope(value, after: nil, lease: nil), at: row)
         added.rows += 1
         added.bytes += key.count + value.count + KeyRecord.envelopeBytes
         hasWrites = true

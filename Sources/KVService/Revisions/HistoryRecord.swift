@@ -1,14 +1,16 @@
 import KVStore
 
-/// The one row of table 16, which a namespace with key metadata has from feature level 6 on.
+/// The one row of table 16, which ``NamespaceView/prepareHistory()`` gives a namespace with key metadata.
 ///
-/// Nodes learn of a level at different times. They agree on whether a snapshot has this row, so it is the row that changes
-/// how they report revisions.
+/// In a snapshot without this row, the revision is the snapshot's timestamp. All nodes agree on whether a snapshot has
+/// the row, so they report the same revisions.
 struct HistoryRecord {
     /// The row's first commit. It stores zero until it is written again.
     let since: Timestamp
     /// The revision of the last compaction, or zero.
     var floor: Timestamp
+
+    static let initial = HistoryRecord(since: .zero, floor: .zero)
 
     var encoded: [UInt8] { Row([since.rawValue, floor.rawValue]).encoded }
 }
@@ -24,13 +26,13 @@ extension HistoryRecord {
 extension NamespaceView {
     /// Starts the partitions' index by time, and then writes the ``HistoryRecord`` if it is missing.
     func prepareHistory() async throws {
-        guard database.level >= .timelines, !runtime.revisions.isPrepared else { return }
+        guard !runtime.revisions.isPrepared else { return }
         let now = try await database.snapshot().timestamp
         _ = try await database.commits(in: layout.watched, around: now, upTo: now)
         if namespace.hasKeyMetadata {
             _ = try await database.transact { transaction in
                 guard try await HistoryRecord(layout, in: transaction) == nil else { return }
-                transaction.put(HistoryRecord(since: .zero, floor: .zero).encoded, at: layout.key(.history))
+                transaction.put(HistoryRecord.initial.encoded, at: layout.key(.history))
                 transaction.allowDiskReserve()
             }
         }

@@ -17,9 +17,7 @@ extension NamespaceView {
             let current = try await present().revision
             guard revision <= current else { throw FutureRevisionError() }
             _ = try await database.transact { transaction in
-                guard var record = try await HistoryRecord(layout, in: transaction) else {
-                    throw ServiceError.upgradeNotFinished
-                }
+                var record = try await HistoryRecord(layout, in: transaction) ?? .initial
                 guard revision > record.floor else { throw CompactedError(floor: record.floor) }
                 record.floor = revision
                 transaction.put(record.encoded, at: layout.key(.history))

@@ -39,8 +39,7 @@ extension NamespaceView {
 
     /// - Parameter keys: Stored keys. Those of concurrent callers are read in one request.
     func present(prefetching keys: [[UInt8]]) async throws -> Present {
-        // Below level 6, a partition would send whole values.
-        try await runtime.revisions.present(of: self, prefetching: database.level >= 6 ? keys : [])
+        try await runtime.revisions.present(of: self, prefetching: keys)
     }
 
     /// Returns the revision of a snapshot. It is never less than that of an earlier one.

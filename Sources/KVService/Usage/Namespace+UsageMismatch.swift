@@ -10,7 +10,7 @@ extension Namespace {
             return true
         }
         var scanned = usage
-        scanned.count(sizes, level: database.level)
+        scanned.count(sizes)
         return scanned == usage ? nil : "namespace \(name) has the usage \(usage), but a scan finds \(scanned)"
     }
 }

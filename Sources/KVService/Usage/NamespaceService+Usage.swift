@@ -30,9 +30,8 @@ extension NamespaceService {
             Duration.milliseconds(database.estimatedNow.milliseconds) - .milliseconds(usage.measuredAt.milliseconds)
         let hasHistory =
             usage.marks.first?.written != usage.written || usage.marks.first?.writtenOutcomes != usage.outcomes.written
-        let idleMeasurements = database.level >= .sizeChanges ? 3 : 1
         return hasRequests || usage.written != usage.measuredWritten
-            || age >= options.retention / (hasHistory ? 12 : idleMeasurements)
+            || age >= options.retention / (hasHistory ? 12 : 3)
     }
 
     /// Updates a namespace's stored usage, and removes its expired outcomes and outdated expiries.

@@ -12,7 +12,7 @@ package struct NamespaceUsage: Hashable, Sendable {
         var writtenOutcomes: Int64 = 0
     }
 
-    /// Like the members of the same names, for the outcomes of transactions. Below level 6, those count as data.
+    /// Like the members of the same names, for the outcomes of transactions.
     struct Outcomes: Hashable {
         var liveBytes: Int64 = 0
         var settledBytes: Int64 = 0
@@ -63,7 +63,7 @@ package struct NamespaceUsage: Hashable, Sendable {
     var boundaries: [Timestamp] { marks.map(\.timestamp) + [measuredAt] }
 
     /// Sets the sizes of the current rows. The first mark must be one of the boundaries.
-    mutating func count(_ sizes: TableSizes, level: FeatureLevel) {
+    mutating func count(_ sizes: TableSizes) {
         func rows(_ table: NamespaceKeys.Table) -> Int64 { Int64(sizes.size(ofTable: table.rawValue).keys) }
         func bytes(_ tables: [NamespaceKeys.Table], upTo boundary: Timestamp = .max) -> Int64 {
             tables.reduce(0) { sum, table in
@@ -72,8 +72,7 @@ package struct NamespaceUsage: Hashable, Sendable {
                 return sum + Int64(size.keyBytes + size.valueBytes + overhead)
             }
         }
-        let outcomeTables: [NamespaceKeys.Table] = level >= .outcomeQuotas ? [.transactions] : []
-        let dataTables = NamespaceKeys.Table.allCases.filter { !outcomeTables.contains($0) && $0 != .quietRanges }
+        let dataTables = NamespaceKeys.Table.allCases.filter { $0 != .transactions && $0 != .quietRanges }
         keys = rows(.data)
         leases = rows(.leases)
         lockRequests = rows(.locks)
@@ -81,8 +80,8 @@ package struct NamespaceUsage: Hashable, Sendable {
         settledBytes = bytes(dataTables, upTo: marks[0].timestamp)
         leaseBytes = bytes([.leases, .expiries, .attachments, .attachmentCounts, .marks, .leaseCount])
         lockBytes = bytes([.locks])
-        outcomes.liveBytes = bytes(outcomeTables)
-        outcomes.settledBytes = bytes(outcomeTables, upTo: marks[0].timestamp)
+        outcomes.liveBytes = bytes([.transactions])
+        outcomes.settledBytes = bytes([.transactions], upTo: marks[0].timestamp)
     }
 
     /// Completes the marks that were made at the time of a measurement.
@@ -92,13 +91,11 @@ package struct NamespaceUsage: Hashable, Sendable {
         }
     }
 
-    func encoded(at level: FeatureLevel) -> [UInt8] {
+    var encoded: [UInt8] {
         var sizes = [keys, liveBytes, leases, lockRequests, settledBytes, measuredWritten]
-        if level >= .outcomeQuotas {
-            sizes += [leaseBytes, lockBytes, outcomes.liveBytes, outcomes.settledBytes, outcomes.measuredWritten]
-            sizes += self.marks.map(\.writtenOutcomes)
-            sizes += [compacted.written, compacted.bytes]
-        }
+        sizes += [leaseBytes, lockBytes, outcomes.liveBytes, outcomes.settledBytes, outcomes.measuredWritten]
+        sizes += self.marks.map(\.writtenOutcomes)
+        sizes += [compacted.written, compacted.bytes]
         let marks = marks.flatMap { $0.timestamp.rawValue.bytes + UInt64($0.written).bytes }
         return Row([measuredAt.rawValue] + sizes.map { UInt64(clamping: $0) }, marks).encoded
     }
@@ -120,6 +117,7 @@ extension NamespaceUsage {
                 written: Int64(clamping: UInt64(bytes: row.bytes[end - 8..<end]))
             )
         }
+        // A row that was stored below level 6 ends here, and counts the outcomes as data.
         guard row.numbers.count >= 14 + marks.count else { return }
         leaseBytes = row.integer(7)
         lockBytes = row.integer(8)

@@ -1,6 +1,6 @@
 import KVStore
 
-/// A namespace's accounting state between measurements. It is stored from feature level 7 on.
+/// A namespace's accounting state between measurements. The first measurement creates it.
 ///
 ///     keys and locks │ leases, expiries, outcomes
 ///     ◀── counted ──▶▲◀──── not counted yet ────▶

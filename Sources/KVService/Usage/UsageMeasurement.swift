@@ -2,13 +2,10 @@ import KVStore
 
 /// One step of a namespace's accounting: it updates the ``UsageLedger``, continues its scan and its sweeps, and stores the
 /// usage if all rows are counted. Of concurrent steps, one commits.
-///
-/// Below feature level 7 there is no stored ledger, so each step reads the whole namespace.
 struct UsageMeasurement {
     private let service: NamespaceService
     private let id: NamespaceID
     private let layout: NamespaceKeys
-    private let level: FeatureLevel
     /// The time after which a scan or a sweep reads no further page. Nil for no limit.
     private let timeSlice: Duration?
     private let previous: NamespaceUsage?
@@ -25,29 +22,20 @@ struct UsageMeasurement {
         let stored = try await service.database.snapshot().get(Self.storedTables.map { Catalog.key($0, id) })
         let previous = try stored[0].map { try NamespaceUsage($0) }
         let boundaries = previous?.boundaries ?? [id.createdAt]
-        // A ledger proves the feature level, even if this node has not learned of it yet.
-        let level = max(service.database.level, stored[1] == nil ? .first : .sizeChanges)
         self.service = service
         self.id = id
-        self.level = level
         self.previous = previous
-        self.timeSlice = level >= .sizeChanges ? timeSlice : nil
+        self.timeSlice = timeSlice
         layout = NamespaceKeys(id)
         versions = stored.map { $0?.version }
         ledger = try stored[1].map { try UsageLedger($0) } ?? UsageLedger(NamespaceKeys(id), boundaries: boundaries)
     }
 
     mutating func run() async throws -> MeasurementBacklog {
-        if level >= .sizeChanges {
-            try await count()
-            await sweep()
-            if removedRows > 0 { try await count() }
-        } else {
-            await sweep()
-            try await count()
-        }
+        try await count()
+        await sweep()
+        if removedRows > 0 { try await count() }
         try await store()
-        guard level >= .sizeChanges else { return .empty }
         if ledger.isComplete, hasSweepFailed { return .routine }
         if !ledger.isComplete || ledger.outcomes.cursor != nil { return .urgent }
         guard ledger.expiries.cursor != nil else {
@@ -113,8 +101,8 @@ struct UsageMeasurement {
             for (table, version) in zip(Self.storedTables, versions) {
                 transaction.check(Catalog.key(table, id), version.map { .hasVersion($0) } ?? .isAbsent)
             }
-            if let usage { transaction.put(usage.encoded(at: level), at: Catalog.key(.usage, id)) }
-            if level >= .sizeChanges { transaction.put(next.encoded, at: Catalog.key(.ledger, id)) }
+            if let usage { transaction.put(usage.encoded, at: Catalog.key(.usage, id)) }
+            transaction.put(next.encoded, at: Catalog.key(.ledger, id))
             transaction.allowDiskReserve()
         }
     }
@@ -129,7 +117,7 @@ struct UsageMeasurement {
         usage.marks = marks(of: usage)
         usage.markOutcomes(of: usage)
         if let previous { usage.markOutcomes(of: previous) }
-        usage.count(ledger.sizes, level: level)
+        usage.count(ledger.sizes)
         if let view = service.lastView(of: id) {
             usage.compacted = try await view.compactedUsage(of: usage, after: previous, in: snapshot)
         }

@@ -37,7 +37,6 @@ extension NamespaceView {
     /// A key that exists has not been written since its version, even if no watch was open. An absent key, or a range, may
     /// have had a put and a deletion.
     private func period(ofKey key: [UInt8], from start: Timestamp, _ present: Present) async throws -> QuietPeriod? {
-        guard database.level >= .timelines else { return nil }
         func period(through snapshot: Snapshot) async throws -> QuietPeriod? {
             guard let version = try await snapshot.versions(of: [key])[0], version <= start else { return nil }
             return QuietPeriod(first: start, through: snapshot.timestamp, keys: version == start ? [key] : [])

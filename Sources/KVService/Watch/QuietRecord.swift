@@ -11,7 +11,7 @@ struct QuietPeriod: Hashable {
     func contains(_ timestamp: Timestamp) -> Bool { first <= timestamp && timestamp <= through }
 }
 
-/// The latest quiet periods of a watched range: a row of table 17, from feature level 7 on.
+/// The latest quiet periods of a watched range: a row of table 17.
 ///
 /// Clients of etcd resume a watch at its last event, however old. A period proves that they have missed nothing in the
 /// history that has expired since.
@@ -91,8 +91,4 @@ extension QuietRecord {
         defer { bytes = bytes.dropFirst(end) }
         return Array(bytes.prefix(end).dropFirst(2))
     }
-}
-
-extension FeatureLevel {
-    static let quietRanges: FeatureLevel = 7
 }

@@ -18,7 +18,6 @@ struct QuietRecorder {
     /// Stores the periods that this node's watches have noted.
     mutating func store() async throws {
         let noted = view.runtime.quietRanges.take()
-        guard database.level >= .quietRanges else { return }
         for batch in noted.batches(of: Self.batchSize) where bytesLeft > 0 {
             let present = try await view.present()
             // The present revision does not expire, so an idle namespace needs no records.
@@ -31,7 +30,6 @@ struct QuietRecorder {
 
     /// Deletes the records that end in the expired history.
     func sweep() async throws {
-        guard database.level >= .quietRanges else { return }
         let snapshot = try await database.snapshot()
         let horizon = horizon(of: snapshot)
         try await snapshot.scanPages(view.layout.range(.quietRanges), limit: Self.batchSize) { page in

@@ -62,8 +62,6 @@ import Testing
             expectEqual(changed["key"].string, "a")
             scene.server.backend.forget(before: try await scene.server.backend.timestamp(patience: .zero))
             for query in ["?at=\(at)", "/a?at=\(at)"] { try await expectEqual(get(query).code, "snapshot-too-old") }
-            scene.server.backend.level = 4
-            if list == "/v1/kv" { try await expectEqual(get("?reverse").code, "upgrade-not-finished") }
         }
     }
 

@@ -128,7 +128,7 @@ struct SimulatedConnection: NamespaceConnection {
         case .success(let response):
             cluster.ended(.answered, since: began)
             return response
-        case .failure(let error as ServiceError) where error.code != .overloaded && error.code != .upgradeNotFinished:
+        case .failure(let error as ServiceError) where error.code != .overloaded:
             cluster.ended(.answered, since: began)
             throw error
         case .failure(let error as TransactionError):

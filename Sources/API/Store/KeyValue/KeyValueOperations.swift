@@ -26,7 +26,6 @@ package struct KeyValueOperations: CoreRouteGroup {
         )
         var value = Self.value("/v1/kv")
         list.query = list.query.filter { $0.name != "keysOnly" } + [Self.consistency]
-        list.problems.append(.upgradeNotFinished)
         value.query.append(Self.consistency)
         let transactions = [
             Self.transact("/v1/kv/transactions", hasLeases: false), Self.outcome("/v1/kv-transactions"),
@@ -146,7 +145,7 @@ package struct KeyValueOperations: CoreRouteGroup {
             responses: [committed]
         )
         operation.body = KeySchemas.transaction(hasLeases: hasLeases)
-        operation.problems = problems + ProblemKind.of(.limitExceeded, .cursorExpired, .upgradeNotFinished)
+        operation.problems = problems + ProblemKind.of(.limitExceeded, .cursorExpired)
         return operation
     }
 

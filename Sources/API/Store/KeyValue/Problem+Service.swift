@@ -38,7 +38,6 @@ extension ProblemKind {
             switch code {
             case .invalid, .tooMuchRead: .invalid
             case .overloaded: .overloaded
-            case .upgradeNotFinished: .upgradeNotFinished
             case .outsidePrefix: kind(403, "The key or lock is outside the prefix.")
             case .namespaceNotFound: kind(404, "There is no such namespace.")
             case .namespaceExists: kind(409, "A namespace has this name.")

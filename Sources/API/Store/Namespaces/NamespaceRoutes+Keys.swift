@@ -27,7 +27,6 @@ extension NamespaceRoutes {
             .init(name: "lease", schema: KeySchemas.number, about: "Deletes the key when this lease ends."),
         ]
         var transact = KeyValueOperations.transact(transactions, hasLeases: true)
-        // Not a member of the body, which a node of the previous release would refuse.
         transact.query = [
             .init(
                 name: "idSeconds",

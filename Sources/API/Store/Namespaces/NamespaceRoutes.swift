@@ -201,7 +201,7 @@ package struct NamespaceRoutes: CoreRouteGroup {
                 for: .admins,
                 body: Self.draft,
                 reply: .value(Self.namespace, status: .created),
-                problems: ProblemKind.of(.namespaceExists, .limitExceeded, .upgradeNotFinished)
+                problems: ProblemKind.of(.namespaceExists, .limitExceeded)
             ) { call in
                 try await service.create(
                     call.body.name,
