@@ -4,8 +4,8 @@ package import KVStore
 /// The cluster's judgement of one destination. Only a verified one names a time that can be restored.
 package struct BackupHealth: Hashable, Sendable {
     package enum State: String, CaseIterable, Sendable {
-        /// A running continuous backup has read back everything that a restore needs. That of an earlier release reads
-        /// nothing back, and counts as verified while it has a recent restorable checkpoint.
+        /// A running continuous backup has read back everything that a restore needs. A record that was stored below
+        /// level 5 has no read-back, and counts as verified while it has a recent restorable checkpoint.
         case verified
         /// The destination is neither late nor damaged, but its continuous backup is silent or failing, or has no
         /// complete or recent read-back. A failed attempt at a further full backup does not count.
@@ -77,7 +77,7 @@ extension ContinuousBackupRecord {
         return BackupHealth(state: .verified, detail: detail)
     }
 
-    /// The continuous backup of an earlier release reports only what it has written.
+    /// A record that was stored below level 5 says only what its continuous backup has written.
     private func healthWithoutReadBack(lag: Duration) -> BackupHealth {
         if lag <= Self.maxLagWithoutReadBack {
             return restorable == .zero

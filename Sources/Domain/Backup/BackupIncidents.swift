@@ -75,8 +75,6 @@ package actor BackupIncidents {
     /// Raises and resolves incidents. It writes only if something has changed, or to refresh an open incident once an
     /// hour.
     package func review(isCopy: Bool) async throws {
-        // This checks only the feature level. A cluster without a continuous backup is reviewed too.
-        guard continuousBackups.hasDestinations else { return }
         let snapshot = try await continuousBackups.database.snapshot()
         let now = snapshot.timestamp
         let problems = try await Self.findings(continuousBackups, in: snapshot, at: now).filter { $0.detail != nil }
@@ -160,7 +158,6 @@ package actor BackupIncidents {
     }
 
     private func record(_ kind: Incident.Kind, subject: String, _ detail: String?) async throws {
-        guard continuousBackups.hasDestinations else { throw DomainError.upgradeNotFinished }
         _ = try await continuousBackups.database.transact { txn in
             txn.allowDiskReserve()
             guard let detail else { return try await txn.resolve(kind, subject: subject) }

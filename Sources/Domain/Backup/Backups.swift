@@ -55,15 +55,13 @@ package struct Backups: Sendable {
 
     /// Records that the backup at a timestamp is complete, and ends its pin.
     package func complete(_ timestamp: Timestamp, isOnDataDisk: Bool = false) async throws {
-        if database.level >= .realMoney {
-            _ = try await database.transact { txn in
-                txn.allowDiskReserve()
-                var latest = try await txn.record(LatestBackup.self, at: LatestBackup.key)?.record ?? LatestBackup()
-                guard latest.timestamp < timestamp else { return }
-                latest.timestamp = timestamp
-                latest.isOnDataDisk = isOnDataDisk && database.level >= .continuousBackup
-                txn.put(latest, at: LatestBackup.key)
-            }
+        _ = try await database.transact { txn in
+            txn.allowDiskReserve()
+            var latest = try await txn.record(LatestBackup.self, at: LatestBackup.key)?.record ?? LatestBackup()
+            guard latest.timestamp < timestamp else { return }
+            latest.timestamp = timestamp
+            latest.isOnDataDisk = isOnDataDisk
+            txn.put(latest, at: LatestBackup.key)
         }
         try await database.unpin(timestamp)
     }

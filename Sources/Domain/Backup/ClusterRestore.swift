@@ -39,11 +39,7 @@ package struct ClusterRestore: Sendable {
             let first = try await txn.scan(KeySpace.everything, limit: 1)
             guard first.entries.isEmpty, first.next == nil else { return RestoreState(.unused) }
             let state = RestoreState(expectsRestore ? .waiting : .unused)
-            if database.level >= .realMoney {
-                txn.put(state, at: RestoreState.key)
-            } else if expectsRestore {
-                throw DomainError.upgradeNotFinished
-            }
+            txn.put(state, at: RestoreState.key)
             return state
         }.value
     }
@@ -74,7 +70,6 @@ package struct ClusterRestore: Sendable {
         guard source.timestamp >= snapshot.timestamp else { return }
         let state = try await Self.state(in: snapshot)
         if let refusal = refusal(of: source, level: level, state, at: .max) { throw refusal }
-        guard database.level >= .timeSteps else { throw DomainError.upgradeNotFinished }
         switch try await database.stepTime(past: source.timestamp) {
         case .done: return
         case .refused(let reason), .notFound(let reason):

@@ -1,13 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// The records of a continuous backup and of the latest verification.
-    package static let continuousBackup: FeatureLevel = 4
-    /// A record for each destination, with what its continuous backup has read back, and incidents about backups.
-    package static let backupDestinations: FeatureLevel = 5
-}
-
 /// The cluster's record of a destination that it expects to be backed up to.
 ///
 /// A continuous backup records each checkpoint here before it stores it. A destination is therefore ahead of this
@@ -25,14 +18,11 @@ package struct ContinuousBackupRecord: Record, Hashable {
     package let restorable: Timestamp
     /// The time from which the lag is measured while the destination has no restorable checkpoint.
     package var first = Timestamp.zero
-
-    // From ``FeatureLevel/backupDestinations`` on:
-
-    /// Empty for the only record of earlier levels.
+    /// Empty for the first destination.
     package var id = ""
     /// The location and its host, such as `/mnt/nas/gala on node1`.
     package var destination: String?
-    /// Nil for a continuous backup that reads nothing back.
+    /// Nil in a record that was stored below level 5, whose continuous backup read nothing back.
     package var intervalSeconds: UInt64?
     /// When the latest complete read-back of this run began. Nil again once the run stops, or while it fails.
     package var verified: Timestamp?
@@ -73,11 +63,6 @@ package struct ContinuousBackupRecord: Record, Hashable {
 
     /// Returns how far the backup is behind.
     package func lag(at now: Timestamp) -> Duration { max(.zero, now.instant.duration(since: safeUntil.instant)) }
-
-    /// The members that feature level 4 stores.
-    var withoutDestination: ContinuousBackupRecord {
-        ContinuousBackupRecord(follower: follower, history: history, checkpoint: checkpoint, restorable: restorable)
-    }
 
     /// Returns this report as the record that replaces another.
     ///

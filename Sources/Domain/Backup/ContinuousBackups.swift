@@ -12,8 +12,8 @@ package struct BackupDestination: Hashable, Sendable {
 
 /// Keeps a record of each destination, and admits one continuous backup at a time to each.
 ///
-/// From ``FeatureLevel/backupDestinations`` on, a record outlives restores and recoveries, so that the cluster misses
-/// a continuous backup that nobody has started again.
+/// A record outlives restores and recoveries, so that the cluster misses a continuous backup that nobody has started
+/// again.
 ///
 /// The records may use the disk reserve: a full cluster still deletes, and its backup must go on.
 package struct ContinuousBackups: Sendable {
@@ -36,18 +36,14 @@ package struct ContinuousBackups: Sendable {
         self.cluster = cluster
     }
 
-    /// Whether the feature level allows a record for each destination, regardless of whether one exists.
-    var hasDestinations: Bool { database.level >= .backupDestinations }
-
     /// Returns the expected destinations, ordered by id.
     package func destinations(in view: some RecordView) async throws(TransactionError) -> [BackupDestination] {
-        try await stored(in: view).map(destination).filter { hasDestinations || $0.continues }
+        try await stored(in: view).map(destination)
     }
 
     private func stored(in view: some RecordView) async throws(TransactionError) -> [Stored<ContinuousBackupRecord>] {
         let first =
             try await view.record(ContinuousBackupRecord.self, at: ContinuousBackupRecord.key).map { [$0] } ?? []
-        guard hasDestinations else { return first }
         return first + (try await view.allRecords(ContinuousBackupRecord.self, under: ContinuousBackupRecord.keys))
     }
 
@@ -64,15 +60,12 @@ package struct ContinuousBackups: Sendable {
     ///   - previous: The checkpoint of the record that the continuous backup knows; nil if there was none that
     ///     continues.
     ///   - isBehind: Whether the destination has later data than the cluster, which then records a ``DataGap``.
-    /// - Throws: `follower-replaced` if the record has changed, `too-many-destinations` or `upgrade-not-finished`.
+    /// - Throws: `follower-replaced` if the record has changed, or `too-many-destinations`.
     package func advance(
         to next: ContinuousBackupRecord,
         from previous: Timestamp?,
         isBehind: Bool = false
     ) async throws {
-        guard database.level >= (next.id.isEmpty ? .continuousBackup : .backupDestinations) else {
-            throw DomainError.upgradeNotFinished
-        }
         _ = try await database.transact { txn in
             txn.allowDiskReserve()
             let key = ContinuousBackupRecord.key(of: next.id)
@@ -82,21 +75,19 @@ package struct ContinuousBackups: Sendable {
             guard isRepeated || known?.checkpoint == previous else {
                 throw DomainError(.conflict, "follower-replaced", "The cluster has recorded another checkpoint.")
             }
-            var record = (hasDestinations ? next : next.withoutDestination).succeeding(known)
+            var record = next.succeeding(known)
             record.cluster = cluster
             if isBehind, !isRepeated {
                 try await txn.recordGap(since: previous?.instant)
                 // Otherwise each other continuous backup would hold the effects again for this gap, whenever it next
                 // starts.
-                if hasDestinations { try await endHistories(before: .max, in: txn) }
+                try await endHistories(before: .max, in: txn)
             }
-            if hasDestinations {
-                if found == nil, try await stored(in: txn).count >= Self.maxDestinations { throw Self.tooMany }
-                record.fullRequested = found?.record.fullRequested
-                record.reported = try await txn.startTimestamp()
-                // At once, because the continuous backup may repair the damage before the next review.
-                if (record.damage == nil) != (found?.record.damage == nil) { try await txn.reportDamage(of: record) }
-            }
+            if found == nil, try await stored(in: txn).count >= Self.maxDestinations { throw Self.tooMany }
+            record.fullRequested = found?.record.fullRequested
+            record.reported = try await txn.startTimestamp()
+            // At once, because the continuous backup may repair the damage before the next review.
+            if (record.damage == nil) != (found?.record.damage == nil) { try await txn.reportDamage(of: record) }
             txn.put(record, at: key)
         }
     }
@@ -104,10 +95,9 @@ package struct ContinuousBackups: Sendable {
     /// Asks the continuous backup of one destination, or of all, for a full backup.
     ///
     /// - Returns: The timestamp that the backup will be later than.
-    /// - Throws: `no-destination` or `upgrade-not-finished`.
+    /// - Throws: `no-destination`.
     package func requestFullBackup(of id: String?) async throws -> Timestamp {
-        guard hasDestinations else { throw DomainError.upgradeNotFinished }
-        return try await database.transact { txn in
+        try await database.transact { txn in
             txn.allowDiskReserve()
             let records = try await destinations(in: txn).map(\.record).filter { id == nil || $0.id == id }
             guard !records.isEmpty else {
@@ -145,8 +135,7 @@ package struct ContinuousBackups: Sendable {
         for found in try await stored(in: txn) where found.version < end && !found.record.hasEnded {
             var record = found.record
             record.hasEnded = true
-            let key = ContinuousBackupRecord.key(of: record.id)
-            if hasDestinations { txn.put(record, at: key) } else { txn.delete(key) }
+            txn.put(record, at: ContinuousBackupRecord.key(of: record.id))
         }
     }
 

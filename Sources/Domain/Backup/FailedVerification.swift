@@ -32,7 +32,6 @@ package struct FailedVerification: Record, Hashable {
 
     /// Records a verdict, unless a later timestamp has failed.
     package static func note(breaches: Int, at timestamp: Timestamp, in database: Database) async throws {
-        guard database.level >= .continuousBackup else { return }
         _ = try await database.transact { txn in
             let known = try await read(in: txn)
             guard known.map({ $0.timestamp < timestamp }) ?? (breaches > 0) else { return }

@@ -66,16 +66,4 @@ import Testing
             try await expectNil(warning(third: node(accounts: AccountFile([])), state))
         }
     }
-
-    @Test func nothingIsStoredWhileTheLastReleaseMayRun() async throws {
-        server.backend.level = 6
-        let before = server.backend.contents
-        let comparison = node()
-        // A cancelled service still makes its first attempt.
-        let service = Task { await comparison.run() }
-        service.cancel()
-        await service.value
-        expectEqual(server.backend.contents, before)
-        await expectEqual(comparison.checks(), [])
-    }
 }

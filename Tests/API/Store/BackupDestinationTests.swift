@@ -268,15 +268,15 @@ import Testing
         }
     }
 
-    @Test func level4HasOneDestinationAndNoneOfItsState() async throws {
+    @Test func aRecordFromLevel4IsJudgedByItsLagAlone() async throws {
         try await BackupScene.run { scene async throws in
-            scene.server.backend.level = .continuousBackup
-            try await expectEqual(scene.report("a").code, "upgrade-not-finished")
-            try await scene.report("", #", "restorable": "NOW", "damage": "cut""#)
+            let now = try require(try await scene.status()["timestamp"].string)
+            let report = #"{"follower": "f", "history": "h", "checkpoint": "\#(now)", "restorable": "\#(now)"}"#
+            try await expectEqual(scene.client.send(.put, "/v1/backup/follower", body: report).status, 204)
             try await expectEqual(scene.checks(), ["ok"])
             try await expectEqual(scene.destinations().map { $0["destination"].string }, [""])
             try await scene.pass(3_600)
-            await expectEqual(scene.incidents(), [])
+            await expectEqual(scene.incidents(), [Self.late])
         }
     }
 }

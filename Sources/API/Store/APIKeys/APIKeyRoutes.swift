@@ -46,7 +46,7 @@ package struct APIKeyRoutes: CoreRouteGroup {
                 for: .users(foreign: 403),
                 body: NewKey.read,
                 reply: .value(Self.issued, status: .created),
-                problems: [Self.tooManyKeys, ProblemKind(.namespaceNotFound), .notFound, .upgradeNotFinished],
+                problems: [Self.tooManyKeys, ProblemKind(.namespaceNotFound), .notFound],
                 create
             ),
             Route(

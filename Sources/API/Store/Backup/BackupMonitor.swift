@@ -26,8 +26,7 @@ package final class BackupMonitor: Service {
         /// The timestamp of the latest backup, if the cluster still has all of its writes.
         var base: Timestamp? { latest.flatMap { $0.timestamp >= recoveredAt ? $0.timestamp : nil } }
 
-        /// The record of the destination with the empty id, unless a restore or a recovery has ended its history. The
-        /// continuous backup of an earlier release knows no other destination.
+        /// The record of the destination with the empty id, unless a restore or a recovery has ended its history.
         var follower: ContinuousBackupRecord? { destinations.first { $0.record.id.isEmpty && $0.continues }?.record }
 
         /// How far the worst destination is behind; nil if none is expected.

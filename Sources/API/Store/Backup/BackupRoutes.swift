@@ -61,9 +61,7 @@ package struct BackupRoutes: CoreRouteGroup {
 
     func metrics() async -> [MetricFamily] { monitor.metrics }
 
-    /// Backups are recorded only from feature level 3 on.
     func setupChecks() async -> [SetupCheck] {
-        guard database.level >= .realMoney else { return [] }
         let drills = await incidents.open().filter { ["backup-drill", "backup-settings"].contains($0.name) }
         return await monitor.checks() + drills.map { SetupCheck($0.name, .warning, $0.text) }
     }
@@ -189,7 +187,7 @@ package struct BackupRoutes: CoreRouteGroup {
         "BackupDestination",
         [
             .text("id") { $0.record.id },
-            .text("destination", "Empty if its follower is of an earlier release.") { $0.record.destination ?? "" },
+            .text("destination", "Empty if its follower has not reported it.") { $0.record.destination ?? "" },
             .text("follower", "Identifies the process.") { $0.record.follower },
             .text("history") { $0.record.history },
             .member("checkpoint", .timestamp, "The latest one that it may have.") { $0.record.checkpoint },

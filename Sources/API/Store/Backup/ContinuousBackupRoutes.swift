@@ -63,11 +63,10 @@ struct ContinuousBackupRoutes: Sendable {
             Route(
                 .put("/v1/backup/follower"),
                 "Records the checkpoint that a follower is about to store, and what it has read back.",
-                details: "Below feature level 5 there is only one destination, and its state is not recorded.",
                 for: .admins,
                 body: Self.progress,
                 reply: .nothing,
-                problems: [Self.replaced, Self.tooMany, .upgradeNotFinished]
+                problems: [Self.replaced, Self.tooMany]
             ) { call in
                 try BackupRoutes.requireOperator(call.context)
                 try await advance(call.body)
@@ -94,7 +93,7 @@ struct ContinuousBackupRoutes: Sendable {
                 for: .admins,
                 body: Self.fullRequest,
                 reply: .value(Self.requested),
-                problems: [Self.noDestination, .upgradeNotFinished]
+                problems: [Self.noDestination]
             ) { call in
                 try BackupRoutes.requireOperator(call.context)
                 return try await monitor.continuousBackups.requestFullBackup(of: call.body)
@@ -104,8 +103,7 @@ struct ContinuousBackupRoutes: Sendable {
                 "Records the result of a drill. A failure is an incident until a drill of that destination passes.",
                 for: .admins,
                 body: Self.drill,
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try BackupRoutes.requireOperator(call.context)
                 let (subject, error, isSettings) = call.body

@@ -41,8 +41,7 @@ package struct ConfigRoutes: CoreRouteGroup {
             Route(
                 .get("/v1/config"),
                 "Lists the settings.",
-                details:
-                    "`effects` comes first. Until an upgrade from an earlier release is finalized, it is the only one.",
+                details: "`effects` comes first.",
                 for: .admins,
                 reply: .page(ConfigSchemas.setting)
             ) { call in
@@ -73,8 +72,7 @@ package struct ConfigRoutes: CoreRouteGroup {
                 for: .admins,
                 key: .optional,
                 body: ConfigSchemas.Rollback.read,
-                reply: .recorded(ConfigSchemas.rollback, statuses: [200]),
-                problems: [.upgradeNotFinished]
+                reply: .recorded(ConfigSchemas.rollback, statuses: [200])
             ) { call in
                 try await store.rollBack(
                     to: call.body.version,
@@ -109,7 +107,7 @@ package struct ConfigRoutes: CoreRouteGroup {
                 texts: texts,
                 body: ConfigSchemas.Update.read,
                 reply: ConfigSchemas.tagged,
-                problems: [.upgradeNotFinished, Self.notDynamic] + site.settingProblems
+                problems: [Self.notDynamic] + site.settingProblems
             ) { call in
                 let setting = try store.declaration(of: Self.name(in: call.context))
                 guard let value = SettingValue(call.body.value) else {
@@ -126,7 +124,7 @@ package struct ConfigRoutes: CoreRouteGroup {
                 hasVersion: true,
                 texts: texts,
                 reply: .nothing,
-                problems: [.upgradeNotFinished, Self.notDynamic] + site.resetProblems
+                problems: [Self.notDynamic] + site.resetProblems
             ) { call in
                 let author = ConfigurationAuthor(call.context.optionalUser)
                 _ = try await store.set(Self.name(in: call.context), to: nil, ifTag: call.version, by: author)

@@ -7,8 +7,6 @@ import ServiceLifecycle
 /// its own with those of the other running nodes. A difference is a warning of `galactl doctor`; nothing is refused or
 /// synchronized.
 package struct AccessComparison: Service {
-    private static let level: FeatureLevel = 7
-
     private let database: Database
     private let inspector: any ClusterInspector
     private let current: @Sendable () -> AccessSettings
@@ -32,7 +30,7 @@ package struct AccessComparison: Service {
         await cancelWhenGracefulShutdown {
             var published: AccessSettings?
             repeat {
-                if current() != published, database.level >= Self.level {
+                if current() != published {
                     published = try? await publish(as: inspector.report().answeredBy)
                 }
             } while (try? await Task.sleep(for: .seconds(1))) != nil
@@ -55,7 +53,6 @@ package struct AccessComparison: Service {
 
     /// Returns nothing if no other node has a record, or the store cannot be read.
     func checks() async -> [SetupCheck] {
-        guard database.level >= Self.level else { return [] }
         let report = await inspector.report()
         return (try? await checks(on: report.answeredBy, among: report.nodes)) ?? []
     }
