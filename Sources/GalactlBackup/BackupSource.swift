@@ -13,7 +13,7 @@ package protocol BackupSource: Sendable {
 }
 
 package struct BackupStatus: Decodable {
-    struct Progress: Decodable, Equatable {
+    struct Progress: Equatable {
         let follower: String
         let history: String
         let checkpoint: String
@@ -30,7 +30,7 @@ package struct BackupStatus: Decodable {
         /// False after a restore or a recovery.
         var continues = true
         /// Whether effects were held when the record was written.
-        var held: Bool?
+        var held = false
         package var restorable: String?
         /// The newest full backup that was read back.
         package var full: String?
@@ -43,7 +43,7 @@ package struct BackupStatus: Decodable {
         package var isVerified: Bool { state == "verified" }
         /// The folder or the S3 address, without the host.
         package var location: String? { name.map(Self.location) }
-        /// Nil for the continuous backup of an earlier release.
+        /// Nil if the record was stored below level 5.
         package var name: String? { destination?.isEmpty == false ? destination : nil }
         var progress: Progress? {
             continues ? Progress(follower: follower, history: history, checkpoint: checkpoint) : nil
@@ -56,45 +56,33 @@ package struct BackupStatus: Decodable {
         }
     }
 
-    /// From this feature level on, a cluster has several destinations, and checkpoints have the clock's time.
-    package static let destinationsLevel = 5
-    /// From this feature level on, all nodes have the routes for ranges and for continuous backups.
-    package static let continuousLevel = 4
-
     package let cluster: String
     package let level: Int
     /// A new timestamp.
     let timestamp: String
     let time: String
     /// The keys between the partitions, in hexadecimal.
-    var cuts: [String]?
-    var follower: Progress?
+    var cuts: [String] = []
     /// The time of a failed verification.
     package var brokenAt: String?
     /// The time of a recovery after which no verification has passed.
     package var unverifiedSince: String?
     /// The timestamp of a backup whose writes the cluster is known to have, so that its changes since are complete.
     var base: String?
-    var destinations: [Destination]?
-    var holdsEffects: Bool?
+    /// The destinations that the cluster expects.
+    package var destinations: [Destination] = []
+    var holdsEffects = false
     /// Prefixes of the keys that an idle cluster keeps writing, in hexadecimal.
-    var idleKeys: [String]?
+    var idleKeys: [String] = []
 
     /// How far the cluster's time is behind this machine's clock, if the status is new.
     package var lagSeconds: Int? {
         UInt64(timestamp).map { (Int(BackupTime.clockMilliseconds) - Int(BackupTime.milliseconds(of: $0))) / 1_000 }
     }
 
-    /// The expected destinations, at any feature level.
-    package var expected: [Destination] {
-        if level >= Self.destinationsLevel { return destinations ?? [] }
-        return follower.map { [Destination(follower: $0.follower, history: $0.history, checkpoint: $0.checkpoint)] }
-            ?? []
-    }
-
     /// Divides the keys from `start` on into at most `limit` ranges of whole partitions.
     func ranges(from start: [UInt8] = BackupManifest.firstKey, limit: Int = .max) -> [BackupRange] {
-        let known = (level >= Self.continuousLevel ? cuts ?? [] : []).compactMap { [UInt8](hexadecimal: $0) }
+        let known = cuts.compactMap { [UInt8](hexadecimal: $0) }
         let inner = known.filter { start.lexicographicallyPrecedes($0) }
         let lowers = ([start] + inner).batches(of: inner.count / limit + 1).map { $0[0] }
         return zip(lowers, lowers.dropFirst() + [BackupManifest.endKey]).map { BackupRange(lower: $0, upper: $1) }

@@ -152,7 +152,7 @@ package struct BackupWriter {
     /// Returns the base's timestamp if the cluster's changes after it lead to the backup. They do not if the cluster has
     /// lost writes that the base has.
     private func cursor(_ begun: BackupFolder, _ status: BackupStatus) -> UInt64? {
-        guard status.level >= BackupStatus.continuousLevel, let text = base?.manifest.timestamp, text == status.base,
+        guard let text = base?.manifest.timestamp, text == status.base,
             let cursor = UInt64(text), cursor < UInt64(begun.manifest.timestamp) ?? 0
         else { return nil }
         return cursor

@@ -33,7 +33,7 @@ import Testing
         func status() -> BackupStatus {
             clock += 1
             snapshots["\(clock)"] = sorted
-            return BackupStatus(cluster: cluster, level: 3, timestamp: "\(clock)", time: "then")
+            return BackupStatus(cluster: cluster, level: 8, timestamp: "\(clock)", time: "then")
         }
 
         func page(at timestamp: String, from key: [UInt8], upTo end: [UInt8]) throws -> BackupPage {

@@ -6,7 +6,10 @@ import Testing
 @testable import GalactlCommands
 
 @Suite(.timeLimit(.minutes(1))) struct ConfigTests {
-    private static let held = #"{"name": "effects", "value": "hold", "default": "run", "comment": "A\u001bcopy"}"#
+    private static let held = #"""
+        {"name": "effects", "value": "hold", "default": "run", "source": "cluster", "version": 1, "summary": "Effects.",
+         "rule": "is run or hold", "comment": "A\u001bcopy"}
+        """#
     private static let dead =
         #"{"items": [{"id": "1-2-3-4", "kind": "mail", "status": "dead", "tries": 12}], "nextCursor": null}"#
 

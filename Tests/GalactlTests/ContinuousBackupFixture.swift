@@ -41,11 +41,10 @@ final class ContinuousBackupFixture {
     /// The command line's folder and key.
     var arguments: [String] { [destination.location] + (key == nil ? [] : ["--key-file", root + "/key"]) }
 
-    init(isEncrypted: Bool = false, level: Int = BackupStatus.destinationsLevel, writes: Int = 100) throws {
+    init(isEncrypted: Bool = false, writes: Int = 100) throws {
         key = isEncrypted ? SymmetricKey(size: .bits256) : nil
         try FileManager.default.createDirectory(atPath: root + "/destination", withIntermediateDirectories: true)
         if let key { try FolderStorage(root).write(Array(key.withUnsafeBytes { $0.hexadecimal }.utf8), to: "key") }
-        cluster.state.withLock { $0.level = level }
         cluster.write(writes)
     }
 
@@ -118,6 +117,37 @@ final class ContinuousBackupFixture {
     /// The history that the cluster names.
     func history(in storage: (any BackupStorage)? = nil) throws -> BackupHistory {
         try require(try BackupHistory.find(record(of: storage).history, in: storage ?? destination))
+    }
+
+    /// Gives the history and the cluster's record the form that they had at level 4: a header of format 1, no clock
+    /// times, no checkpoint at the beginning of the log, and one file with the settings.
+    func rewriteAsOfLevel4() throws {
+        let history = try self.history()
+        for var checkpoint in try history.log.names().compactMap({ Checkpoint(name: $0) }) {
+            var bytes: [UInt8] = []
+            for row in try history.read(checkpoint.name, key: key).rows { row.encode(into: &bytes) }
+            try history.log.remove(checkpoint.name)
+            checkpoint.clockMilliseconds = nil
+            if checkpoint.after != 0 { try history.write(bytes, level: 4, to: checkpoint.name, key: key) }
+        }
+        if let key, let version = try history.settingsVersions().last {
+            try history.settings(version: version, key: key).write(to: history.storage, key: key)
+            try FileManager.default.removeItem(atPath: history.settingsFolder.location)
+        }
+        let older = try header(of: history).replacing(#""format":2"#, with: #""format":1"#)
+        try history.storage.write(Array(older.utf8), to: BackupHistory.headerName)
+        let known = try record()
+        let report = ContinuousBackupRecord(
+            follower: known.follower,
+            history: known.history,
+            checkpoint: known.checkpoint,
+            restorable: known.restorable
+        )
+        cluster.state.withLock { $0.records[""] = report.succeeding(known) }
+    }
+
+    func header(of history: BackupHistory) throws -> String {
+        String(decoding: try history.storage.read(BackupHistory.headerName, limit: .max) ?? [], as: UTF8.self)
     }
 
     /// Returns the paths of a folder's files and folders, ascending.

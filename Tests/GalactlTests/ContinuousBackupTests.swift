@@ -12,9 +12,9 @@ import Testing
 @testable import GalactlCommands
 
 @Suite struct ContinuousBackupTests {
-    @Test(arguments: [false, true], [4, 5])
-    func everyCheckpointEqualsTheClusterAcrossRestarts(isEncrypted: Bool, level: Int) async throws {
-        let fixture = try ContinuousBackupFixture(isEncrypted: isEncrypted, level: level)
+    @Test(arguments: [false, true], [false, true])
+    func everyCheckpointEqualsTheClusterAcrossRestarts(isEncrypted: Bool, isOfLevel4: Bool) async throws {
+        let fixture = try ContinuousBackupFixture(isEncrypted: isEncrypted)
         var backup = fixture.makeBackup()
         var checkpoints: [UInt64] = []
         for (number, writes) in [0, 5, 0, 80, 3, 40, 12, 60, 1].enumerated() {
@@ -22,6 +22,7 @@ import Testing
             if writes == 0 { fixture.cluster.advance(seconds: 60) }
             checkpoints.append(try await fixture.step(backup, writes: writes))
         }
+        if isOfLevel4 { try fixture.rewriteAsOfLevel4() }
         for checkpoint in checkpoints {
             try expectEqual(fixture.restored(at: checkpoint), fixture.cluster.rows(at: checkpoint))
         }
@@ -63,21 +64,22 @@ import Testing
         try expectEqual(fixture.history().index().fulls, [first, requested])
     }
 
-    @Test func aHistoryOfTheEarlierReleaseIsContinued() async throws {
-        let fixture = try ContinuousBackupFixture(isEncrypted: true, level: 4)
+    @Test func aHistoryOfLevel4IsContinued() async throws {
+        let fixture = try ContinuousBackupFixture(isEncrypted: true)
         try fixture.changeSettings(to: "released")
         let released = fixture.makeBackup()
         let first = try await fixture.step(released)
         let second = try await fixture.step(released, writes: 1)
+        try fixture.rewriteAsOfLevel4()
         let history = try fixture.history()
-        try FileManager.default.removeItem(atPath: history.settingsFolder.location)
+        try expectContains(fixture.header(of: history), #""format":1"#)
         try expectEqual(history.storage.names(), ["full", "history.json", "log", "settings.enc"])
         try expectEqual(history.log.names(), ["\(second.padded(to: 20))-\(first.padded(to: 20))-1.log"])
 
-        fixture.cluster.state.withLock { $0.level = BackupStatus.destinationsLevel }
         try fixture.changeSettings(to: "new")
         let backup = fixture.makeBackup()
         try await fixture.step(backup)
+        try expectContains(fixture.header(of: history), #""format":2"#)
         let last = try await fixture.step(backup)
         try expectEqual(history.index().fulls, [first])
         try expectEqual(fixture.health().state, .verified)
@@ -87,15 +89,9 @@ import Testing
         try expectEqual(fixture.restoreSettings(), "new")
     }
 
-    @Test func theHeaderStopsEarlierReleasesFromTheFirstNameThatTheyWouldOverlook() async throws {
-        let fixture = try ContinuousBackupFixture(level: 4)
-        let backup = fixture.makeBackup()
-        for (level, format) in [(4, 1), (5, 2)] {
-            fixture.cluster.state.withLock { $0.level = level }
-            try await fixture.step(backup)
-            let bytes = try fixture.history().storage.read(BackupHistory.headerName, limit: .max) ?? []
-            expectContains(String(decoding: bytes, as: UTF8.self), #""format":\#(format)"#)
-        }
+    @Test func aHistoryOfANewerFormatIsRefused() async throws {
+        let fixture = try ContinuousBackupFixture()
+        try await fixture.step(fixture.makeBackup())
         let history = try fixture.history()
         let newer = #"{"format": 3, "id": "\#(history.id)", "cluster": "old"}"#
         try history.storage.write(Array(newer.utf8), to: BackupHistory.headerName)

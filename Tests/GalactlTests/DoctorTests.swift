@@ -21,7 +21,8 @@ import Testing
     private static let notFound = (404, #"{"type": "urn:gala:problem:not-found", "code": "not-found"}"#)
 
     private static let cluster = """
-        {"cluster": "c", "answeredBy": "1", "partitions": [], "nodes": [{"id": "1", "address": "a", "state": "up"},
+        {"cluster": "c", "answeredBy": "1", "level": 8, "partitions": [],
+         "nodes": [{"id": "1", "address": "a", "state": "up"},
          {"id": "2", "address": "b", "state": "up"}, {"id": "3", "address": "c", "state": "gone"}]}
         """
 
@@ -47,7 +48,7 @@ import Testing
         let checks = """
             {"checks": [{"name": "peers", "status": "failed", "detail": "no node 2"},
              {"name": "node-certificate", "status": "warning", "detail": "soon"},
-             {"name": "node-authority", "status": "ok", "detail": "valid"}]}
+             {"name": "node-authority", "status": "ok", "detail": "valid"}], "advice": []}
             """
         try await expectEqual(
             findings(diagnostics: (200, checks)),
@@ -63,10 +64,11 @@ import Testing
         let warning = #"{"name": "a", "status": "warning", "detail": "set it"}"#
         let node = try ScriptedNode { request in
             switch request {
-            case "GET /v1/cluster": (200, #"{"cluster": "c", "answeredBy": "1", "partitions": [], "nodes": []}"#)
-            case "GET /v1/cluster/diagnostics": Self.notFound
+            case "GET /v1/cluster":
+                (200, #"{"cluster": "c", "answeredBy": "1", "level": 8, "partitions": [], "nodes": []}"#)
+            case "GET /v1/cluster/diagnostics": (200, #"{"checks": [], "advice": []}"#)
             case "GET /v1/cluster/checks":
-                (200, isAdvice ? #"{"checks": [], "advice": [\#(warning)]}"# : #"{"checks": [\#(warning)]}"#)
+                (200, #"{"checks": [\#(isAdvice ? "" : warning)], "advice": [\#(isAdvice ? warning : "")]}"#)
             default: (200, "")
             }
         }
@@ -92,9 +94,5 @@ import Testing
                 "partition-2-leader: none known", "1 of 2 have a leader that every checked node knows", "mail: works",
             ]
         )
-    }
-
-    @Test func aNodeOfAnEarlierReleaseDoesNotFail() async throws {
-        try await expectEqual(findings(diagnostics: Self.notFound), [Self.uncheckedNode])
     }
 }

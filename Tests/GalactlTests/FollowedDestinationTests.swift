@@ -117,29 +117,10 @@ import Testing
         try expectEqual(storages.map { try fixture.health(of: $0).state }, [.late, .verified])
     }
 
-    @Test func aSecondDestinationWaitsForTheUpgrade() async throws {
-        let fixture = try ContinuousBackupFixture(level: 4)
-        let offsite = try secondDestination(fixture)
-        let first = fixture.makeBackup()
-        let second = fixture.makeBackup(to: offsite)
-        for _ in 0..<2 {
-            let last = try await fixture.step(first)
-            try await expectEqual(fixture.step(second), last)
-            expect(try offsite.names().isEmpty)
-        }
-        fixture.cluster.state.withLock { $0.level = BackupStatus.destinationsLevel }
-        for _ in 0..<2 {
-            for backup in [first, second] { try await fixture.step(backup) }
-        }
-        try expectEqual(fixture.health().state, .verified)
-        try expectEqual(fixture.health(of: offsite).state, .verified)
-    }
-
     // MARK: Copies of the cluster
 
-    @Test(arguments: [4, 5])
-    func aSnapshotWithMemoryHoldsItsEffectsAndLeavesTheHistoryAlone(level: Int) async throws {
-        let fixture = try ContinuousBackupFixture(level: level)
+    @Test func aSnapshotWithMemoryHoldsItsEffectsAndLeavesTheHistoryAlone() async throws {
+        let fixture = try ContinuousBackupFixture()
         let paused = fixture.makeBackup()
         try await fixture.step(paused)
         var snapshot = fixture.cluster.state.withLock { $0 }

@@ -11,7 +11,6 @@ final class FollowedModel: FollowedCluster {
     struct State {
         var now = Timestamp(milliseconds: 1_800_000_000_000).rawValue
         var writes: [(timestamp: UInt64, row: BackupRow)] = []
-        var level = BackupStatus.destinationsLevel
         var records: [String: ContinuousBackupRecord] = [:]
         /// Every report of damage, in order.
         var damage: [String] = []
@@ -85,11 +84,10 @@ final class FollowedModel: FollowedCluster {
         let destinations = known.records.values.sorted { $0.id < $1.id }.map { Self.show($0, at: known.now) }
         return BackupStatus(
             cluster: "old",
-            level: known.level,
+            level: Int(FeatureLevel.newest.rawValue),
             timestamp: "\(known.now)",
             time: BackupTime.text(of: known.now),
             cuts: ["1020", "1040"],
-            follower: destinations.first { $0.id.isEmpty }?.progress,
             base: known.latestBackup,
             destinations: destinations,
             holdsEffects: known.isHeld,
@@ -156,11 +154,9 @@ final class FollowedModel: FollowedCluster {
             let isRepeated = known?.follower == report.follower && known?.checkpoint == report.checkpoint
             guard isRepeated || known?.checkpoint == Self.timestamp(progress.previous) else { return false }
             var record = report.succeeding(known)
-            if state.level >= BackupStatus.destinationsLevel {
-                record.isHeld = state.isHeld
-                record.reported = Timestamp(state.now)
-                record.fullRequested = known?.fullRequested
-            }
+            record.isHeld = state.isHeld
+            record.reported = Timestamp(state.now)
+            record.fullRequested = known?.fullRequested
             if let damage = record.damage, damage != known?.damage { state.damage.append(damage) }
             state.records[record.id] = record
             defer { state.losesResponse = false }
@@ -176,10 +172,10 @@ final class FollowedModel: FollowedCluster {
             checkpoint: timestamp(progress.checkpoint) ?? .zero,
             restorable: timestamp(progress.restorable) ?? .zero
         )
-        record.id = progress.id ?? ""
+        record.id = progress.id
         record.destination = progress.destination
-        record.intervalSeconds = progress.intervalSeconds.map { UInt64($0) }
-        record.isCopying = progress.copying == true
+        record.intervalSeconds = UInt64(progress.intervalSeconds)
+        record.isCopying = progress.copying
         record.verified = timestamp(progress.verified)
         record.full = timestamp(progress.full)
         record.damage = progress.damage

@@ -96,7 +96,9 @@ import Testing
             counts: ["transfers": 2, "accounts": 3],
             currencies: [],
             breachCount: 0,
-            breaches: []
+            breaches: [],
+            warningCount: 0,
+            warnings: []
         )
         expectEqual(
             Verify.text(sound),
@@ -124,7 +126,9 @@ import Testing
                 .init(currency: "USD", debits: "5", credits: "4", pendingDebits: "0", pendingCredits: "0")
             ],
             breachCount: 3,
-            breaches: [.init(rule: "double-entry", detail: "USD: debits 5, credits 4")]
+            breaches: [.init(rule: "double-entry", detail: "USD: debits 5, credits 4")],
+            warningCount: 0,
+            warnings: []
         )
         expectNoThrow { try Verify.judge(sound) }
         let breach = expectThrows(Failure.self) { try Verify.judge(broken) }

@@ -31,7 +31,7 @@ import Testing
         let difference = hasDifference ? #"{"id": "pi_1", "kind": "unmatched", "detail": "Refund it."}"# : ""
         let report = """
             {"completedAt": "t", "hasMore": false, "transactions": 1, "foreign": 0, "waiting": 0, "balances": [], \
-            "differences": [\(difference)]}
+            "differences": [\(difference)], "hasMoreDifferences": false}
             """
         var exitCode: Int32 = 0
         do {
@@ -43,26 +43,11 @@ import Testing
     @Test(arguments: [["assign", "pi_1", "--event", "7"], ["refund", "pi_1"]])
     func aDecisionOnAChargeIsOneRequest(arguments: [String]) async throws {
         let report = """
-            {"hasMore": false, "transactions": 1, "foreign": 0, "waiting": 0, "balances": [], "differences": []}
+            {"hasMore": false, "transactions": 1, "foreign": 0, "waiting": 0, "balances": [], "differences": [], \
+            "hasMoreDifferences": false}
             """
         let node = try ScriptedNode { _ in (200, report) }
         try await run(["ledger"] + arguments, node)
         expectEqual(node.received.count { $0.hasPrefix("POST /v1/ledger/reconciliation/\(arguments[0])") }, 1)
-    }
-
-    @Test func finalizeRefusesWhileTheNodesHaveDifferentModes() async throws {
-        let cluster = """
-            {"cluster": "c", "answeredBy": "1", "nodes": [], "partitions": [], "level": 2, \
-            "upgrade": {"level": 3, "underWay": false, "obstacles": []}}
-            """
-        let nodes = try ["live", "test"].map { mode in
-            let ledger = #"{"mode": "\#(mode)", "fixed": false, "gatewayMode": "\#(mode)", "hasMoney": true}"#
-            return try ScriptedNode { (200, $0 == "GET /v1/cluster" ? cluster : ledger) }
-        }
-        let failure = await expectThrows(Failure.self) {
-            try await run(["upgrade", "finalize", "--yes"], nodes[0], nodes[1])
-        }
-        expectEqual(failure?.description.contains("different modes"), true)
-        expect(!nodes.flatMap(\.received).contains { $0.hasPrefix("POST") })
     }
 }

@@ -9,7 +9,7 @@ import Testing
     /// Moves partition 2 from node 1 to node 4, against a node that always reports the given voters and no moves.
     private func move(reportedVoters: String) async throws {
         let view = """
-            {"cluster": "c", "answeredBy": "1", "nodes": [], "underWay": [], "partitions": [
+            {"cluster": "c", "answeredBy": "1", "level": 8, "nodes": [], "underWay": [], "partitions": [
                 {"id": "2", "replicas": \(reportedVoters), "term": "1", "committedIndex": "1", "appliedIndex": "1"}
             ]}
             """

@@ -5,11 +5,10 @@ import Testing
 @testable import GalactlCommands
 
 @Suite(.timeLimit(.minutes(1))) struct RemainingKeyOptionsTests {
-    /// The node ignores the filter, as those of earlier releases do.
     @Test(arguments: [false, true])
     func onlyTheUsersOwnKeysAreNamedAndRevokedOnRequest(revokes: Bool) async throws {
         let items = [
-            #""id": "11", "name": "deploy", "createdBy": "7""#, #""id": "12", "name": "backup", "createdBy": "1""#,
+            #""id": "11", "name": "deploy", "createdBy": "7""#,
             #""id": "13", "name": "crm", "createdBy": "7", "organizationId": "5""#,
         ].map { #"{\#($0), "scopes": [], "createdAt": "x"}"# }.joined(separator: ",")
         let node = try ScriptedNode { $0.hasPrefix("GET") ? (200, #"{"items": [\#(items)]}"#) : (204, "") }
@@ -20,7 +19,7 @@ import Testing
         try await options.review(of: "7", repeating: "block 7", cluster) { said += $0 }
         await cluster.close()
         expectContains(said, "deploy")
-        expectNotContains(said, "backup")
+        expectContains(node.received[0], "createdBy=7")
         expectNotContains(said, "crm")
         expectComparison(said.contains("galactl user block 7 --revoke-keys"), !=, revokes)
         expectEqual(Array(node.received.dropFirst()), revokes ? ["DELETE /v1/api-keys/11"] : [])

@@ -115,16 +115,15 @@ import Testing
     }
 
     @Test func onlyALiveKeyOnTestMoneyEndsTheRehearsal() throws {
-        func ends(_ mode: String, fixed: Bool = true, money: Bool = true, live: Bool) -> Bool? {
-            let ledger = LedgerMode(mode: mode, fixed: fixed, gatewayMode: mode, hasMoney: money, testMoney: nil)
+        func ends(_ mode: String, fixed: Bool = true, live: Bool) -> Bool? {
+            let ledger = LedgerMode(mode: mode, fixed: fixed, gatewayMode: mode, hasMoney: fixed, testMoney: nil)
             return try? StripeStep.endsRehearsal(isLiveKey: live, ledger)
         }
         expectEqual(ends("test", live: true), true)
         expectEqual(ends("test", live: false), false)
         expectEqual(ends("live", live: true), false)
-        expectEqual(ends("test", fixed: false, money: false, live: true), false)
+        expectEqual(ends("test", fixed: false, live: true), false)
         expectNil(ends("live", live: false))
-        expectNil(ends("test", fixed: false, live: true))
     }
 
     @Test func theSetUpAsksForARestrictedKeyAndNamesWhatGalaCannotPrevent() {

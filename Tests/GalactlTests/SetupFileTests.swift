@@ -32,7 +32,7 @@ import Testing
         /// - Parameter terminal: Nil for a script.
         func setUpBackups(_ arguments: String..., terminal: Dialogue.Terminal? = nil) throws {
             commands = []
-            try BackupStep.parse(arguments).run(Dialogue(terminal: terminal) { _ in }, installation, level: 5) { _, _ in
+            try BackupStep.parse(arguments).run(Dialogue(terminal: terminal) { _ in }, installation) { _, _ in
                 FolderStorage(self.root + "/destination")
             }
         }

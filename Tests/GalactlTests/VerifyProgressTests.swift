@@ -10,7 +10,8 @@ import Testing
 @Suite struct VerifyProgressTests {
     private static let progress = #"{"pass":1,"keys":5,"percent":50,"breachCount":0}"#
     private static let report =
-        #"{"holds":true,"at":"7","time":"now","counts":{},"currencies":[],"breachCount":0,"breaches":[]}"#
+        #"{"holds":true,"at":"7","time":"now","counts":{},"currencies":[],"breachCount":0,"breaches":[],"#
+        + #""warningCount":0,"warnings":[]}"#
     private static let begun = #"{"progress":\#(progress)}"# + "\n"
     private static let finished = begun + #"{"news":1}"# + "\n" + #"{"report":\#(report)}"# + "\n"
 
@@ -72,7 +73,7 @@ import Testing
         try await expectEqual(verify([problem(410), sound]), [3, 1])
     }
 
-    @Test func aNodeOfAnEarlierReleaseSendsOnlyTheReport() async throws {
+    @Test func aReportWithoutProgressIsAccepted() async throws {
         try await expectEqual(verify([("application/json", Self.report)]), [0, 1])
     }
 }

@@ -1,6 +1,6 @@
 package import Crypto
 
-/// A version of the settings holds from its timestamp until the next version. The single file of earlier releases is
+/// A version of the settings holds from its timestamp until the next version. The single file from below level 5 is
 /// the version at zero.
 extension BackupHistory {
     private static let suffix = ".enc"
@@ -23,17 +23,14 @@ extension BackupHistory {
         return try SettingsArchive(name, label: label(name), in: settingsFolder, key: key)
     }
 
-    func write(_ settings: SettingsArchive, version: UInt64, level: Int, key: SymmetricKey) throws {
+    func write(_ settings: SettingsArchive, version: UInt64, key: SymmetricKey) throws {
         let name = Self.settingsName(version)
         try settings.write(to: name, label: label(name), in: settingsFolder, key: key)
-        // Until the upgrade is final, the previous release must find them.
-        if level < BackupStatus.destinationsLevel { try settings.write(to: storage, key: key) }
     }
 
     /// Removes the versions that were replaced by a timestamp.
     func removeSettings(replacedBy timestamp: UInt64) throws {
         let versions = try settingsVersions().filter { $0 <= timestamp }
         for version in versions.dropLast() where version > 0 { try settingsFolder.remove(Self.settingsName(version)) }
-
     }
 }

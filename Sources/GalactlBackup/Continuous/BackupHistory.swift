@@ -12,7 +12,7 @@ import FoundationEssentials
 /// The folder's name and the manifests repeat all of `history.json`, so a history does not depend on that file.
 package struct BackupHistory: Sendable {
     private struct Header: Codable {
-        /// 2 if names may have a clock time. Earlier releases would overlook those files, so they must refuse.
+        /// 2 if names may have a clock time, and 1 in a history that was last extended below level 5.
         let format: Int
         let id: String
         let cluster: String
@@ -66,7 +66,7 @@ package struct BackupHistory: Sendable {
 
     static func begin(in destination: any BackupStorage, status: BackupStatus, key: SymmetricKey?) throws -> Self {
         let history = Self(newID(), in: destination, cluster: status.cluster)
-        try history.writeHeader(to: destination.folder(folderName(history.id)), level: status.level, key: key)
+        try history.writeHeader(to: destination.folder(folderName(history.id)), key: key)
         return history
     }
 
@@ -100,21 +100,17 @@ package struct BackupHistory: Sendable {
         return header
     }
 
-    private static func format(at level: Int) -> Int { level < BackupStatus.destinationsLevel ? 1 : latestFormat }
-
-    private func writeHeader(to folder: any BackupStorage, level: Int, key: SymmetricKey?) throws {
+    private func writeHeader(to folder: any BackupStorage, key: SymmetricKey?) throws {
         let encryption = key.flatMap { BackupCipher($0).parameters }
-        let header = Header(format: Self.format(at: level), id: id, cluster: cluster, encryption: encryption)
+        let header = Header(format: Self.latestFormat, id: id, cluster: cluster, encryption: encryption)
         try folder.write([UInt8](JSONEncoder().encode(header)), to: Self.headerName)
     }
 
-    /// Writes the header again if it is damaged, or has the format of an earlier level. Returns whether it was damaged.
-    func repairHeader(level: Int, key: SymmetricKey?) throws -> Bool {
+    /// Writes the header again if it is damaged, or has an earlier format. Returns whether it was damaged.
+    func repairHeader(key: SymmetricKey?) throws -> Bool {
         let header = try Self.header(in: storage)
         let isIntact = header.map { $0.id == id && $0.cluster == cluster && fits(key, $0.encryption) } == true
-        if !isIntact || header?.format != Self.format(at: level) {
-            try writeHeader(to: storage, level: level, key: key)
-        }
+        if !isIntact || header?.format != Self.latestFormat { try writeHeader(to: storage, key: key) }
         return !isIntact
     }
 

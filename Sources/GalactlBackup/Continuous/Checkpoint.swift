@@ -5,7 +5,8 @@ struct Checkpoint: Hashable {
     let after: UInt64
     /// The number of files.
     let parts: Int
-    /// The Unix time on the continuous backup's clock, just after it received `through`. Nil below feature level 5.
+    /// The Unix time on the continuous backup's clock, just after it received `through`. Nil if it was stored
+    /// below level 5.
     var clockMilliseconds: UInt64?
 
     var name: String {

@@ -61,22 +61,21 @@ extension ContinuousBackup {
     /// Looks for missing files. A destination that refuses reads still gets its checkpoints.
     func list(_ reading: Reading) async throws {
         do {
-            try await requireFiles(reading)
+            try await requireFiles()
             note(.listing, nil)
-        } catch Failure.unreadable(let reason) where session?.listedLevel == reading.status.level {
-            // At a new level, the header must be updated first.
+        } catch Failure.unreadable(let reason) where session?.isHeaderChecked == true {
+            // A header of format 1 must be updated before the first checkpoint.
             note(.listing, reason)
         }
         session?.listed = reading.now
-        session?.listedLevel = reading.status.level
+        session?.isHeaderChecked = true
     }
 
     /// Requires every file from the newest full backup to the cursor.
-    private func requireFiles(_ reading: Reading) async throws {
+    private func requireFiles() async throws {
         guard let known = session else { return }
         let history = known.history
-        let level = reading.status.level
-        if try await blocking({ [key] in try history.repairHeader(level: level, key: key) }) {
+        if try await blocking({ [key] in try history.repairHeader(key: key) }) {
             notice("\(known.history.storage.path(of: BackupHistory.headerName)) was damaged, and is written again.")
         }
         if known.isCovered, let cursor = known.cursor {

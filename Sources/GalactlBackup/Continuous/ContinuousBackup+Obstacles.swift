@@ -50,9 +50,7 @@ extension ContinuousBackup {
     func store(_ settings: SettingsArchive, _ reading: Reading) async {
         guard let history = session?.history, let key else { return }
         do {
-            try await blocking { [now = reading.now, level = reading.status.level] in
-                try history.write(settings, version: now, level: level, key: key)
-            }
+            try await blocking { [now = reading.now] in try history.write(settings, version: now, key: key) }
             session?.settings = settings
             note(.settings, nil)
         } catch {

@@ -25,15 +25,14 @@ extension ContinuousBackup {
             if let found, known.record?.follower == id, found.follower != id,
                 UInt64(found.checkpoint) ?? 0 > known.cursor ?? .max
             {
-                standby = (known.recordID, reading.now, false)
+                standby = (known.recordID, reading.now)
                 notice("Another follower has taken over. This one continues if that one stops or fails.")
             }
         }
-        if let (recordID, since, endsWithUpgrade) = standby, let other = reading.record(recordID),
-            isRunning(other, reading), !endsWithUpgrade || reading.status.level < BackupStatus.destinationsLevel,
+        if let (recordID, since) = standby, let other = reading.record(recordID), isRunning(other, reading),
             !couldDoBetter(than: other, reading) || !reading.hasPassed(Self.standbyTime, since: since)
         {
-            guard !endsWithUpgrade, reading.hasPassed(Self.standbyTime, since: standbyListed) else { return nil }
+            guard reading.hasPassed(Self.standbyTime, since: standbyListed) else { return nil }
             standbyListed = reading.now
             guard try await isExtendedElsewhere(other, reading) else { return nil }
         }
@@ -78,7 +77,7 @@ extension ContinuousBackup {
 
     /// Returns the record whose history is in the destination, or else the one with its name.
     private func ownRecord(_ reading: Reading, folders: [String]) async throws -> BackupStatus.Destination? {
-        let records = reading.status.expected
+        let records = reading.status.destinations
         var present: [BackupStatus.Destination] = []
         for record in records where folders.contains(BackupHistory.folderName(record.history)) {
             if try await !isExtendedElsewhere(record, reading) { present.append(record) }
@@ -92,16 +91,7 @@ extension ContinuousBackup {
     /// Continues the history that the cluster names, if that is safe, and otherwise begins one. Returns false on standby.
     private func open(_ earlier: Reading) async throws -> Bool {
         let own = try await ownRecord(earlier, folders: blocking { [destination] in try destination.names() })
-        let hasOneRecord = earlier.status.level < BackupStatus.destinationsLevel
-        if own == nil, hasOneRecord, let other = earlier.record(""), isRunning(other, earlier) {
-            notice(
-                "Another destination is being followed, and a cluster has only one until `galactl upgrade finalize`. "
-                    + "This follower begins a minute after the other has stopped."
-            )
-            standby = ("", earlier.now, true)
-            return false
-        }
-        let recordID = own?.id ?? (hasOneRecord || earlier.record("") == nil ? "" : BackupHistory.newID())
+        let recordID = own?.id ?? (earlier.record("") == nil ? "" : BackupHistory.newID())
         let found = try await blocking { [destination] in
             try own.flatMap { try BackupHistory.find($0.history, in: destination) }.map { ($0, try $0.index()) }
         }
@@ -149,7 +139,7 @@ extension ContinuousBackup {
             notice("History \(history.id) has another key or format, and stays as it is: \(error)")
             return false
         }
-        if reading.status.holdsEffects == true, record.held == false {
+        if reading.status.holdsEffects, !record.held {
             notice(
                 "The cluster has begun to hold its effects, so it may be a copy. History \(history.id) stays as it is."
             )

@@ -35,14 +35,14 @@ package actor ContinuousBackup {
     struct Reading {
         let status: BackupStatus
         let now: UInt64
-        /// Nil if checkpoints have no clock time at the cluster's feature level.
-        let clockMilliseconds: UInt64?
+        /// The clock time of a checkpoint at this timestamp.
+        let clockMilliseconds: UInt64
 
         func hasPassed(_ duration: Duration, since timestamp: UInt64) -> Bool {
             BackupTime.duration(from: timestamp, to: now) >= duration
         }
 
-        func record(_ id: String) -> BackupStatus.Destination? { status.expected.first { $0.id == id } }
+        func record(_ id: String) -> BackupStatus.Destination? { status.destinations.first { $0.id == id } }
     }
 
     /// The time between the stored checkpoints of an idle cluster.
@@ -60,7 +60,7 @@ package actor ContinuousBackup {
     let key: SymmetricKey?
     var session: ContinuousBackupSession?
     /// The record that another continuous backup is advancing.
-    var standby: (recordID: String, since: UInt64, endsWithUpgrade: Bool)?
+    var standby: (recordID: String, since: UInt64)?
     /// When this continuous backup last looked for that one's checkpoints.
     var standbyListed: UInt64 = 0
     /// Why the next session cannot continue a history.
@@ -110,23 +110,21 @@ package actor ContinuousBackup {
 
     func read() async throws -> Reading {
         let status = try await source.status()
-        guard status.level >= BackupStatus.continuousLevel, let now = UInt64(status.timestamp) else {
-            throw Failure.failed("the cluster has feature level \(status.level): run galactl upgrade finalize")
+        guard let now = UInt64(status.timestamp) else {
+            throw Failure.failed("the cluster has sent the malformed timestamp \(status.timestamp)")
         }
         // After the timestamp, so that nothing in a checkpoint happened after its clock time.
         let clock = options.clockMilliseconds()
         let clusterTime = BackupTime.milliseconds(of: now)
         let agree = max(clock, clusterTime) - min(clock, clusterTime) <= Self.clockToleranceMilliseconds
-        let hasClock = status.level >= BackupStatus.destinationsLevel
-        return Reading(status: status, now: now, clockMilliseconds: hasClock ? agree ? clusterTime : clock : nil)
+        return Reading(status: status, now: now, clockMilliseconds: agree ? clusterTime : clock)
     }
 
     /// Returns false if the session has ended instead.
     private func extend(_ reading: Reading, isLast: Bool) async throws -> Bool {
         guard let known = session else { return true }
         var changes = try await readChanges(reading, of: known)
-        let isListingDue =
-            reading.hasPassed(options.listInterval, since: known.listed) || reading.status.level != known.listedLevel
+        let isListingDue = !known.isHeaderChecked || reading.hasPassed(options.listInterval, since: known.listed)
         let settings = await checkKeyAndSettings(readsStored: isListingDue)
         let isIdle =
             changes?.isIdle == true && !reading.hasPassed(Self.idleInterval, since: known.cursor ?? 0)
@@ -144,12 +142,9 @@ package actor ContinuousBackup {
         if !isIdle {
             var checkpoint = Checkpoint(through: reading.now, after: changes?.after ?? 0, parts: changes?.parts ?? 1)
             checkpoint.clockMilliseconds = reading.clockMilliseconds
-            let isLogged = changes != nil || checkpoint.clockMilliseconds != nil
             session?.attempted.insert(reading.now)
-            if isLogged {
-                try await store(changes?.buffer.take() ?? [], as: checkpoint.name, reading, in: known.history)
-            }
-            session?.advance(to: reading.now, isLogged: isLogged, afterGap: changes == nil)
+            try await store(changes?.buffer.take() ?? [], as: checkpoint.name, reading, in: known.history)
+            session?.advance(to: reading.now, afterGap: changes == nil)
         } else if let changes {
             session?.unstored = (reading.now, changes.buffer)
         }
@@ -164,26 +159,24 @@ package actor ContinuousBackup {
     func record(_ reading: Reading, isLast: Bool = false) async throws {
         guard let known = session else { return }
         let record = BackupStatus.Progress(follower: id, history: known.history.id, checkpoint: String(reading.now))
-        var progress = ContinuousBackupProgress(
+        let shortened = { (text: String) in String(text.unicodeScalars.prefix(Self.maxTextScalars)) }
+        let problem = failure ?? Obstacle.allCases.compactMap { obstacles[$0] }.first
+        let progress = ContinuousBackupProgress(
             follower: id,
             history: record.history,
             checkpoint: record.checkpoint,
             restorable: known.restorable.map { String($0) },
             previous: known.record?.checkpoint,
-            behind: known.isBehind
+            behind: known.isBehind,
+            id: known.recordID,
+            destination: name,
+            intervalSeconds: max(1, Int(options.interval.components.seconds)),
+            verified: isLast || problem != nil ? nil : known.verified.map { String($0.began) },
+            full: known.verified.map { String($0.full) },
+            copying: !isLast && background?.isCopying == true,
+            damage: known.damage.map(shortened),
+            error: (problem ?? known.fullFailure?.text).map(shortened)
         )
-        if reading.status.level >= BackupStatus.destinationsLevel {
-            let shortened = { (text: String) in String(text.unicodeScalars.prefix(Self.maxTextScalars)) }
-            progress.id = known.recordID
-            progress.destination = name
-            progress.intervalSeconds = max(1, Int(options.interval.components.seconds))
-            let problem = failure ?? Obstacle.allCases.compactMap { obstacles[$0] }.first
-            progress.verified = isLast || problem != nil ? nil : known.verified.map { String($0.began) }
-            progress.full = known.verified.map { String($0.full) }
-            progress.copying = !isLast && background?.isCopying == true
-            progress.damage = known.damage.map(shortened)
-            progress.error = (problem ?? known.fullFailure?.text).map(shortened)
-        }
         try await source.record(progress)
         session?.record = record
         session?.isBehind = false
@@ -203,9 +196,9 @@ package actor ContinuousBackup {
     /// Returns nil if the log must begin anew.
     private func readChanges(_ reading: Reading, of known: ContinuousBackupSession) async throws -> Changes? {
         guard let cursor = known.cursor else { return nil }
-        let idleKeys = reading.status.idleKeys?.compactMap { [UInt8](hexadecimal: $0) }
+        let idleKeys = reading.status.idleKeys.compactMap { [UInt8](hexadecimal: $0) }
         let (start, buffer) = known.unstored ?? (cursor, ChangeBuffer())
-        var changes = Changes(after: cursor, buffer: buffer, isIdle: idleKeys != nil)
+        var changes = Changes(after: cursor, buffer: buffer, isIdle: true)
         let ranges = reading.status.ranges(limit: Self.maxRequests)
         let now = reading.now
         do {
@@ -220,7 +213,7 @@ package actor ContinuousBackup {
                         changes.isIdle = false
                     }
                     changes.buffer.add(row)
-                    changes.isIdle = changes.isIdle && idleKeys?.contains { row.key.starts(with: $0) } == true
+                    changes.isIdle = changes.isIdle && idleKeys.contains { row.key.starts(with: $0) }
                 }
             }
             return changes

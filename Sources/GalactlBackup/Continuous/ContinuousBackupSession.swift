@@ -11,7 +11,7 @@ struct ContinuousBackupSession {
     private(set) var cursor: UInt64?
     /// The changes of an idle cluster since the cursor, which wait for the next stored checkpoint.
     var unstored: (through: UInt64, buffer: ChangeBuffer)?
-    /// Whether the cursor has a file in the log. A full backup of an earlier release may have none.
+    /// Whether the cursor has a file in the log. A full backup from below level 5 may have none.
     private(set) var isCursorLogged = false
     /// The previous continuous backup may still store a checkpoint up to this one.
     private let inherited: UInt64
@@ -36,8 +36,8 @@ struct ContinuousBackupSession {
     private(set) var damage: String?
     /// When the destination was last listed; zero if that is due.
     var listed: UInt64 = 0
-    /// The feature level for which the header was last checked.
-    var listedLevel = 0
+    /// Whether the header is known to have the latest format, which the names of new checkpoints need.
+    var isHeaderChecked = false
     /// The newest stored settings; nil until they have been compared with the destination.
     var settings: SettingsArchive?
     /// Since when the destination has been available without the history.
@@ -65,14 +65,14 @@ struct ContinuousBackupSession {
         checkpoint.through > max(cursor ?? 0, inherited) && !attempted.contains(checkpoint.through)
     }
 
-    mutating func advance(to timestamp: UInt64, isLogged: Bool, afterGap: Bool) {
+    mutating func advance(to timestamp: UInt64, afterGap: Bool) {
         if afterGap {
             restorableBeforeGap = restorable
             logStart = timestamp
             verified = nil
         }
         cursor = timestamp
-        isCursorLogged = isLogged
+        isCursorLogged = true
         attempted = []
         unstored = nil
         logLength += 1

@@ -11,21 +11,19 @@ package struct ContinuousBackupProgress: Encodable {
     let follower: String
     let history: String
     let checkpoint: String
-    var restorable: String?
+    let restorable: String?
     let previous: String?
     /// Whether the destination is ahead of the cluster, which then holds its effects.
     let behind: Bool
-
-    // Nodes below ``BackupStatus/destinationsLevel`` may refuse these members.
-    var id: String?
-    var destination: String?
-    var intervalSeconds: Int?
+    let id: String
+    let destination: String
+    let intervalSeconds: Int
     /// When the last complete read-back began.
-    var verified: String?
-    var full: String?
-    var copying: Bool?
-    var damage: String?
-    var error: String?
+    let verified: String?
+    let full: String?
+    let copying: Bool
+    let damage: String?
+    let error: String?
 }
 
 extension FollowedCluster {

@@ -11,8 +11,8 @@ final class BackupClient: FollowedCluster {
         let phase: String
         let loaded: Int
         let opensAt: String?
-        /// Nil if the node takes rows only in order.
-        let concurrency: Int?
+        /// How many requests with rows to send at once.
+        let concurrency: Int
     }
 
     /// The body of `POST /v1/backup/drills`.
@@ -30,17 +30,12 @@ final class BackupClient: FollowedCluster {
     private let cluster: ClusterConnection
     /// The index of the endpoint that responded last; nil before the first response.
     private let current = Mutex<Int?>(nil)
-    private let level = Mutex(0)
 
     init(_ cluster: ClusterConnection) { self.cluster = cluster }
 
     // MARK: Backup
 
-    func status() async throws -> BackupStatus {
-        let status = try await send(.GET, "/v1/backup").decoded(BackupStatus.self)
-        level.withLock { $0 = status.level }
-        return status
-    }
+    func status() async throws -> BackupStatus { try await send(.GET, "/v1/backup").decoded(BackupStatus.self) }
 
     func page(at timestamp: String, from key: [UInt8], upTo end: [UInt8]) async throws -> BackupPage {
         let range = Self.query(BackupRange(lower: key, upper: end))
@@ -49,8 +44,7 @@ final class BackupClient: FollowedCluster {
 
     func complete(_ timestamp: String, disk: String?) async throws {
         var body = ["timestamp": timestamp]
-        // Nodes of earlier releases refuse the member.
-        if level.withLock({ $0 }) >= BackupStatus.continuousLevel { body["disk"] = disk }
+        body["disk"] = disk
         _ = try await put("/v1/backup/latest", body)
     }
 
@@ -105,15 +99,14 @@ final class BackupClient: FollowedCluster {
             let timestamp: String
             let keys: Int
             let level: Int
-            /// Nodes of earlier releases refuse the member.
-            let advanceClock: Bool?
+            let advanceClock: Bool
         }
         let choice = Choice(
             cluster: manifest.cluster,
             timestamp: manifest.timestamp,
             keys: manifest.keys,
             level: manifest.level,
-            advanceClock: advancesClock ? true : nil
+            advanceClock: advancesClock
         )
         return try await put("/v1/restore", choice).decoded(RestoreState.self)
     }
@@ -126,18 +119,13 @@ final class BackupClient: FollowedCluster {
         var offsetsInFlight: Set<Int> = []
         try await withThrowingTaskGroup(of: Int.self) { group in
             while let (body, count) = try Self.batch(from: &reader) {
-                while offsetsInFlight.count >= state.concurrency ?? 1, let done = try await group.next() {
+                while offsetsInFlight.count >= state.concurrency, let done = try await group.next() {
                     offsetsInFlight.remove(done)
                 }
                 offsetsInFlight.insert(offset)
                 let confirmed = offsetsInFlight.min() ?? offset
                 group.addTask { [offset, backup = chain.manifest.timestamp] in
-                    try await self.load(
-                        body,
-                        at: offset,
-                        of: backup,
-                        confirmed: state.concurrency.map { _ in confirmed }
-                    )
+                    try await self.load(body, at: offset, of: backup, confirmed: confirmed)
                     return offset
                 }
                 offset += count
@@ -145,7 +133,7 @@ final class BackupClient: FollowedCluster {
             }
             try await group.waitForAll()
         }
-        if state.concurrency != nil { try await load([], at: offset, of: chain.manifest.timestamp, confirmed: offset) }
+        try await load([], at: offset, of: chain.manifest.timestamp, confirmed: offset)
     }
 
     private static func batch(from reader: inout ChainReader) throws -> (body: [UInt8], count: Int)? {
@@ -158,24 +146,13 @@ final class BackupClient: FollowedCluster {
         return count == 0 ? nil : (body, count)
     }
 
-    private func load(_ rows: [UInt8], at offset: Int, of backup: String, confirmed: Int?) async throws {
-        let path = "/v1/restore/rows?backup=\(backup)&offset=\(offset)" + (confirmed.map { "&confirmed=\($0)" } ?? "")
+    private func load(_ rows: [UInt8], at offset: Int, of backup: String, confirmed: Int) async throws {
+        let path = "/v1/restore/rows?backup=\(backup)&offset=\(offset)&confirmed=\(confirmed)"
         _ = try await send(.PUT, path, body: ("application/octet-stream", rows))
     }
 
     func finishRestore() async throws -> RestoreState {
         try await send(.PUT, "/v1/restore/completion").decoded(RestoreState.self)
-    }
-
-    /// Gives the nodes a few seconds to notice that the restore is complete, so that the next command finds them open.
-    func awaitReadiness() async throws {
-        for endpoint in cluster.endpoints {
-            for _ in 0..<20 {
-                guard let response = try? await cluster.request(endpoint, .GET, "/readyz"), response.status != 200
-                else { break }
-                try await Task.sleep(for: Self.retryDelay)
-            }
-        }
     }
 
     // MARK: Requests
@@ -235,8 +212,7 @@ final class BackupClient: FollowedCluster {
         struct Problem: Decodable { let code: String }
         switch (response.status, try? response.decoded(Problem.self).code) {
         case (410, _): return SnapshotExpired()
-        case (404, _): return Failure.failed("\(response.endpoint) runs a release without backups; upgrade it")
-        case (_, "restoring"), (_, "disk-full"): return failure
+        case (_, "restoring"), (_, "migrating"), (_, "disk-full"): return failure
         case (408, _), (429, _), (502...504, _): return nil
         default: return failure
         }

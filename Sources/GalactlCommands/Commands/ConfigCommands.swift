@@ -218,7 +218,7 @@ struct ConfigCommands: AsyncParsableCommand {
 }
 
 extension ClusterConnection {
-    /// Returns held effects and dead jobs. Nodes of earlier releases report neither.
+    /// Returns held effects and dead jobs. What cannot be read is left out.
     func pendingWork() async -> PendingWork {
         var waiting = PendingWork()
         if let response = try? await request(.GET, "/v1/config/effects") {

@@ -73,7 +73,6 @@ struct MailRetry: AsyncParsableCommand {
         let count = try await connection.withCluster { cluster in
             var count = 0
             for kind in ["account-mail", "mail", "address-mail", "bulk-mail", "bulk-address-mail"] {
-                guard await isKnown(kind, cluster) else { continue }
                 let jobs = try await JobCommands.View.list(cluster, status: "waiting", kind: kind).items
                 for job in jobs where job.lastError != nil {
                     if try await replay(job.id, cluster) { count += 1 }
@@ -82,15 +81,6 @@ struct MailRetry: AsyncParsableCommand {
             return count
         }
         try Done(done: count == 1 ? "1 mail is due now" : "\(count) mails are due now").write(connection.output)
-    }
-
-    /// Returns false if a node of an earlier release refuses the kind. No such job exists until all are upgraded.
-    private func isKnown(_ kind: String, _ cluster: ClusterConnection) async -> Bool {
-        for endpoint in cluster.endpoints {
-            let response = try? await cluster.request(endpoint, .GET, "/v1/jobs?status=dead&limit=1&kind=\(kind)")
-            if response?.status == 422 { return false }
-        }
-        return true
     }
 
     /// Returns false if the job has run in the meantime.

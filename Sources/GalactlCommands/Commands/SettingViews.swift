@@ -1,14 +1,14 @@
 import FoundationEssentials
 
-/// A setting as returned by the API. Nodes of earlier releases omit the optional members.
+/// A setting as returned by the API.
 struct SettingView: Codable, Equatable {
     let name: String
     let value: SettingJSON
-    var `default`: SettingJSON?
-    var source: String?
-    var version: Int?
-    var summary: String?
-    var rule: String?
+    let `default`: SettingJSON
+    let source: String
+    let version: Int
+    let summary: String
+    let rule: String
     var comment: String?
     var changedAt: String?
     var changedBy: String?
@@ -16,17 +16,13 @@ struct SettingView: Codable, Equatable {
     /// Whether the cluster has a value for it, as it always has for `effects`.
     var isSet: Bool { name == "effects" || source == "cluster" }
 
-    var help: String? {
-        guard let summary, let rule, let fallback = `default` else { return nil }
-        return "\(summary)\nThe value \(rule). The default is \(fallback.text)."
-    }
+    var help: String { "\(summary)\nThe value \(rule). The default is \(`default`.text)." }
 
     static func write(_ settings: [SettingView], _ format: OutputFormat) throws {
         guard format == .table else { return try JSONOutput.write(settings) }
         let rows = settings.map { setting in
             [
-                setting.name, setting.value.text.onOneLine, setting.source ?? "-",
-                setting.version.map(String.init) ?? "-",
+                setting.name, setting.value.text.onOneLine, setting.source, "\(setting.version)",
                 setting.changedAt ?? "-", (setting.comment ?? "-").onOneLine,
             ]
         }

@@ -29,7 +29,6 @@ struct KeyValueScan: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        // Nodes of earlier releases know only the prefix and the consistency.
         let flags = (reverse ? "&reverse=true" : "") + (keysOnly ? "&keysOnly=true" : "")
         let query = try
             "&\(bounds.range(prefix: prefix).query)\(consistency.query(in: namespace))\(flags)\(snapshot.query)"

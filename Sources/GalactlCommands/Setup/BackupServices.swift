@@ -47,9 +47,7 @@ struct BackupServices {
     func save() throws { try installation.write(settings.text, to: file) }
 
     /// Saves the settings if a full backup can be made with them.
-    ///
-    /// - Parameter keepsBackup: A continuous backup would never remove that backup, and its personal data with it.
-    mutating func tryOut(_ destination: String, keepsBackup: Bool, _ open: BackupStep.Opener) throws {
+    mutating func tryOut(_ destination: String, _ open: BackupStep.Opener) throws {
         settings.set("BACKUP_DESTINATION", destination)
         var environment: [String: String] = [:]
         for name in Self.variables { environment[name] = settings[name] }
@@ -71,7 +69,7 @@ struct BackupServices {
         } catch {
             dialogue.say("Warning: The bucket's versioning and lifecycle rules cannot be checked: \(error)")
         }
-        guard !keepsBackup else { return }
+        // The continuous backup would never remove the trial backup, and its personal data with it.
         do {
             for name in try storage.names() where !before.contains(name) && name.contains(#/^[\d-]{10}T\d{6}Z$/#) {
                 let backup = storage.folder(name)
@@ -84,18 +82,13 @@ struct BackupServices {
         }
     }
 
-    /// Starts what the cluster's feature level allows.
-    func start(level: Int) throws {
+    /// Starts the continuous backup and the monthly drill, in place of any nightly backup.
+    func start() throws {
         let destination = destination ?? ""
-        guard level >= BackupStatus.continuousLevel else {
-            try installation.run("systemctl", "enable", "--now", nightly + ".timer")
-            return dialogue.say("ok A backup is in \(destination). Every night, another is made.")
-        }
         try installation.run("systemctl", "enable", continuous)
         try installation.restart(continuous)
         try installation.run("systemctl", "disable", "--now", nightly + ".timer")
         dialogue.say("ok A trial backup in \(destination) was verified. From now on, every change is copied there.")
-        guard level >= BackupStatus.destinationsLevel else { return }
         unfollowFormer(unless: destination)
         try installation.run("systemctl", "enable", "--now", drill)
     }

@@ -50,8 +50,7 @@ struct BackupStep: ParsableArguments {
     ]
     private static let rule = "s3://BUCKET/PREFIX, or an absolute path outside " + unusable.joined(separator: ", ")
 
-    /// - Parameter level: The cluster's feature level.
-    func run(_ dialogue: Dialogue, _ installation: Installation, level: Int, open: Opener = Self.open) throws {
+    func run(_ dialogue: Dialogue, _ installation: Installation, open: Opener = Self.open) throws {
         var first = try BackupServices(instance: nil, installation, dialogue)
         var second = try BackupServices(instance: "second", installation, dialogue)
         let saved = [first, second]
@@ -68,29 +67,21 @@ struct BackupStep: ParsableArguments {
             try Self.askS3(&first, "--s3", (s3Endpoint, s3Region, s3KeyID, s3SecretFile))
         }
         try prepare(destination, for: &first, saved: saved)
-        let hasSeveral = level >= BackupStatus.destinationsLevel
-        if !hasSeveral, secondBackup ?? Self.none != Self.none {
-            dialogue.say("Warning: --second-backup has no effect before `galactl upgrade finalize`.")
-        }
-        try first.tryOut(destination, keepsBackup: level < BackupStatus.continuousLevel, open)
+        try first.tryOut(destination, open)
         // The second destination becomes the first, and keeps its history.
         if second.former == destination { try second.end(unless: destination) }
         try installation.run("systemctl", "enable", "--now", "gala-verify.timer")
-        try first.start(level: level)
+        try first.start()
         if destination == Self.localDestination {
             dialogue.say("That is this machine's disk: choose a second destination, or copy the backups elsewhere.")
         }
-        if hasSeveral {
-            try setUp(&second, beside: first, saved: saved, level: level, open)
-            dialogue.say("Each month, a drill restores each backup. Keep three times the data's size free in /var/tmp.")
-            dialogue.say(
-                try installation.settings()["mail", "url"] == nil
-                    ? "Without mail, nobody is told if a backup fails: let your monitoring run `galactl doctor --strict`."
-                    : "Admins are mailed if a backup is ten minutes late, is damaged, or fails its drill."
-            )
-        } else {
-            dialogue.say("For checked backups and monthly drills, run `galactl upgrade finalize`, and then the set-up.")
-        }
+        try setUp(&second, beside: first, saved: saved, open)
+        dialogue.say("Each month, a drill restores each backup. Keep three times the data's size free in /var/tmp.")
+        dialogue.say(
+            try installation.settings()["mail", "url"] == nil
+                ? "Without mail, nobody is told if a backup fails: let your monitoring run `galactl doctor --strict`."
+                : "Admins are mailed if a backup is ten minutes late, is damaged, or fails its drill."
+        )
         dialogue.say("The ledger is verified every night.")
         for destination in [first, second].filter({ $0.keyFile == nil }).compactMap(\.destination) {
             dialogue.say("Warning: " + BackupKey.missingKeyWarning(for: destination))
@@ -104,7 +95,6 @@ struct BackupStep: ParsableArguments {
         _ second: inout BackupServices,
         beside first: BackupServices,
         saved: [BackupServices],
-        level: Int,
         _ open: Opener
     ) throws {
         let taken = first.destination
@@ -120,8 +110,8 @@ struct BackupStep: ParsableArguments {
             try Self.askS3(&second, "--second-s3", (secondEndpoint, secondRegion, secondKeyID, secondSecretFile))
         }
         try prepare(destination, for: &second, saved: saved)
-        try second.tryOut(destination, keepsBackup: false, open)
-        try second.start(level: level)
+        try second.tryOut(destination, open)
+        try second.start()
     }
 
     /// Checks a destination's folder, and chooses its key.

@@ -4,8 +4,6 @@ import NIOHTTP1
 
 /// The API key of some of the package's services. Without its file, they use the operator's account.
 struct ServiceKey {
-    /// The feature level of the cluster's API keys.
-    static let level = 6
     static let fileName = "api-key"
     static let all = [
         Self(name: "backup", scope: "backup", units: ["gala-backup-follow", "gala-backup.timer"]),
@@ -72,7 +70,7 @@ struct ServiceKey {
     /// Returns nil unless a service runs with the operator's account.
     func advice(for installation: Installation) -> String? {
         guard !installation.exists(file), let unit = enabledUnit(installation) else { return nil }
-        return "\(unit) has no API key in \(file): run galactl setup, once the upgrade is finalized"
+        return "\(unit) has no API key in \(file): run galactl setup"
     }
 
     /// Returns nil unless the cluster refuses a service's key. No node notices a verification that does not start.

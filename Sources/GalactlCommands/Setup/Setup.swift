@@ -77,10 +77,9 @@ struct Setup: AsyncParsableCommand {
     }
 
     private func replaceOwnSecrets(_ dialogue: Dialogue, _ installation: Installation) async throws {
-        let level = try await installation.withCluster { try await BackupClient($0).status().level }
         let view = try await installation.withCluster { try ClusterView(await $0.request(.GET, "/v1/cluster")) }
         try await SecretReplacement(installation: installation, say: dialogue.say).run {
-            if level >= ServiceKey.level { try await ServiceKey.replaceAll(installation, say: dialogue.say) }
+            try await ServiceKey.replaceAll(installation, say: dialogue.say)
         }
         if view.nodes.count(where: { $0.state != "gone" }) > 1 {
             dialogue.say("\nThe other nodes accept the old secrets, and refuse the new ones, until they have them.")
@@ -187,16 +186,13 @@ struct Setup: AsyncParsableCommand {
     }
 
     private func setUpBackups(_ title: String, _ dialogue: Dialogue, _ installation: Installation) async throws {
-        let level = try await installation.withCluster { try await BackupClient($0).status().level }
         try await dialogue.step(title) {
-            if level >= ServiceKey.level { try await ServiceKey.provideAll(installation, say: dialogue.say) }
-            try backups.run(dialogue, installation, level: level)
+            try await ServiceKey.provideAll(installation, say: dialogue.say)
+            try backups.run(dialogue, installation)
         }
-        if level >= ServiceKey.level { try await ServiceKey.offerToRevokeOthers(dialogue, installation) }
+        try await ServiceKey.offerToRevokeOthers(dialogue, installation)
         let view = try await installation.withCluster { try ClusterView(await $0.request(.GET, "/v1/cluster")) }
-        if level >= BackupStatus.destinationsLevel, view.nodes.count(where: { $0.state != "gone" }) > 1 {
-            dialogue.say(BackupStep.adviceForClusters)
-        }
+        if view.nodes.count(where: { $0.state != "gone" }) > 1 { dialogue.say(BackupStep.adviceForClusters) }
     }
 
     private func publish(_ site: Caddy.Site?, _ dialogue: Dialogue, _ installation: Installation) async throws {

@@ -2,7 +2,7 @@ import FoundationEssentials
 
 /// The cluster's settings as one file, for `galactl setup --from` and for `--settings` of a new node.
 ///
-/// During an upgrade, this release and the previous one read each other's files, so newer members are optional.
+/// The members that are optional may be missing in a file that an earlier release has written.
 struct SharedSettings: Codable {
     static let file = Installation.folder + "/other-nodes.json"
 

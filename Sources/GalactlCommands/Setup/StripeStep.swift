@@ -48,7 +48,7 @@ struct StripeStep: ParsableArguments {
             ? installation.withCluster { try await LedgerMode.fetch($0) }
             : LedgerMode(mode: "test", fixed: false, gatewayMode: "test", hasMoney: false, testMoney: nil)
         var endsRehearsal = try Self.endsRehearsal(isLiveKey: access.isLive, ledger)
-        access.isNewLedger = ledger.mode != "live" || !ledger.fixed && !ledger.hasMoney
+        access.isNewLedger = ledger.mode != "live" || !ledger.fixed
         let proxy = try installation.settings().outboundProxy
         try await Self.withGateway(access, proxy) { stripe in
             let probe = try Self.value(await stripe.probe(timeout: Self.timeout))
@@ -107,10 +107,7 @@ struct StripeStep: ParsableArguments {
     }
 
     static func endsRehearsal(isLiveKey: Bool, _ ledger: LedgerMode) throws -> Bool {
-        if isLiveKey == (ledger.mode == "live") || !ledger.fixed && !ledger.hasMoney { return false }
-        guard ledger.fixed else {
-            throw Failure.failed("The ledger holds money of an earlier release. First run: galactl upgrade finalize")
-        }
+        if isLiveKey == (ledger.mode == "live") || !ledger.fixed { return false }
         guard isLiveKey else {
             throw Failure.failed("This is a test key, but the ledger holds real money. Use a live key.")
         }

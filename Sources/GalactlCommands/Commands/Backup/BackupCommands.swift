@@ -160,7 +160,7 @@ struct BackupCreate: AsyncParsableCommand {
     private func storeSettings(_ folder: String, in storage: any BackupStorage, key: SymmetricKey) async throws {
         var failure: (any Error)?
         do { try SettingsArchive(folder: folder).write(to: storage, key: key) } catch { failure = error }
-        // Nodes of earlier releases refuse the report.
+        // A failed report must not hide the result of the backup.
         try? await connection.withCluster {
             try await BackupClient($0).reportSettings(
                 in: BackupOptions.name(of: folder),
@@ -288,7 +288,7 @@ struct BackupRestore: AsyncParsableCommand {
             try await Task.sleep(for: .seconds(1))
             state = try await client.finishRestore()
         }
-        try await client.awaitReadiness()
+        try await ReadinessWait(cluster: cluster).run()
     }
 }
 

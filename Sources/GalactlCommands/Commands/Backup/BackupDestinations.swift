@@ -129,13 +129,7 @@ extension BackupClient {
         "the cluster expects no continuous backup: run galactl setup, or galactl backup follow"
     )
 
-    fileprivate func destinations() async throws -> [BackupStatus.Destination] {
-        let status = try await status()
-        guard status.level >= BackupStatus.destinationsLevel else {
-            throw Failure.failed("the cluster has feature level \(status.level): run galactl upgrade finalize")
-        }
-        return status.expected
-    }
+    fileprivate func destinations() async throws -> [BackupStatus.Destination] { try await status().destinations }
 }
 
 extension BackupStatus.Destination {

@@ -66,9 +66,9 @@ struct BackupDrill: AsyncParsableCommand {
         // The drill itself reports a destination that cannot be listed.
         let folders = (try? BackupOptions.storage(backup.directory).names()) ?? []
         let record =
-            status.expected.first { $0.name == BackupOptions.name(of: backup.directory) }
-            ?? status.expected.first { folders.contains(BackupHistory.folderName($0.history)) }
-            ?? status.expected.first { $0.location == BackupOptions.normalized(backup.directory) }
+            status.destinations.first { $0.name == BackupOptions.name(of: backup.directory) }
+            ?? status.destinations.first { folders.contains(BackupHistory.folderName($0.history)) }
+            ?? status.destinations.first { $0.location == BackupOptions.normalized(backup.directory) }
         return record?.history
     }
 

@@ -20,7 +20,7 @@ struct RestorePointOptions: ParsableArguments {
     private static let usualMilliseconds: UInt64 = 150_000
     private static let earlyCheckpointsWarning = """
         Warning: some checkpoints are from below feature level 5. If release f016da67 abandoned a split meanwhile, they \
-        may lack writes, which no file shows. If the cluster still runs, finalize its upgrade and run galactl backup full.
+        may lack writes, which no file shows. If the cluster still runs, run galactl backup full.
         """
 
     /// Shows the plan, and returns the backup, which it has read completely.

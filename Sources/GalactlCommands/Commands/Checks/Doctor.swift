@@ -23,7 +23,7 @@ struct Doctor: AsyncParsableCommand {
         let isGood: Bool
         let text: String
         var isWarning = false
-        /// A warning about something that earlier releases lacked. An upgrade must not fail a monitor that runs `--strict`.
+        /// A warning that suggests a stricter setting, and does not fail `--strict`.
         var isAdvice = false
 
         var mark: String { isWarning ? "warn" : isGood ? "ok" : "!!" }
@@ -37,7 +37,7 @@ struct Doctor: AsyncParsableCommand {
         }
 
         let checks: [Check]
-        let advice: [Check]?
+        let advice: [Check]
     }
 
     @Flag(help: "Also exit with 1 if there is a warning, other than advice on stricter settings.")
@@ -117,7 +117,7 @@ struct Doctor: AsyncParsableCommand {
 
     private func checks(at path: String, _ endpoint: String, _ cluster: ClusterConnection) async throws -> [Finding] {
         let response = try await cluster.request(endpoint, .GET, path)
-        // Earlier releases lack these routes.
+        // A node without transactions has no set-up to check.
         if response.status == 404 { return [] }
         guard response.status == 200,
             let report = try? JSONDecoder().decode(SetupChecks.self, from: Data(response.body))
@@ -131,8 +131,7 @@ struct Doctor: AsyncParsableCommand {
                 isAdvice: isAdvice
             )
         }
-        return report.checks.map { finding($0, isAdvice: false) }
-            + (report.advice ?? []).map { finding($0, isAdvice: true) }
+        return report.checks.map { finding($0, isAdvice: false) } + report.advice.map { finding($0, isAdvice: true) }
     }
 
     private func compareTimeZones(in findings: [Finding]) -> [Finding] {

@@ -41,9 +41,8 @@ struct Verify: AsyncParsableCommand {
         let currencies: [CurrencySums]
         let breachCount: Int
         let breaches: [Breach]
-        /// Earlier releases send none.
-        var warningCount: Int?
-        var warnings: [Breach]?
+        var warningCount: Int
+        var warnings: [Breach]
     }
 
     struct Progress: Decodable {
@@ -68,7 +67,7 @@ struct Verify: AsyncParsableCommand {
     var findsLastPassing = false
     @OptionGroup var connection: ConnectionOptions
 
-    /// In seconds. Nodes of earlier releases are silent until they have finished.
+    /// In seconds. Behind a proxy that buffers the progress, a node is silent until it has finished.
     static let defaultTimeout = 600
     private static let progressInterval = Duration.seconds(5)
 
@@ -132,9 +131,7 @@ struct Verify: AsyncParsableCommand {
             }
             text += "\n" + Table(["CURRENCY", "DEBITS", "CREDITS", "PENDING DEBITS", "PENDING CREDITS"], rows).text
         }
-        if let warnings = report.warnings, !warnings.isEmpty {
-            text += list(warnings, of: report.warningCount ?? 0, under: "WARNING")
-        }
+        if !report.warnings.isEmpty { text += list(report.warnings, of: report.warningCount, under: "WARNING") }
         guard !report.holds else { return text + "\nAll checks passed.\n" }
         return text + list(report.breaches, of: report.breachCount, under: "BROKEN RULE")
     }

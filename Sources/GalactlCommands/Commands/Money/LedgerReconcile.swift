@@ -25,8 +25,7 @@ struct LedgerReconcile: AsyncParsableCommand {
         let comparedAt: String?
         let balances: [Balance]
         let differences: [Difference]
-        /// Earlier releases do not send it.
-        var hasMoreDifferences: Bool?
+        let hasMoreDifferences: Bool
         var gap: Gap?
     }
 
@@ -77,7 +76,7 @@ struct LedgerReconcile: AsyncParsableCommand {
         }
         if connection.output == .table { Console.write(Self.text(report)) } else { try JSONOutput.write(report) }
         if report.differences.isEmpty { return }
-        let bound = report.hasMoreDifferences == true ? "more than " : ""
+        let bound = report.hasMoreDifferences ? "more than " : ""
         throw Failure.failed("differences that remain: \(bound)\(report.differences.count)")
     }
 
@@ -119,7 +118,7 @@ struct LedgerReconcile: AsyncParsableCommand {
             let money = difference.amount.map { " " + Amount(amount: $0, currency: difference.currency ?? "").text }
             return "\(difference.kind) \(difference.id.onOneLine)\(money ?? "")\n  \(difference.detail.onOneLine)\n"
         }
-        if report.hasMoreDifferences == true { parts.append("there are more; resolve these and run again\n") }
+        if report.hasMoreDifferences { parts.append("there are more; resolve these and run again\n") }
         if report.differences.isEmpty { parts.append("no differences\n") }
         return parts.joined(separator: "\n")
     }

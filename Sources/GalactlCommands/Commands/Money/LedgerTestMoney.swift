@@ -80,8 +80,7 @@ struct LedgerMode: Codable, Equatable {
 
     var text: String {
         guard fixed else {
-            let moment = hasMoney ? "galactl upgrade finalize" : "the first payment"
-            return "the gateway is in \(gatewayMode) mode; \(moment) fixes the ledger's mode for good\n"
+            return "the gateway is in \(gatewayMode) mode; the first payment fixes the ledger's mode for good\n"
         }
         guard mode == "live" else {
             return "the ledger is in test mode; real payments need a new cluster: run galactl setup\n"

@@ -17,7 +17,7 @@ struct PayoutCommands: AsyncParsableCommand {
         subcommands: [List.self, Show.self, Approve.self, Reject.self, Pay.self, Fail.self]
     )
 
-    /// A payout as returned by the API. The optional members of the review are missing in earlier releases.
+    /// A payout as returned by the API.
     struct View: Codable, Equatable {
         let id: String
         /// Nil for an associate's payout.
@@ -34,9 +34,9 @@ struct PayoutCommands: AsyncParsableCommand {
         let reason: String?
         let bankReference: String?
         let createdAt: String
-        let warnings: [Warning]?
-        let needsOverride: Bool?
-        let testMode: Bool?
+        let warnings: [Warning]
+        let needsOverride: Bool
+        let testMode: Bool
 
         struct Warning: Codable, Equatable {
             let code: String
@@ -44,7 +44,7 @@ struct PayoutCommands: AsyncParsableCommand {
         }
 
         private var money: String {
-            Amount(amount: amount, currency: currency).text + (testMode == true ? " (test)" : "")
+            Amount(amount: amount, currency: currency).text + (testMode ? " (test)" : "")
         }
 
         private static func named(_ name: String?, _ id: String?) -> String {
@@ -56,7 +56,7 @@ struct PayoutCommands: AsyncParsableCommand {
             Table(
                 ["ID", "STATUS", "AMOUNT", "EVENT", "REQUESTED BY", "REQUESTED AT", "WARNINGS"],
                 payouts.map { payout in
-                    let warnings = (payout.warnings ?? []).map(\.code).joined(separator: ",")
+                    let warnings = payout.warnings.map(\.code).joined(separator: ",")
                     return [
                         payout.id, payout.status, payout.money, named(payout.eventName, payout.eventId),
                         named(payout.requestedByName, payout.requestedBy), payout.createdAt,
@@ -73,8 +73,8 @@ struct PayoutCommands: AsyncParsableCommand {
                 ("requested by", Self.named(requestedByName, requestedBy)), ("requested at", createdAt),
                 ("decided by", decidedBy), ("reason", reason), ("bank reference", bankReference),
             ]
-            lines += (warnings ?? []).map { ("WARNING", $0.detail) }
-            if needsOverride == true { lines.append(("WARNING", "To proceed anyway, add --override.")) }
+            lines += warnings.map { ("WARNING", $0.detail) }
+            if needsOverride { lines.append(("WARNING", "To proceed anyway, add --override.")) }
             return lines.compactMap { name, value in
                 value.map { name + String(repeating: " ", count: 16 - name.count) + $0.onOneLine + "\n" }
             }.joined()

@@ -24,8 +24,7 @@ struct RemainingKeyOptions: ParsableArguments {
         say: (String) -> Void
     ) async throws {
         let listed: [APIKeyRow] = try await cluster.list("/v1/api-keys", query: "&createdBy=\(user)")
-        // A node of an earlier release ignores the filter.
-        let keys = listed.filter { $0.createdBy == user && $0.organizationId == nil }
+        let keys = listed.filter { $0.organizationId == nil }
         if keys.isEmpty { return }
         guard revokeKeys else {
             return say(
