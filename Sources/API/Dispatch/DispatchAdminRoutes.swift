@@ -46,8 +46,7 @@ struct DispatchAdminRoutes: SimpleRouteGroup {
             summary,
             details: "Idempotent.",
             for: .admins,
-            reply: .value(DispatchServiceSchemas.service),
-            problems: [.upgradeNotFinished]
+            reply: .value(DispatchServiceSchemas.service)
         ) { call in
             try await services.setHidden(step == "hide", call.id("service"), by: call.actor())
         }

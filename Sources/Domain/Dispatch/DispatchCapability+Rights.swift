@@ -28,15 +28,13 @@ extension DispatchCapability: RightsProvider {
         let orders = RightsSweep("dispatch-orders") { holder, cursor, run in
             let owners = try await Self.owners(affectedBy: holder, run.snapshot)
             let orderLists = owners.map { OrderKeys.index(.list(.ongoing), of: $0) }
-            let isIndexed = try await run.snapshot.isReadable(DispatchRequest.unmatched)
             let requestLists = owners.map { owner in
                 switch owner {
                 case .user(let id): MatchingKeys.openRequests(by: id)
-                case .organization(let id):
-                    isIndexed ? MatchingKeys.openRequests(to: id) : MatchingKeys.requests(to: id)
+                case .organization(let id): MatchingKeys.openRequests(to: id)
                 }
             }
-            // One cursor serves both kinds of list, because a node of an earlier release would not know a second sweep.
+            // One cursor serves both kinds of list.
             let request = PageRequest(limit: ordersPerSweep, after: cursor)
             let page = try await run.snapshot.entries(under: orderLists + requestLists, request)
             let changes: JobChanges = { txn in
@@ -81,7 +79,7 @@ extension DispatchCapability: RightsProvider {
     private static func cancelBookingIfBarred(_ id: DispatchRequestID, in txn: Transaction) async throws {
         var editor = try await DispatchRequestEditor(id, in: txn)
         let request = editor.request
-        guard txn.level >= .attendedOrders, request.status == .scheduled || request.assignment != nil else { return }
+        guard request.status == .scheduled || request.assignment != nil else { return }
         // A personal organization has its owner's id.
         let hasErasedSeller = try await txn.isErased(UserID(request.terms.organization.rawValue))
         let isBarred = try await txn.isBarred(request.terms, for: request.requester)

@@ -2,16 +2,7 @@ package import DomainConfiguration
 package import DomainCore
 package import DomainNotifications
 import DomainPositions
-package import KVStore
-
-extension FeatureLevel {
-    /// The level that adds reassigned and corrected orders, cash guarantors, further rounds of offers, managers' alerts
-    /// and hidden services.
-    static let managedOrders: FeatureLevel = 4
-    /// The level from which no timer ends an order, managers can raise a bill, and unanswered doors are recorded. It
-    /// also adds the notifications about those, about callers' orders and about new or delayed bookings.
-    package static let attendedOrders: FeatureLevel = 8
-}
+import KVStore
 
 /// Sends helpers to a person or an event, and bills their work. The code and the API call a helper an *associate*.
 ///
@@ -42,8 +33,7 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
         let notifier = DispatchNotifier(registry)
         let facts = OrderFact.handler(notifier, registry[OrderWebhookEncoder.self], ids: registry.services.ids)
         let orders = Orders(context, positions: registry[Positions.self])
-        let timers = Order.timerHandler(context, orders.positions)
-        registry.add(orders, jobHandlers: [timers, facts] + notifier.handlers)
+        registry.add(orders, jobHandlers: [Order.timerHandler(context), facts] + notifier.handlers)
         registry.add(OrderFeedbacks(context: context))
         registry.add(SocialPosts(services: registry.services))
         BillingPart.register(in: &registry)

@@ -191,15 +191,14 @@ extension DispatchScene {
         }
     }
 
-    @Test(arguments: [true, false]) func aBookingSearchesUntilItsStart(isUpgraded: Bool) async throws {
+    @Test func aBookingSearchesUntilItsStart() async throws {
         try await DispatchScene.run { api in
-            if !isUpgraded { api.server.backend.level = 6 }
             let request = try await api.booking(api.service(), inMinutes: 60)
             for seconds in [1_801, 1_740] { try await api.runJobs(after: .seconds(seconds)) }
-            try await expectEqual(api.status(of: request), isUpgraded ? "searching" : "no-associate")
+            try await expectEqual(api.status(of: request), "searching")
             try await api.runJobs(after: .seconds(60))
             try await expectEqual(api.status(of: request), "no-associate")
-            try await expectEqual(api.assign(request, to: api.alan).code, isUpgraded ? nil : "upgrade-not-finished")
+            try await expectNil(api.assign(request, to: api.alan).code)
         }
     }
 }

@@ -15,11 +15,8 @@ import Testing
 @Suite struct BoardTests {
     private static let caller = #", "callerName": "Edna Zebra", "contactPhone": "+49 30 901820""#
 
-    @Test(arguments: [true, false]) func theBoardPutsWhatNeedsAttentionFirst(isIndexed: Bool) async throws {
+    @Test func theBoardPutsWhatNeedsAttentionFirst() async throws {
         try await DispatchScene.run { api in
-            if isIndexed {
-                try await api.server.backfill([DispatchCapability.self])
-            }
             let service = try await api.service()
             _ = try await api.booking(service, inMinutes: 1_440)
             _ = try await api.order(service)
@@ -132,16 +129,6 @@ import Testing
             try await expectEqual(api.list("id", "/v1/services?latitude=47&longitude=8", as: api.rita), [])
             try await expectEqual(api.post(api.offer(to: api.alan) + "/accept", as: api.alan).status, 200)
             _ = try await mia.take("resume", on: api.scene + "/board")
-            try await expectEqual(api.ask(service).status, 201)
-        }
-    }
-
-    @Test func anUnfinishedUpgradeStoresNoCallerAndNoPause() async throws {
-        try await DispatchScene.run { api in
-            api.server.backend.level = 6
-            let service = try await api.service()
-            try await expectEqual(api.ask(service, by: api.mia, Self.caller).code, "upgrade-not-finished")
-            _ = try await api.browser("mia").take("pause", on: api.scene + "/board")
             try await expectEqual(api.ask(service).status, 201)
         }
     }

@@ -82,9 +82,6 @@ extension DispatchScene {
     @Test(arguments: ["service", "organization", "client"]) func moderationCancelsBookings(target: String) async throws
     {
         try await DispatchScene.run { api in
-            if target == "service" {
-                try await api.server.backfill([DispatchCapability.self])
-            }
             let service = try await api.service()
             for day in 1...7 { try await api.confirmedBooking(service, inMinutes: day * 1_440) }
             let paths = [

@@ -72,20 +72,14 @@ import Testing
         }
     }
 
-    @Test func anUpgradeFindsTheDebtsAndConsentOfEarlierOrders() async throws {
-        let server = try await TestServer()
-        server.backend.level = .realMoney
-        try await server.test { client async throws in
-            let api = try await DispatchScene(server, client)
-            let database = server.platform.services.database
-            try await api.post(api.finishedOrder(api.service()) + "/cash", as: api.alan, Self.received)
+    @Test func aMigrationFindsTheDebtsAndConsentOfEarlierOrders() async throws {
+        try await DispatchScene.run { api in
+            try FrozenRows("cash-order-of-level-3").load(into: api.server.backend, api.server.platform.services)
             try await expectEqual(Self.debts(api), [:])
             try await expectEqual(api.list("consent", api.organization + "/associates", as: api.mia), ["invited"])
-            server.backend.level = .consent
-            try await Backfills(database, capabilities: [DispatchCapability.self]).complete()
+            try await api.server.migrate("cash-order-of-level-3")
             try await expectEqual(Self.debts(api), [api.alan.id: 225])
             try await expectEqual(api.list("consent", api.organization + "/associates", as: api.mia), ["accepted"])
-            try await expectEqual(Verification(database).run().breaches.map(\.detail), [])
         }
     }
 }

@@ -104,13 +104,9 @@ import Testing
         }
     }
 
-    @Test func anUpgradeBringsBackAnArchivedDebtWithoutMail() async throws {
-        try await Self.atLevelSix { api in
-            _ = try await api.finishedOrder(api.service())
-            try await api.runJobs(after: .seconds(100 * Self.day))
-            try await expectEqual(api.list("status", "/v1/orders", as: api.rita), [])
-            api.server.backend.level = .newest
-            try await api.server.backfill()
+    @Test func aMigrationBringsBackAnArchivedDebtWithoutMail() async throws {
+        try await DispatchScene.run { api in
+            try await api.server.migrate("archived-debt-of-level-6")
             try await expectEqual(api.notifications("order-reminder", of: api.rita), [])
             try await expectEqual(api.list("status", "/v1/orders", as: api.rita), ["unpaid"])
         }
@@ -200,17 +196,13 @@ import Testing
         }
     }
 
-    // MARK: Upgrades
+    // MARK: Earlier levels
 
-    @Test(arguments: [false, true]) func levelSixQueuesOnlyReleasedJobsWhichRunOnce(isFinalized: Bool) async throws {
-        try await Self.atLevelSix { api in
+    @Test func theJobsOfLevelSixRunOnce() async throws {
+        try await DispatchScene.run { api in
             let max = try await api.secondManager()
-            let service = try await api.service()
-            let closed = try await api.closedOrder(service)
-            try await api.post(closed + "/refunds", as: api.mia)
-            try await api.post(closed + "/feedback", as: api.rita, #"{"rating": 1}"#)
-            try await api.post(api.order(service).order + "/cancel", as: api.alan)
-            try await api.engage(max, at: 200)
+            try await api.server.migrate("dispatch-jobs-of-level-6")
+            try api.move(max, to: 200)
             let jobs = try await api.client.send(.get, "/v1/jobs?limit=1000").json["items"].array ?? []
             let kinds = Set(jobs.compactMap { $0["kind"].string })
             expect(
@@ -219,7 +211,6 @@ import Testing
             )
             expectNotContains(kinds, "dispatch-event")
 
-            if isFinalized { api.server.backend.level = .newest }
             for kind in ["associate-engaged", "order-offer"] {
                 try await expectEqual(api.notifications(kind, of: max).count, 1)
             }
@@ -232,12 +223,10 @@ import Testing
         }
     }
 
-    private static func atLevelSix(_ script: @Sendable (DispatchScene) async throws -> Void) async throws {
-        let server = try await TestServer()
-        server.backend.level = 6
-        try await server.test { client async throws in
-            try await script(DispatchScene(server, client))
-            try await server.verify()
+    @Test func aMigrationPutsTheRequestsOfLevelSixOnTheBoard() async throws {
+        try await DispatchScene.run { api in
+            try await api.server.migrate("dispatch-jobs-of-level-6")
+            try await api.browser("mia").open(api.scene + "/board").shows("No helper yet")
         }
     }
 }

@@ -130,9 +130,6 @@ import Testing
             try await expectEqual(api.ask(service).status, 201)
             try await api.runJobs(after: .seconds(301))
             try await expectEqual(api.ask(service).code, "unpaid-order")
-            api.server.backend.level = 2
-            try await expectEqual(api.ask(service, by: api.mia).code, "upgrade-not-finished")
-            api.server.backend.level = .realMoney
         }
     }
 

@@ -172,25 +172,22 @@ import Testing
         }
     }
 
-    @Test func aReportThatWasQueuedBeforeTheUpgradeKeepsItsColumns() async throws {
-        let server = try await TestServer()
-        server.backend.level = 6
-        try await server.test { client async throws in
-            let api = try await DispatchScene(server, client)
-            try await api.post(api.billedOrder() + "/cash", as: api.alan, Self.received)
-            func request(_ source: String) async throws -> APIResponse {
-                let body = #"{"organizationId": "\#(api.sellerID)", "format": "pdf", \#(source)}"#
-                return try await api.post("/v1/reports", as: api.mia, body)
-            }
-            func text(of report: APIResponse) async throws -> String {
+    @Test func aReportThatWasQueuedAtLevelSixKeepsItsColumns() async throws {
+        try await DispatchScene.run { api in
+            try await api.server.migrate("queued-order-report-of-level-6")
+            func text(ofReport id: String?) async throws -> String {
                 try await api.runJobs()
-                return try await api.get("/v1/reports/\(report.json["id"].string ?? "")/file", as: api.mia).pdfText
+                return try await api.get("/v1/reports/\(id ?? "")/file", as: api.mia).pdfText
             }
-            try await expectEqual(request(#""query": "select net from orders""#).code, "upgrade-not-finished")
-            let earlier = try await request(#""report": "orders""#)
-            server.backend.level = 7
-            try await text(of: earlier).expect(has: "Total tax: 20.00", lacks: "net tax")
-            try await text(of: request(#""report": "orders""#)).expect(has: "Total net tax: 20.00")
+            try await expectEqual(
+                api.get(api.organization + "/order-tax", as: api.mia).json["items"][0]["amount"].int,
+                2_000
+            )
+            let earlier = try await api.list("id", "/v1/reports?organizationId=\(api.sellerID)", as: api.mia).first
+            try await text(ofReport: earlier).expect(has: "Total tax: 20.00", lacks: "net tax")
+            let body = #"{"organizationId": "\#(api.sellerID)", "format": "pdf", "report": "orders"}"#
+            let later = try await api.post("/v1/reports", as: api.mia, body).json["id"].string
+            try await text(ofReport: later).expect(has: "Total net tax: 20.00")
         }
     }
 

@@ -91,23 +91,10 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true]) func theRequesterIsToldOfAManagersCancellation(isUpgraded: Bool) async throws {
+    @Test func theRequesterIsToldOfAManagersCancellation() async throws {
         try await DispatchScene.run { api in
-            if !isUpgraded { api.server.backend.level = .realMoney }
             try await api.post(api.order(api.service()).request + "/cancel", as: api.mia)
-            try await expectEqual(api.notices(of: api.rita).contains("order-withdrawn"), isUpgraded)
-        }
-    }
-
-    @Test func anUnfinishedUpgradeStoresNoNewEvent() async throws {
-        try await DispatchScene.run { api in
-            api.server.backend.level = .realMoney
-            let order = try await api.order(api.service()).order
-            try await expectEqual(api.post(order + "/reassign", as: api.mia).code, "upgrade-not-finished")
-            _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
-            try await expectEqual(api.list("event", order + "/history", as: api.mia), ["accepted", "cancelled"])
-            try await api.runJobs(after: .seconds(601))
-            try await expectEqual(api.alerts(of: api.mia), [])
+            try await expectContains(api.notices(of: api.rita), "order-withdrawn")
         }
     }
 

@@ -18,7 +18,7 @@ private struct Sent {
     let key: RequestKey
     let response: String
 
-    /// Checks that an immediate replay is identical, and that only level 6 stores personal data.
+    /// Checks that an immediate replay is identical, and that no personal data is stored.
     init(_ api: DispatchScene, _ path: String, as user: TestUser, _ body: String? = nil) async throws {
         let first = try await api.post(path, as: user, body, key: "once")
         try requireComparison(first.status, <, 300, "\(first.text)")
@@ -32,7 +32,23 @@ private struct Sent {
         let outcome = try await api.server.platform.requests.outcome(caller: key.caller, route: key.route, key: "once")
         guard case .concluded(.answered(let stored)) = outcome else { throw DomainError.notFound }
         let text = String(decoding: stored.content, as: UTF8.self)
-        expect(api.server.backend.level == 6 ? text == first.text : !isPersonal(text), "\(path)")
+        expect(!isPersonal(text), "\(path)")
+    }
+
+    /// Replaces the stored response with one that has no placeholders, as levels below 7 stored it.
+    func storeWholeResponse() async throws {
+        let place = RequestKey.place(caller: key.caller, route: key.route, key: "once")
+        _ = try await api.server.platform.services.database.transact { txn in
+            var record = try require(try await txn.record(RequestRecord.self, at: place)).record
+            guard case .concluded(.answered(let stored)) = record.progress else { throw DomainError.notFound }
+            let whole = RecordedResponse(
+                status: stored.status,
+                content: Array(response.utf8),
+                location: stored.location
+            )
+            record.progress = .concluded(.answered(whole))
+            txn.put(record, at: place)
+        }
     }
 
     func replays() async throws -> [String] {
@@ -70,11 +86,12 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
         }
     }
 
-    @Test func aResponseOfLevelSixIsStoredWholeAndFilteredInItsReplay() async throws {
+    @Test func aResponseThatWasStoredWholeIsFilteredInItsReplay() async throws {
         try await DispatchScene.run { api in
-            api.server.backend.level = 6
             let request = try await api.request(api.service(), #", "note": "Zebra""#)
             let sent = try await Sent(api, api.offer(to: api.alan) + "/accept", as: api.alan)
+            try await sent.storeWholeResponse()
+            expect(try await sent.replays().allSatisfy(hasDetails))
             try await api.post(request + "/cancel", as: api.rita)
             expect(try await !sent.replays().contains(where: hasDetails))
         }

@@ -225,17 +225,13 @@ extension String {
         }
     }
 
-    @Test(arguments: [false, true]) func aTimerOfLevelSevenEndsAnOrderOnlyUntilTheUpgrade(isUpgraded: Bool) async throws
-    {
+    @Test func aTimerOfLevelSevenDoesNotEndAnOrder() async throws {
         try await DispatchScene.run { api in
-            api.server.backend.level = 7
-            let order = try await api.order(api.service()).order
-            try await api.post(order + "/arrive", as: api.alan)
-            try await expectEqual(api.bill(order, minutes: 1).code, "upgrade-not-finished")
-            if isUpgraded { api.server.backend.level = .newest }
+            try await api.server.migrate("arrived-order-of-level-7")
+            try await api.server.verify()
             try await api.runJobs(after: .seconds(4_000))
-            try await expectEqual(api.status(of: order), isUpgraded ? "arrived" : "cancelled")
-            try await expectEqual(api.alerts(of: api.mia), isUpgraded ? ["dispatch-late"] : [])
+            try await expectEqual(api.list("status", "/v1/orders", as: api.rita), ["arrived"])
+            try await expectEqual(api.alerts(of: api.mia), ["dispatch-late"])
         }
     }
 

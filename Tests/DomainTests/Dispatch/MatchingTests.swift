@@ -217,10 +217,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [3, 4] as [FeatureLevel])
-    func missedOffersGoRoundAgainAfterEverybodyElse(level: FeatureLevel) async throws {
+    @Test func missedOffersGoRoundAgainAfterEverybodyElse() async throws {
         try await DispatchFixture.run { world in
-            world.model.level = level
             let service = try await world.service { $0.terms.offerSeconds = 5 }
             let alan = try await world.associate("alan")
             let berta = try await world.associate("berta", at: 900)
@@ -231,7 +229,7 @@ import Testing
                 asked.append(user)
                 if user == carl { try await world.decline(user) } else { try await world.runJobs(after: .seconds(6)) }
             }
-            expectEqual(asked, [alan, berta, carl] + (level == 3 ? [] : [alan, berta, alan, berta]))
+            expectEqual(asked, [alan, berta, carl, alan, berta, alan, berta])
         }
     }
 

@@ -16,11 +16,9 @@ private struct OrderFixture {
     static func run(
         terms: (inout ServiceTerms) -> Void = { _ in },
         startsIn seconds: Int? = nil,
-        level: FeatureLevel = .newest,
         _ script: (OrderFixture) async throws -> Void
     ) async throws {
         try await DispatchFixture.run { world in
-            world.model.level = level
             let alan = try await world.associate("alan")
             let service = try await world.service { terms(&$0.terms) }
             _ = try await world.request(service) { $0.startsAt = seconds.map { world.now.advanced(by: .seconds($0)) } }
@@ -149,29 +147,14 @@ private struct OrderFixture {
         }
     }
 
-    @Test func anAssociateWhoDoesNotComeLosesTheOrderAtLevelSeven() async throws {
-        try await OrderFixture.run(level: 7) { scene async throws in
-            try await expectEqual(scene.after(5_395).status, .accepted)
-            try await expectEqual(scene.after(5).status, .cancelled)
-            try await expectEqual(scene.world.read(scene.accepted.request).status, .searching)
-            expect(try await scene.isFree())
-        }
-    }
-
-    @Test(arguments: [true, false])
-    func aNoShowWaitsForTheArrivalAndTheStart(isReported: Bool) async throws {
-        try await OrderFixture.run(startsIn: 600, level: isReported ? .newest : 7) { scene async throws in
+    @Test func aNoShowWaitsForTheArrivalAndTheStart() async throws {
+        try await OrderFixture.run(startsIn: 600) { scene async throws in
             try await scene.take(.arrive(code: nil))
             try await scene.world.runJobs(after: .seconds(890))
             try await expectEqual(scene.refusal(.noShow), "too-early")
-            if isReported {
-                try await scene.world.runJobs(after: .seconds(10))
-                try scene.world.move(scene.alan, to: 100)
-                try await scene.take(.noShow)
-            } else {
-                try await expectEqual(scene.after(3_600).status, .arrived)
-                try scene.world.move(scene.alan, to: 100)
-            }
+            try await scene.world.runJobs(after: .seconds(10))
+            try scene.world.move(scene.alan, to: 100)
+            try await scene.take(.noShow)
             let order = try await scene.after(10)
             expectEqual(order.status, .unpaid)
             expectEqual(order.outcome, .noShow)
@@ -225,14 +208,12 @@ private struct OrderFixture {
         }
     }
 
-    @Test func deadlinesThatCoincideAreAllMet() async throws {
-        let terms: (inout ServiceTerms) -> Void = {
-            $0.maximumMinutes = 1
-            $0.paymentSeconds = 0
-        }
-        try await OrderFixture.run(terms: terms, level: 7) { scene async throws in
+    @Test func withoutTimeToPayTheAssociateIsReleasedAtTheEnd() async throws {
+        let terms: (inout ServiceTerms) -> Void = { $0.paymentSeconds = 0 }
+        try await OrderFixture.run(terms: terms) { scene async throws in
             try await scene.start()
-            let order = try await scene.after(61)
+            try await scene.take(.stop)
+            let order = try await scene.after(1)
             expectEqual(order.status, .unpaid)
             expectEqual(order.releasedAt, order.endedAt)
         }

@@ -120,10 +120,8 @@ import Testing
         try rows.expect(matches: "payments")
     }
 
-    /// The rows of level 6 must keep their formats, because its release reads them during an upgrade.
-    @Test(arguments: [false, true]) func dispatchOrders(isUpgraded: Bool) async throws {
+    @Test func dispatchOrders() async throws {
         let world = try await DispatchFixture()
-        if !isUpgraded { world.model.level = 6 }
         let rows = RowDump(world.model)
         let alan = try await rows.step { try await world.associate("alan") }
         let service = try await rows.step { try await world.service() }
@@ -136,7 +134,7 @@ import Testing
             try await rows.step { try await world.take(step, on: order.id, by: alan) }
         }
         try await rows.step { try await world.take(.waive(reason: "Late"), on: order.id, by: world.mia) }
-        try rows.expect(matches: isUpgraded ? "dispatch" : "dispatch-level-6")
+        try rows.expect(matches: "dispatch")
     }
 
     @Test func reports() async throws {

@@ -43,7 +43,7 @@ struct AssociateMoneyRoutes: SimpleRouteGroup {
             key: .required,
             body: PayoutBody.read,
             reply: .recorded(PayoutRoutes.payout),
-            problems: [.notFound, .insufficientFunds, .upgradeNotFinished]
+            problems: [.notFound, .insufficientFunds]
         ) { call in
             let body = call.body
             let isTestMode = await payouts.isTestMode

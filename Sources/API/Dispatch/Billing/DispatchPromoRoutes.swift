@@ -36,7 +36,7 @@ struct DispatchPromoRoutes: SimpleRouteGroup {
                 key: .optional,
                 body: Self.read,
                 reply: .recorded(BillSchemas.promo),
-                problems: [ProblemKind.promoCodeTaken, .upgradeNotFinished]
+                problems: [ProblemKind.promoCodeTaken]
             ) { call in
                 try await codes.create(call.body, by: call.actor(), once: call.key, answer: BillSchemas.created)
             },

@@ -43,7 +43,7 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
             reply: .recorded(OrderSchemas.order, statuses: [200, 202]),
             problems: Self.refusals + Self.paymentRefusals + ProblemKind.cardProblems
         ) { call in
-            try await DispatchResponses.order.run(platform, storing: BillSchemas.paid) {
+            try await DispatchResponses.order.run(storing: BillSchemas.paid) {
                 try await payments.pay(
                     call.id("order"),
                     with: call.body.source,
@@ -73,7 +73,7 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
             reply: .recorded(OrderSchemas.order, statuses: [200]),
             problems: Self.refusals
         ) { call in
-            try await DispatchResponses.order.run(platform, storing: OrderSchemas.changed) {
+            try await DispatchResponses.order.run(storing: OrderSchemas.changed) {
                 try await payments.confirmCash(
                     call.id("order"),
                     received: call.body.received,
@@ -104,7 +104,7 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
                 .refundTooLarge, .notPaid, .insufficientFunds, RefundRoutes.disputed, BillingRoutes.requesterErased,
             ]
         ) { call in
-            try await DispatchResponses.refund.run(platform, storing: BillSchemas.refunded) {
+            try await DispatchResponses.refund.run(storing: BillSchemas.refunded) {
                 try await refunds.refund(
                     call.id("order"),
                     amount: call.body.amount,

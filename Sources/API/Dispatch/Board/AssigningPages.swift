@@ -66,7 +66,7 @@ struct AssigningPages: DispatchPageGroup {
             lead: (text.chosenHelper(of: request).map { $0 + ". " } ?? "") + outlook(of: request),
             facts: facts(of: request, text),
             isAssigned: request.assignment != nil,
-            isAssignable: request.isAssignable(at: now) && database.level >= .dispatchBoard,
+            isAssignable: request.isAssignable(at: now),
             board: DispatchDesk.List.board.path(request.terms.organization),
             cancel: request.isOpen ? request.id.page + "/cancel" : nil,
             erase: request.details.callerName == nil

@@ -29,10 +29,7 @@ struct AssignmentRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 body: AssignmentSchemas.associate,
                 reply: .value(DispatchRequestSchemas.request),
-                problems: [
-                    .illegalTransition, .associateUnavailable, .unknownPromoCode, ProblemKind.promoExhausted,
-                    .upgradeNotFinished,
-                ]
+                problems: [.illegalTransition, .associateUnavailable, .unknownPromoCode, ProblemKind.promoExhausted]
             ) { call in
                 try await assignments.assign(call.id("request"), to: call.body, by: call.user())
             },

@@ -50,7 +50,7 @@ struct FeedbackRoutes: SimpleRouteGroup {
                 reply: .recorded(Self.feedback),
                 problems: [.alreadyRated, .feedbackClosed]
             ) { call in
-                try await DispatchResponses.feedback.run(platform, storing: OrderSchemas.rated) {
+                try await DispatchResponses.feedback.run(storing: OrderSchemas.rated) {
                     try await feedbacks.give(
                         rating: call.body.rating,
                         comment: call.body.comment,
@@ -82,7 +82,7 @@ struct FeedbackRoutes: SimpleRouteGroup {
                 schema: body.schema,
                 example: body.example,
                 reply: .value(Self.receipt),
-                problems: [.badSignature, .upgradeNotFinished],
+                problems: [.badSignature],
                 receive
             ),
             Route(

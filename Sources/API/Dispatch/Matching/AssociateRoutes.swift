@@ -50,7 +50,7 @@ struct AssociateRoutes: PlatformRouteGroup {
                 bodyBytesLimit: 128 << 10,
                 body: AssociateSchemas.Terms.read,
                 reply: .value(AssociateSchemas.engaged),
-                problems: [.unknownUser, .engagementRefused, .organizationHidden, .upgradeNotFinished]
+                problems: [.unknownUser, .engagementRefused, .organizationHidden]
             ) { call in
                 try await associates.engage(
                     call.id("user"),
@@ -123,7 +123,7 @@ struct AssociateRoutes: PlatformRouteGroup {
                 reply: .recorded(OrderSchemas.order, statuses: [200]),
                 problems: [.illegalTransition]
             ) { call in
-                try await DispatchResponses.order.run(platform, storing: AssociateSchemas.accepted) {
+                try await DispatchResponses.order.run(storing: AssociateSchemas.accepted) {
                     try await offers.accept(
                         call.id("offer"),
                         by: call.user(),

@@ -41,13 +41,10 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
                 reply: .recorded(DispatchRequestSchemas.request),
                 problems: [
                     .outsideZones, .unknownService, .unknownPromoCode, ProblemKind.promoExhausted, .unpaidOrder,
-                    .tooManyOpenRequests, .termsChanged, .servicePaused, .forbidden, .upgradeNotFinished,
+                    .tooManyOpenRequests, .termsChanged, .servicePaused, .forbidden,
                 ]
             ) { call in
-                try await DispatchResponses.request.run(
-                    platform,
-                    storing: DispatchRequestSchemas.created
-                ) {
+                try await DispatchResponses.request.run(storing: DispatchRequestSchemas.created) {
                     try await creation.create(call.body, by: call.user(), once: call.requiredKey, answer: $0)
                 }
             },
@@ -91,10 +88,7 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
                 reply: .recorded(DispatchRequestSchemas.request, statuses: [200]),
                 problems: [.illegalTransition]
             ) { call in
-                try await DispatchResponses.request.run(
-                    platform,
-                    storing: DispatchRequestSchemas.cancelled
-                ) {
+                try await DispatchResponses.request.run(storing: DispatchRequestSchemas.cancelled) {
                     try await requests.cancel(
                         call.id("request"),
                         by: call.user(),

@@ -84,7 +84,7 @@ struct DispatchServiceRoutes: SimpleRouteGroup {
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: DispatchServiceSchemas.draft,
                 reply: .recorded(DispatchServiceSchemas.service, hasVersion: true),
-                problems: [.forbidden, .upgradeNotFinished]
+                problems: [.forbidden]
             ) { call in
                 try await services.create(
                     call.body,
@@ -102,8 +102,7 @@ struct DispatchServiceRoutes: SimpleRouteGroup {
                 hasVersion: true,
                 bodyBytesLimit: Self.bodyBytesLimit,
                 body: DispatchServiceSchemas.change,
-                reply: .stored(DispatchServiceSchemas.service.stored),
-                problems: [.upgradeNotFinished]
+                reply: .stored(DispatchServiceSchemas.service.stored)
             ) { call in
                 let id: DispatchServiceID = try call.id("service")
                 let organization: OrganizationID = try call.id("id")

@@ -103,7 +103,7 @@ struct OrderRoutes: PlatformRouteGroup {
                 "For the associate, `noShowSeconds` after both the arrival and `startsAt`. After an arrival later "
                     + "than `arriveBy`, or without a position at the place, it cancels the order and its request "
                     + "without a fee.",
-                problems: [.tooEarly, .tooFar]
+                problems: [.tooEarly]
             ),
             route(.waive, "Closes an unpaid order without payment or invoice.", "For managers and admins.") {
                 .waive(reason: $0.required("reason", OrderSchemas.reason))
@@ -113,7 +113,7 @@ struct OrderRoutes: PlatformRouteGroup {
                 "Takes an order from its associate, without a bill. Its request searches again.",
                 "For managers, until the work has ended. To choose an associate who is offline or booked, assign the "
                     + "request afterwards.",
-                problems: [.associateUnavailable, .upgradeNotFinished]
+                problems: [.associateUnavailable]
             ) { .reassign(to: $0.alternative("associateId", .id(UserID.self), "Gets the first offer.")) },
             route(
                 .correct,
@@ -121,8 +121,7 @@ struct OrderRoutes: PlatformRouteGroup {
                 "For managers. `minutes` can be at most the time from the arrival, or from `acceptedAt` if the "
                     + "arrival is missing or in doubt, to the end of the order. Work that was never started is also "
                     + "limited to the estimate, unless it is for a caller or the seller owns the site. "
-                    + "Discount, tax and commission follow. A total of 0 closes the order.",
-                problems: [.upgradeNotFinished]
+                    + "Discount, tax and commission follow. A total of 0 closes the order."
             ) { body in
                 let correction = BillCorrection(
                     minutes: body.optional("minutes", MatchingRules.minutes, "The minutes to bill."),
@@ -201,7 +200,7 @@ struct OrderRoutes: PlatformRouteGroup {
         tappedAt: Instant? = nil,
         _ call: Call<some Sendable>
     ) async throws -> IdempotentResult {
-        try await DispatchResponses.order.run(platform, storing: OrderSchemas.changed) {
+        try await DispatchResponses.order.run(storing: OrderSchemas.changed) {
             try await orders.take(
                 step,
                 on: call.id("order"),

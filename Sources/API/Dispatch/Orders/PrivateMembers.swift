@@ -1,18 +1,12 @@
 import APIRequestHandling
 import APISiteServices
-import KVStore
 import NIOCore
-
-extension FeatureLevel {
-    /// From this level, every node fills a stored response's placeholders. Older nodes would replay them unfilled.
-    fileprivate static let privateMembers: FeatureLevel = 7
-}
 
 /// The members of a response that are not stored under an idempotency key.
 ///
 /// A stored response outlives its caller's access, and the erasure of the other people in it. It therefore holds
 /// placeholders, and a replay gets the values that its caller may read at that time. The same step overwrites the
-/// values that earlier releases have stored.
+/// values that were stored below level 7.
 struct PrivateMembers<View: Sendable>: Sendable {
     let schema: ResponseSchema<View>
     /// The value that is stored in place of each private member, by JSON pointer.
@@ -28,15 +22,13 @@ struct PrivateMembers<View: Sendable>: Sendable {
     ///
     /// - Parameter record: Builds the response with ``recorded(_:status:location:)``.
     func run(
-        _ platform: Platform,
         storing record: @escaping (View) -> RecordedResponse,
         _ operation: (_ answer: @escaping (View) -> RecordedResponse) async throws -> IdempotentResult
     ) async throws -> IdempotentResult {
-        let storesPlaceholders = platform.services.database.level >= .privateMembers
         var view: View?
         let result = try await operation { answered in
             view = answered
-            return storesPlaceholders ? record(answered) : filling(record(answered), from: json(answered))
+            return record(answered)
         }
         guard case .answered(let stored) = result.conclusion else { return result }
         guard !result.isReplay, let view else {

@@ -128,7 +128,7 @@ struct AskPages: PlatformPageGroup {
         let zone: String
         let address: LabelledField
         /// Nil until the cluster can store the number.
-        let phone: LabelledField?
+        let phone: LabelledField
         let extras: [LabelledField]
         let events: [KeyedOption]
         let areExtrasOpen: Bool
@@ -202,8 +202,7 @@ struct AskPages: PlatformPageGroup {
         return .page("helpers-ask", view, title: service.details.name, form: form)
     }
 
-    private func phoneField(in form: Form, of user: UserID) async throws -> LabelledField? {
-        guard database.level >= .dispatchBoard else { return nil }
+    private func phoneField(in form: Form, of user: UserID) async throws -> LabelledField {
         var form = form
         form.suggest(try await platform.notifications.inbox.preferences(of: user).chosen.phone, for: "contactPhone")
         let hint = tr(

@@ -157,7 +157,7 @@ struct DispatchRequestPages: DispatchPageGroup {
         let snapshot = try await database.snapshot()
         guard let order = try await snapshot.order(id)?.record else { return cancellation }
         let fee = order.cancellationFee(at: now)
-        if database.level >= .attendedOrders, order.startedAt == nil, order.endedAt == nil,
+        if order.startedAt == nil, order.endedAt == nil,
             try await snapshot.mayHideWork(order, worthMoreThan: fee?.gross ?? 0, at: now)
         {
             cancellation.mayBeBilled = true

@@ -2,7 +2,6 @@ import APIPageFramework
 import APIRequestHandling
 import APISiteServices
 import DomainDispatch
-import KVStore
 
 /// A manager's forms to finish or reassign an order, to correct its bill, and to mark its unanswered door as seen. For
 /// the partial `order-managing`.
@@ -10,10 +9,9 @@ extension OrderPages {
     /// - Parameter hasTrustedSeller: Whether the order's organization is the site's own charity.
     func addManagerForms(_ order: Order, hasTrustedSeller: Bool, _ form: Form, to view: inout OrderPageView) {
         let isOngoing = order.endedAt == nil
-        let mayRaise = database.level >= .attendedOrders
-        if order.status == .unpaid || isOngoing && mayRaise {
-            let maxMinutes = mayRaise ? order.maxMinutes(at: now, hasTrustedSeller: hasTrustedSeller) : order.minutes
-            var limit = "At most \(maxMinutes ?? 0)"
+        if order.status == .unpaid || isOngoing {
+            let maxMinutes = order.maxMinutes(at: now, hasTrustedSeller: hasTrustedSeller)
+            var limit = "At most \(maxMinutes)"
             if isOngoing, order.isLimitedToEstimate(hasTrustedSeller: hasTrustedSeller) {
                 limit += ". To bill more than the estimate, the helper must first enter the client’s code"
             }

@@ -56,10 +56,6 @@ extension OrderPages {
                 tr("Code"),
                 tr("This code is incorrect. It has four digits, and is on the requester’s page.")
             )
-        case "too-far" where form.text("step") == "no-show":
-            form.rejecting(
-                tr("We do not see you at the location. Share an accurate position there, or cancel the order")
-            )
         case "too-far":
             form.rejecting(
                 "code",

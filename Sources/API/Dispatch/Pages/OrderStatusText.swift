@@ -198,8 +198,8 @@ extension Order {
     /// Whether the order has a bill that is not merely an estimate.
     var hasBill: Bool { endedAt != nil && status != .cancelled && !awaitsMinutes }
 
-    /// Whether nobody answered the door. Below feature level 8, only the outcome `noShow` records this, and not after a
-    /// late arrival.
+    /// Whether nobody answered the door. An order stored below level 8 records this only in the outcome `noShow`,
+    /// and not after a late arrival.
     fileprivate var hasUnansweredDoor: Bool { unansweredDoor != nil || outcome == .noShow }
 }
 

@@ -31,7 +31,6 @@ struct OrderTaxPages: DispatchPageGroup {
         let explanation: String
         var rows: [Row] = []
         var totals: [String] = []
-        var none = "No tax was collected in this year."
         var more: String?
     }
 
@@ -61,21 +60,17 @@ struct OrderTaxPages: DispatchPageGroup {
         let year = call.query["year"].flatMap { Int($0) }.flatMap { years.contains($0) ? $0 : nil } ?? today.year
         let others = [year - 1, year + 1].filter { years.contains($0) }
         var view = TaxView(year: year, path: path, otherYears: others, explanation: explanation)
-        do {
-            let request = try call.page(limit: 200)
-            let page = try await platform.invoices.tax(of: seller, in: year, for: call.actor(), request)
-            view.rows = page.items.map { item in
-                TaxView.Row(
-                    month: item.tax.month.monthName,
-                    seller: seller == nil ? item.sellerName ?? "Seller \(item.tax.seller)" : nil,
-                    amount: MoneyText.exact(item.tax.money)
-                )
-            }
-            view.more = call.next(page, keeping: "\(path)?year=\(year)")
-            if request.after == nil, page.next == nil { view.totals = Self.totals(page.items.map(\.tax.money)) }
-        } catch let error as DomainError where error.code == DomainError.upgradeNotFinished.code {
-            view.none = "The figures appear once this site’s upgrade is finished."
+        let request = try call.page(limit: 200)
+        let page = try await platform.invoices.tax(of: seller, in: year, for: call.actor(), request)
+        view.rows = page.items.map { item in
+            TaxView.Row(
+                month: item.tax.month.monthName,
+                seller: seller == nil ? item.sellerName ?? "Seller \(item.tax.seller)" : nil,
+                amount: MoneyText.exact(item.tax.money)
+            )
         }
+        view.more = call.next(page, keeping: "\(path)?year=\(year)")
+        if request.after == nil, page.next == nil { view.totals = Self.totals(page.items.map(\.tax.money)) }
         return .page("order-tax", view, title: "Tax on orders in \(year)")
     }
 

@@ -26,8 +26,7 @@ struct OrderTaxRoutes: SimpleRouteGroup {
                 "Lists the tax that was collected for an organization in a year, oldest month first. For managers.",
                 for: .users(foreign: 404),
                 query: [Self.year],
-                reply: .page(Self.tax),
-                problems: [.upgradeNotFinished]
+                reply: .page(Self.tax)
             ) { call in
                 let seller: OrganizationID = try call.id("id")
                 return try await list(of: seller, call)
@@ -37,8 +36,7 @@ struct OrderTaxRoutes: SimpleRouteGroup {
                 "Lists the tax that was collected in a year, by seller and month.",
                 for: .admins,
                 query: [Self.year],
-                reply: .page(Self.tax),
-                problems: [.upgradeNotFinished]
+                reply: .page(Self.tax)
             ) { call in
                 try await list(of: nil, call)
             },

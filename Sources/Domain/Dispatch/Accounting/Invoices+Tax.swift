@@ -12,7 +12,7 @@ package struct SellerTax: Sendable {
 extension Invoices {
     /// Lists a year's tax by month: one seller's for its managers or, if `seller` is nil, everyone's for admins.
     ///
-    /// - Throws: `not-found`, `forbidden`, `upgrade-not-finished`; or a store error.
+    /// - Throws: `not-found`, `forbidden`; or a store error.
     package func tax(
         of seller: OrganizationID?,
         in year: Int,

@@ -50,7 +50,6 @@ struct MovementSource {
 extension Transaction {
     /// Passes an order's transfers on to the books and to the seller's tax.
     func noteMovements(_ transfers: [Transfer], from source: MovementSource) async throws {
-        guard !transfers.isEmpty, try await maintains(.orderMovements) else { return }
         for movement in try await source.movements(transfers, in: self) { try await note(movement) }
     }
 }

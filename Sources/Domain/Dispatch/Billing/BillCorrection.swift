@@ -57,8 +57,6 @@ extension OrderEditor {
         guard isChanged || order.awaitsMinutes else { return }
         let old = order.bill
         let isRaised = corrected.computedBill.gross > old.gross
-        let hasMoreMinutes = corrected.minutes ?? 0 > order.minutes ?? 0
-        if isRaised || hasMoreMinutes, txn.level < .attendedOrders { throw DomainError.upgradeNotFinished }
         if isRaised, order.billing.payment?.status == .disputed {
             throw DomainError.invalid("/minutes", "invalid", "cannot raise the bill until the disputed cash is decided")
         }
@@ -77,7 +75,6 @@ extension OrderEditor {
     }
 
     private mutating func finish(with correction: BillCorrection, by manager: UserID) async throws {
-        guard txn.level >= .attendedOrders else { throw DomainError.upgradeNotFinished }
         guard correction.minutes != nil else {
             throw DomainError.invalid("/minutes", "missing", "is required until the work has ended")
         }
@@ -96,7 +93,7 @@ extension OrderEditor {
     private func applying(_ correction: BillCorrection, by manager: UserID) async throws -> Order {
         let maxMinutes = order.maxMinutes(at: now, hasTrustedSeller: try await txn.hasTrustedSeller(order))
         var corrected = try correction.applied(to: order, maxMinutes: maxMinutes)
-        if txn.level >= .attendedOrders { corrected.billing.correctedBy = manager }
+        corrected.billing.correctedBy = manager
         return corrected
     }
 

@@ -31,7 +31,7 @@ package struct Invoice: Record, Hashable {
     let transfers: [TransferID]
     /// See ``OrderBilling/cashGuarantor``.
     let cashGuarantor: UserID?
-    /// The seller's letterhead at the time of issue. Nil below feature level 4.
+    /// The seller's letterhead at the time of issue. Nil in an invoice that was issued below level 4.
     package internal(set) var letterhead: Letterhead?
     package var unknownFields = UnknownFields()
 

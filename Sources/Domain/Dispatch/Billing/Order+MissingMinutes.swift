@@ -7,8 +7,8 @@ import KVStore
 /// A closed or cancelled order can never be billed. Such an order therefore stays `unpaid` with a total of 0, until a
 /// manager states the minutes or waives it.
 ///
-/// Only an order that was ongoing at ``FeatureLevel/attendedOrders`` or above (``endsOnlyByHand``) can wait in this
-/// way. A *trusted seller* is the site's own charity.
+/// Only an order that was ongoing at level 8 or above (``endsOnlyByHand``) can wait in this way. A *trusted seller* is
+/// the site's own charity.
 extension Order {
     /// Whether the order waits for a manager to state its minutes. Nobody can pay it, and it is not a debt of its
     /// requester.

@@ -23,7 +23,7 @@ package struct OrderBilling: Record, Hashable {
     /// The upper limit of the gross: the price that a manager has set, or 0 while an interrupted order awaits one.
     package internal(set) var correctedPrice: Int64?
     package internal(set) var correctionReason: String?
-    /// The manager who made the latest correction. Nil for one below feature level 8.
+    /// The manager who made the latest correction. Nil for one that was stored below level 8.
     package internal(set) var correctedBy: UserID?
     /// The manager who has confirmed cash in the associate's place, and so owes its commission and tax. Nil for a
     /// trusted seller (the site's own charity), whose associates always owe them.

@@ -122,7 +122,6 @@ extension OrderEditor {
     /// Lists as a debtor each user whose balance the booking lowers. Money that the booking returns to a user first
     /// reverses their write-offs since `takenAt`. Otherwise a forgiven debt would turn into earnings.
     private func updateDebts(after booking: OrderBooking, takenAt: Instant?) async throws {
-        if txn.level < .associateDebts, try await !txn.maintains(EarlierOrders.backfill) { return }
         for user in [order.associate, order.billing.cashGuarantor].compactMap(\.self) {
             let change = Money(booking.change(of: .associate(user)), order.bill.currency)
             if change.amount < 0 {
@@ -160,11 +159,9 @@ extension OrderEditor {
             transfers: transfers.map(\.id),
             at: now
         )
-        if txn.level >= .letterheads {
-            let profile = try await txn.profile(of: order.organization) ?? OrganizationProfile()
-            let seller = OrganizationIdentity(id: order.organization, name: names.seller, profile: profile)
-            invoice.letterhead = Letterhead(seller).storable(at: txn.level)
-        }
+        let profile = try await txn.profile(of: order.organization) ?? OrganizationProfile()
+        let seller = OrganizationIdentity(id: order.organization, name: names.seller, profile: profile)
+        invoice.letterhead = Letterhead(seller)
         txn.put(number, at: key)
         try await txn.insert(invoice)
         try await txn.noteMovements(transfers, from: MovementSource(invoice))

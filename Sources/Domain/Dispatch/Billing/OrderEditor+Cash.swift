@@ -11,9 +11,7 @@ extension OrderEditor {
     mutating func confirmCash(tip: Int64?, by user: UserID, as role: Order.Role) async throws {
         order.billing.bill.tip = tip ?? order.bill.tip
         if role == .manager {
-            if txn.level >= .managedOrders, try await !txn.hasTrustedSeller(order) {
-                order.billing.cashGuarantor = user
-            }
+            if try await !txn.hasTrustedSeller(order) { order.billing.cashGuarantor = user }
             try await recordActivity(.orderCashConfirmed, amount: order.bill.total, by: user)
         } else if order.billing.payment?.status == .disputed, try await !mayWithdrawDenial(user) {
             throw DomainError.cashDenialStands

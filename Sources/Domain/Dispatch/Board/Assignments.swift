@@ -16,7 +16,7 @@ package struct Assignments: Sendable {
     /// or searching, or its search must have ended unserved within the last day.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `illegal-transition`, `associate-unavailable`, `unknown-promo-code`,
-    ///   `promo-exhausted`, `upgrade-not-finished`), or a store error.
+    ///   `promo-exhausted`), or a store error.
     @discardableResult
     package func assign(
         _ id: DispatchRequestID,
@@ -27,7 +27,6 @@ package struct Assignments: Sendable {
             var editor = try await DispatchRequestEditor(id, in: txn)
             let request = editor.request
             try await services.requireManager(manager, of: request.terms.organization, txn)
-            try services.requireBoardLevel()
             if try await Self.associate(of: request, txn) != user {
                 guard request.isAssignable(at: editor.now) else { throw request.illegalTransition }
                 if let obstacle = try await txn.obstacle(toAssigning: request, to: user, context) {

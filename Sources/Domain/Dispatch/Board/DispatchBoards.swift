@@ -46,14 +46,6 @@ package struct DispatchBoards: Sendable {
         _ snapshot: Snapshot
     ) async throws -> (items: [DispatchRequest], isComplete: Bool) {
         let now = snapshot.timestamp.instant
-        guard try await snapshot.isReadable(DispatchRequest.unmatched) else {
-            let newest = try await first(
-                DispatchRequest.ofOrganization,
-                MatchingKeys.requests(to: organization),
-                snapshot
-            )
-            return (newest.items.filter { $0.isAssignable(at: now) }, newest.isComplete)
-        }
         let open = try await first(DispatchRequest.unmatched, MatchingKeys.openRequests(to: organization), snapshot)
         let oldest = now.advanced(by: .zero - MatchingLimits.reopeningTime)
         let unserved = try await first(

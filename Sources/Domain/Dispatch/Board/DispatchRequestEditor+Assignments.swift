@@ -62,7 +62,7 @@ extension DispatchRequestEditor {
             return try await saveWithOrder(for: user, context)
         } else if now < waitingDeadline {
             let isWaiting = try await txn.associate(user)?.record.dueAssignments.contains(request.id) == true
-            if !isWaiting, txn.level >= .attendedOrders { announce(.assignmentDelayed, associate: user) }
+            if !isWaiting { announce(.assignmentDelayed, associate: user) }
             try await wait(for: user)
         } else {
             try await endAssignment(as: .assignmentWithdrawn, by: nil)

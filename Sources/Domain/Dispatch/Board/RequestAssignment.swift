@@ -1,11 +1,4 @@
 package import DomainCore
-package import KVStore
-
-extension FeatureLevel {
-    /// The level that adds assignments, requests for callers, contact numbers, paused services, and searches that last
-    /// until the start of the work.
-    package static let dispatchBoard: FeatureLevel = 7
-}
 
 /// A manager's offer of a request to one associate, possibly days ahead.
 ///

@@ -24,7 +24,6 @@ extension Transaction {
     /// Notifies the managers, and keeps later searches from matching the two parties, whichever of them complained and
     /// at every organization. A requester's list keeps the latest 100 such associates.
     func fileComplaint(_ feedback: OrderFeedback, on order: Order) async throws {
-        guard level >= .dispatchEvents else { return }
         var event = DispatchEvent(.complaint, order, by: feedback.author)
         event.sequence = try await startTimestamp().rawValue
         try announce(event, due: feedback.createdAt)
@@ -35,6 +34,6 @@ extension Transaction {
 
     /// Returns the associates whom a requester's searches skip.
     func avoidedAssociates(of requester: UserID) async throws -> [UserID] {
-        level >= .dispatchEvents ? try await dispatchRating(of: requester, as: .requester).avoided : []
+        try await dispatchRating(of: requester, as: .requester).avoided
     }
 }

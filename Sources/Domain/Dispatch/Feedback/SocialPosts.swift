@@ -8,10 +8,7 @@ package struct SocialPosts: Sendable {
     let services: Services
 
     /// Stores a post whose sender the route has authenticated. A repeated post changes nothing.
-    ///
-    /// - Throws: `upgrade-not-finished`, or a store error.
     package func receive(_ content: SocialPost.Content) async throws -> SocialPost {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         let id: SocialPostID = try await services.ids.mint()
         let key = SocialPost.key(of: content)
         return try await services.database.transact { txn in

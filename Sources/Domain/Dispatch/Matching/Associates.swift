@@ -21,7 +21,7 @@ package struct Associates: Sendable {
     ///
     /// - Parameter zones: Names of zones, or nil for all.
     /// - Throws: ``DomainError`` (`invalid`, `not-found`, `unknown-user`, `engagement-refused`,
-    ///   `organization-hidden`, `upgrade-not-finished`), or a store error.
+    ///   `organization-hidden`), or a store error.
     package func engage(
         _ user: UserID,
         in organization: OrganizationID,
@@ -29,7 +29,6 @@ package struct Associates: Sendable {
         zones: [String]?,
         by manager: UserID
     ) async throws -> EngagedAssociate {
-        try services.requireMatchingLevel()
         try Engagement.check(skills: skills, zones: zones)
         return try await services.database.transact { txn in
             try await services.requireManager(manager, of: organization, txn)
@@ -46,9 +45,8 @@ package struct Associates: Sendable {
             let old = try await txn.engagement(of: user, in: organization)
             let since = old?.createdAt ?? now
             var engagement = Engagement(user, in: organization, skills: skills, zones: zones, since: since)
-            let storesConsent = txn.level >= .consent
-            engagement.isAccepted = old?.isAccepted == true || storesConsent && manager == user
-            engagement.invitedBy = old?.invitedBy ?? (storesConsent ? manager : nil)
+            engagement.isAccepted = old?.isAccepted == true || manager == user
+            engagement.invitedBy = old?.invitedBy ?? manager
             if old == nil, manager != user {
                 try await services.recordSensitive(
                     .associateEngaged,
@@ -147,7 +145,7 @@ package struct Associates: Sendable {
 
     /// Only a user who is on shift is shown as reachable.
     private func engaged(_ engagement: Engagement, _ associate: Associate) -> EngagedAssociate {
-        let isOnline = engagement.discloseAvailability(associate.isOnline, at: services.database.level) ?? false
+        let isOnline = engagement.discloseAvailability(associate.isOnline) ?? false
         return EngagedAssociate(
             engagement: engagement,
             isOnline: isOnline,

@@ -73,13 +73,13 @@ struct CandidateFinder {
     }
 
     /// Returns up to `limit` free associates whose availability may be shown, nearest first.
-    mutating func nearest(for search: AssociateSearch, limit: Int, at level: FeatureLevel) async throws -> [Candidate] {
+    mutating func nearest(for search: AssociateSearch, limit: Int) async throws -> [Candidate] {
         var walk = walk(for: search)
         var found: [Candidate] = []
         while let band = try await nextBand(of: &walk, search) {
             for candidate in band {
                 guard let free = known[Member(user: candidate.user, organization: search.organization)] ?? nil,
-                    let shown = free.engagement.discloseAvailability(candidate, at: level),
+                    let shown = free.engagement.discloseAvailability(candidate),
                     try await mayWork(candidate.user, on: search)
                 else { continue }
                 found.append(shown)

@@ -57,7 +57,7 @@ package struct DispatchRequest: Record, Hashable {
     /// The associate whose assignment ended without an order, unless a manager took it back.
     package internal(set) var droppedBy: UserID?
     /// Whether the search lasts at least until the work should start. The flag is stored because the timer and the
-    /// queue entry derive from ``searchUntil``, and a node of feature level 6 wrote them without this rule.
+    /// queue entry derive from ``searchUntil``, and those stored below level 7 do not follow this rule.
     var searchesUntilStart = false
     package var unknownFields = UnknownFields()
 

@@ -121,7 +121,7 @@ struct DispatchRequestEditor {
     @discardableResult
     mutating func endOffer(as status: DispatchOffer.Status) async throws -> DispatchOffer {
         let offer = try await closeOffer(as: status)
-        if status == .expired, txn.level >= .managedOrders { request.missed.append(offer.associate) }
+        if status == .expired { request.missed.append(offer.associate) }
         try await giveUpIfLate()
         return offer
     }
@@ -173,9 +173,7 @@ struct DispatchRequestEditor {
         if request.status == .searching, original?.status != .searching {
             request.avoided = try await txn.avoidedAssociates(of: request.requester)
         }
-        if request.isOpen, request.details.startsAt != nil, txn.level >= .dispatchBoard {
-            request.searchesUntilStart = true
-        }
+        if request.isOpen, request.details.startsAt != nil { request.searchesUntilStart = true }
         if let original { try await txn.save(request, replacing: original) } else { try await txn.insert(request) }
         if request.isWaiting, original?.isWaiting != true {
             let due = nextPass == .now ? now : MatchingPass.tick(after: now)

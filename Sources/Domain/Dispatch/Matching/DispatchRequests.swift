@@ -38,8 +38,8 @@ package struct DispatchRequests: Sendable {
     ///
     /// - Parameter seen: The service's `updatedAt` when the requester read its prices, or nil to accept any.
     /// - Throws: ``DomainError`` (`invalid`, `unknown-service`, `terms-changed`, `outside-zones`, `unknown-promo-code`,
-    ///   `promo-exhausted`, `unpaid-order`, `too-many-open-requests`, `service-paused`, `forbidden`,
-    ///   `upgrade-not-finished`), or a store error.
+    ///   `promo-exhausted`, `unpaid-order`, `too-many-open-requests`, `service-paused`, `forbidden`), or a store
+    ///   error.
     package func create(
         _ details: RequestDetails,
         service: DispatchServiceID,
@@ -48,8 +48,6 @@ package struct DispatchRequests: Sendable {
         once key: RequestKey?,
         answer: (DispatchRequestView) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try services.requireMatchingLevel()
-        if details.contactPhone != nil || details.callerName != nil { try services.requireBoardLevel() }
         var details = details
         details.enteredBy = details.callerName == nil ? nil : user
         let requester: UserID = details.isForCaller ? try await services.ids.mint() : user

@@ -53,10 +53,9 @@ extension DispatchServices {
     /// Hides a service, or shows it again. After hiding, a rights sweep ends its orders and bookings, and bills any
     /// work that has started. Showing the service does not restore them. Repeating it changes nothing.
     ///
-    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`), or a store error.
     package func setHidden(_ isHidden: Bool, _ id: DispatchServiceID, by actor: Actor) async throws -> DispatchService {
         try actor.require(.admin)
-        guard services.database.level >= .managedOrders else { throw DomainError.upgradeNotFinished }
         return try await services.database.transact { txn in
             guard let old = try await txn.dispatchService(id)?.record else { throw DomainError.notFound }
             guard old.isHidden != isHidden else { return old }

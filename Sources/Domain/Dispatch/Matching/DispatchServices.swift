@@ -14,7 +14,7 @@ package struct DispatchServices: Sendable {
 
     // MARK: Writing
 
-    /// - Throws: ``DomainError`` (`invalid`, `not-found`, `forbidden`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`invalid`, `not-found`, `forbidden`), or a store error.
     package func create(
         _ details: DispatchService.Details,
         in organization: OrganizationID,
@@ -22,7 +22,6 @@ package struct DispatchServices: Sendable {
         once key: RequestKey?,
         answer: (DispatchService) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try services.requireMatchingLevel()
         try details.check()
         let id: DispatchServiceID = try await services.ids.mint()
         return try await Requests(services).run(key, .init(.dispatchService, id)) { txn in
@@ -51,7 +50,6 @@ package struct DispatchServices: Sendable {
             var service = found.record
             change(&service.details)
             try service.details.check()
-            if service.details.isPaused { try services.requireBoardLevel() }
             service.updatedAt = try await txn.now()
             try await txn.save(service, replacing: found.record)
             return service
@@ -61,7 +59,7 @@ package struct DispatchServices: Sendable {
 
     /// Stops or resumes new requests, whatever the service's version. Repeating it changes nothing.
     ///
-    /// - Throws: ``DomainError`` (`not-found`, `upgrade-not-finished`), or a store error.
+    /// - Throws: ``DomainError`` (`not-found`), or a store error.
     package func setPaused(
         _ isPaused: Bool,
         _ id: DispatchServiceID,
@@ -72,7 +70,6 @@ package struct DispatchServices: Sendable {
             try await services.requireManager(user, of: organization, txn)
             let old = try await Self.find(id, in: organization, txn).record
             guard old.details.isPaused != isPaused else { return }
-            try services.requireBoardLevel()
             var service = old
             service.details.isPaused = isPaused
             service.updatedAt = try await txn.now()
@@ -161,11 +158,7 @@ package struct DispatchServices: Sendable {
                     by: user,
                     now: services.now
                 )
-                let free = try await finder.nearest(
-                    for: search,
-                    limit: MatchingLimits.countedAssociates,
-                    at: services.database.level
-                )
+                let free = try await finder.nearest(for: search, limit: MatchingLimits.countedAssociates)
                 let prices = RequestTerms(service, in: zone, commissionBasisPoints: commission).prices
                 items.append(NearbyService(service, zone, free: free.map(\.meters), prices.bill(minutes: minutes)))
             }
@@ -229,15 +222,6 @@ extension RecordView {
 }
 
 extension Services {
-    /// Throws `upgrade-not-finished` below feature level 3, which introduced dispatch.
-    func requireMatchingLevel() throws {
-        guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-    }
-
-    func requireBoardLevel() throws {
-        guard database.level >= .dispatchBoard else { throw DomainError.upgradeNotFinished }
-    }
-
     /// - Throws: `not-found` unless the user is a manager or an owner.
     func requireManager(_ user: UserID, of organization: OrganizationID, _ view: some RecordView) async throws {
         guard try await Organizations(self).mayOrganize(user, for: organization, in: view) else {

@@ -7,11 +7,7 @@ extension Engagement {
     package var namedUser: NamedUser { NamedUser(user, isAccepted ? .accepted : .invited) }
 
     /// Returns a fact about the associate's shift or distance, or nil while they are only invited.
-    ///
-    /// Nobody can accept before the upgrade is finished, so until then no service would seem to have a free associate.
-    func discloseAvailability<Value>(_ value: Value, at level: FeatureLevel) -> Value? {
-        level < .consent ? value : namedUser.disclose { _ in value }
-    }
+    func discloseAvailability<Value>(_ value: Value) -> Value? { namedUser.disclose { _ in value } }
 
     /// Returns whose quota an email to the associate counts against: a manager's, until the associate has accepted.
     func mailCause(in snapshot: Snapshot) async throws -> MailCause {
@@ -23,11 +19,9 @@ extension Engagement {
 }
 
 extension Transaction {
-    /// Records a user's consent to an engagement, if it exists and the feature level allows it.
+    /// Records a user's consent to an engagement, if it exists.
     func acceptEngagement(of user: UserID, in organization: OrganizationID) async throws {
-        guard level >= .consent, let old = try await engagement(of: user, in: organization), !old.isAccepted else {
-            return
-        }
+        guard let old = try await engagement(of: user, in: organization), !old.isAccepted else { return }
         var accepted = old
         accepted.isAccepted = true
         try await save(accepted, replacing: old)
@@ -64,7 +58,6 @@ private struct EngagementInvitations: InvitationSource {
     }
 
     func accept(_ subject: UInt64, _ actor: Actor) async throws {
-        guard database.level >= .consent else { throw DomainError.upgradeNotFinished }
         let organization = OrganizationID(subject)
         _ = try await database.transact { txn in
             guard try await txn.engagement(of: actor.user, in: organization) != nil else { throw DomainError.notFound }

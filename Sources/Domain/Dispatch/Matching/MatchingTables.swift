@@ -158,7 +158,7 @@ extension DispatchRequest: TableRecord {
         key: "organization │ 7 │ open or unserved │ time │ request",
         value: .record(MatchingEntry.self),
         where: MatchingKeys.List.unmatchedRequests.pattern,
-        backfill: Backfill("unmatched-dispatch-requests", since: .dispatchBoard),
+        backfill: .unmatchedRequests,
         entries: { request in MatchingKeys.unmatched(request).map(request.entries(at:)) ?? [] },
         record: key(listedBy:)
     )

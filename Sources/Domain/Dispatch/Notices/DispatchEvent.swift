@@ -1,11 +1,6 @@
 import DomainCore
 import KVStore
 
-extension FeatureLevel {
-    /// The level that adds ``DispatchEvent``, reminders of unpaid orders, and associates whom a search avoids.
-    static let dispatchEvents: FeatureLevel = 7
-}
-
 /// Notifies the people affected by a change of a request, an order or an engagement.
 ///
 ///     change ──▶ DispatchEvent ──▶ NoticeTable ──▶ DispatchNotifier ──▶ notifications
@@ -79,8 +74,6 @@ struct DispatchEvent: Job {
     var audience = Audience.everybody
     /// The manager whom the previous job has notified.
     var lastManager: UserID?
-    /// Not stored: only ``ReleasedJobs`` needs it, when the event is scheduled.
-    private(set) var requester: UserID?
     var unknownFields = UnknownFields()
 
     /// One commit may have several events of a subject.
@@ -98,7 +91,6 @@ struct DispatchEvent: Job {
     init(_ kind: Kind, _ request: DispatchRequest, associate: UserID? = nil, by actor: UserID? = nil) {
         self.init(kind, subject: request.id.rawValue, sequence: request.revision)
         self.request = request.id
-        requester = request.requester
         self.associate = associate
         self.actor = actor
         if kind == .offered { offer = request.openOffer?.id }
@@ -151,9 +143,8 @@ struct DispatchEvent: Job {
 }
 
 extension Transaction {
-    /// Schedules an event's notifications. Below its feature level, only events that earlier releases know have any.
+    /// Schedules an event's notifications.
     func announce(_ event: DispatchEvent, due: Instant) throws(TransactionError) {
-        guard level >= .dispatchEvents else { return try ReleasedJobs.schedule(event, due: due, in: self) }
         try schedule(event, at: event.home, due: due)
     }
 

@@ -13,11 +13,9 @@ struct DispatchNotifier: Sendable {
     ].flatMap(\.self)
 
     private let notifier: Notifier
-    private let database: Database
 
     init(_ registry: ServiceRegistry) {
         notifier = Notifier(settings: registry[NotificationSettings.self])
-        database = registry.services.database
     }
 
     var handlers: [JobHandler] {
@@ -26,7 +24,7 @@ struct DispatchNotifier: Sendable {
 
     /// - Parameter order: The order right after the event, or nil to read its current state.
     func notify(_ event: DispatchEvent, of order: Order? = nil, _ run: JobRun) async throws -> JobChanges {
-        let context = try await EventContext(event, order: order, level: database.level, run.snapshot)
+        let context = try await EventContext(event, order: order, run.snapshot)
         let rows = NoticeTable.rows(for: context)
         var messages = event.audience == .managers ? [] : messagesToParties(rows, context)
         var prepared: [JobChanges] = []
@@ -67,10 +65,6 @@ struct DispatchNotifier: Sendable {
     private func continuation(of event: DispatchEvent, after manager: UserID, _ run: JobRun) async throws -> JobChanges
     {
         let next = event.continued(after: manager, sequence: try await run.mint(1)[0])
-        return { txn in
-            if ReleasedJobs.ForManagers(next) != nil { return try txn.announce(next, due: run.now) }
-            // Such an event proves the feature level, which this node may not have learned yet.
-            try txn.schedule(next, at: next.home, due: run.now)
-        }
+        return { txn in try txn.announce(next, due: run.now) }
     }
 }

@@ -7,7 +7,6 @@ import KVStore
 /// ``NoticeRow``: one recipient's notice.
 struct EventContext {
     let event: DispatchEvent
-    let level: FeatureLevel
     /// Nil for an event of an order or an engagement.
     private(set) var request: DispatchRequest?
     private(set) var order: Order?
@@ -24,9 +23,8 @@ struct EventContext {
     private var terms: RequestTerms? { order?.terms ?? request?.terms }
 
     /// - Parameter known: The order right after the event, or nil to read its current state.
-    init(_ event: DispatchEvent, order known: Order?, level: FeatureLevel, _ snapshot: Snapshot) async throws {
+    init(_ event: DispatchEvent, order known: Order?, _ snapshot: Snapshot) async throws {
         self.event = event
-        self.level = level
         order = known
         if let id = event.order {
             if known == nil { order = try await snapshot.order(id)?.record }

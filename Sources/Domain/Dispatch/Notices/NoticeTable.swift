@@ -22,12 +22,7 @@ enum NoticeTable {
         return switch context.event.kind {
         case .booked:
             [
-                Row(
-                    .requester,
-                    MatchingNotices.booked,
-                    .includesActor,
-                    if: context.level >= .attendedOrders && needsManagers && !isForCaller
-                ),
+                Row(.requester, MatchingNotices.booked, .includesActor, if: needsManagers && !isForCaller),
                 Row(.managers, ManagerNotices.booked, if: needsManagers),
             ]
         case .offered: [Row(.associate, MatchingNotices.offer, .omitsMail, if: context.openOffer != nil)]
@@ -108,7 +103,7 @@ enum NoticeTable {
         case .requestCancelled:
             [
                 Row(.associate, OrderNotices.cancelled),
-                Row(.requester, OrderNotices.withdrawn, if: context.level >= .managedOrders),
+                Row(.requester, OrderNotices.withdrawn),
             ]
         case .interrupted:
             [
@@ -156,8 +151,7 @@ enum NoticeTable {
         }
         let isCallersEnding = order.details.isForCaller && (event == .stopped || event.searchesAgain)
         let variant = event == .stopped ? nil : "dropped"
-        let isKnown = context.level >= .attendedOrders
-        return [Row(.managers, ManagerNotices.callerOrderEnded, variant: variant, if: isCallersEnding && isKnown)]
+        return [Row(.managers, ManagerNotices.callerOrderEnded, variant: variant, if: isCallersEnding)]
     }
 }
 

@@ -50,7 +50,7 @@ extension Order {
         case stopped = 4
         /// The associate cancelled or left the organization. The request searches again.
         case cancelled = 5
-        /// The associate was not there an hour after ``Order/arriveBy``. Only below feature level 8.
+        /// The associate was not there an hour after ``Order/arriveBy``. Only in histories stored below level 8.
         case expired = 6
         /// The request was cancelled without a fee, or a reported no-show earned none.
         case requestCancelled = 7
@@ -151,8 +151,9 @@ extension Order {
     /// between the release of its associate and its payment, and once it is archived. The reminder of a debt is
     /// separate: see ``remindAt``.
     var timer: (event: Event, due: Instant)? {
-        // The first three timers below therefore apply only to orders from below feature level 8.
         if endsOnlyByHand, endedAt == nil { return nil }
+        // An ongoing order that was stored below level 8 has a job at one of the first three times. They are needed to
+        // cancel and to verify that job. Its event is never taken, because ``OrderEditor`` disarms the timer.
         let next: (event: Event, due: Instant?) =
             switch status {
             case .accepted: (.expired, arriveBy.advanced(by: OrderLimits.timeout))
@@ -170,7 +171,7 @@ package enum OrderLimits {
     static let travelTime = Duration.minutes(30)
     /// How long the start may be missing after a no-show could have been reported, before managers are alerted.
     static let startDelay = Duration.minutes(10)
-    /// How long a timer below feature level 8 waits for the associate to arrive, or to report a no-show.
+    /// In an order stored below level 8, the time from the due arrival or no-show report until its timer.
     static let timeout = Duration.hours(1)
     static let archiveAfter = Duration.days(90)
     /// How much longer than expected the work may last before managers are alerted.

@@ -43,10 +43,10 @@ package struct Order: Record, Hashable {
     package internal(set) var isFeeDue = false
     /// Whether a timer has moved the order to the list of archived orders. No user archives an order.
     package internal(set) var isArchived = false
-    /// Nil unless the order has been a debt at feature level 7 or above.
+    /// Nil unless ``trackDebt(at:)`` has found the order to be a debt.
     var reminder: Reminder?
-    /// Whether the order has no timer that would end it. It is stored, because nodes of every feature level must derive
-    /// the same ``timer`` from a record.
+    /// Whether the order has no timer that would end it. False only if its work was last changed below level 8:
+    /// see ``timer``.
     var endsOnlyByHand = false
     /// Set if the associate has reported that nobody was at the place.
     package internal(set) var unansweredDoor: UnansweredDoor?

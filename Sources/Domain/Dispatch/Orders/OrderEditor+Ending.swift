@@ -1,18 +1,12 @@
 import DomainCore
 import DomainPositions
-import KVStore
-
-extension FeatureLevel {
-    /// Orders store ``Order/stoppedAt``.
-    fileprivate static let reportedStops: FeatureLevel = 7
-}
 
 /// The endings whose bill depends on evidence from the associate's device.
 extension OrderEditor {
     /// Ends the wait for the requester. The fee is due only if the associate came in time and is measured at the place.
     /// Otherwise the order is cancelled with its request.
-    mutating func endWaiting(by actor: UserID?, _ positions: Positions) async throws {
-        if txn.level >= .attendedOrders { order.unansweredDoor = .unseen }
+    mutating func endWaiting(by actor: UserID, _ positions: Positions) async throws {
+        order.unansweredDoor = .unseen
         if order.arrivedInTime, order.isAssociatePresent(positions) { return try await end(with: .noShow, by: actor) }
         try await end(with: .requestCancelled, by: actor)
         try await cancelRequest(by: actor)
@@ -27,7 +21,7 @@ extension OrderEditor {
             let gross = order.terms.prices.bill(minutes: minutes).gross
             order.minutes = minutes
             order.billing.correctedPrice = order.billing.correctedPrice.map { min($0, gross) }
-            if txn.level >= .reportedStops { order.stoppedAt = max(start, reported) }
+            order.stoppedAt = max(start, reported)
         }
         try await settleEnd()
     }

@@ -27,8 +27,8 @@ package struct OrderEditor {
         self.txn = txn
         self.context = context
         stored = order
-        // This also disarms the timer of an order that began at an earlier feature level.
-        if txn.level >= .attendedOrders, order.endedAt == nil { self.order.endsOnlyByHand = true }
+        // This also disarms the timer of an order that was stored below level 8.
+        if order.endedAt == nil { self.order.endsOnlyByHand = true }
     }
 
     // MARK: Events
@@ -59,10 +59,9 @@ package struct OrderEditor {
         case .arrived: order.arrivedAt = now
         case .started: order.startedAt = now
         case .stopped, .finished:
-            let end = order.endsOnlyByHand ? now : min(now, order.stopAt ?? now)
             order.outcome = .completed
-            order.endedAt = end
-            order.minutes = order.terms.prices.billedMinutes(from: order.startedAt ?? end, to: end)
+            order.endedAt = now
+            order.minutes = order.terms.prices.billedMinutes(from: order.startedAt ?? now, to: now)
         case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow, .interrupted:
             order.outcome = event == .noShow ? .noShow : .cancelled
             order.endedAt = now
@@ -95,7 +94,7 @@ package struct OrderEditor {
     // MARK: Saving
 
     package mutating func save() async throws {
-        if txn.level >= .dispatchEvents { order.trackDebt(at: now) }
+        order.trackDebt(at: now)
         if let stored { try await txn.save(order, replacing: stored) } else { try await txn.insert(order) }
         for entry in unsaved {
             txn.put(entry, at: OrderKeys.history(of: order.id).appending(entry.sequence))
@@ -122,8 +121,8 @@ package struct OrderEditor {
         case .cashDisputed: try txn.announce(DispatchEvent(.cashContested, order, by: entry.actor), due: now)
         default: break
         }
-        let reversal = txn.level >= .dispatchEvents ? stored.flatMap { OrderReversal(from: $0, to: order) } : nil
-        guard reversal != nil || entry.event.isAnnounced(at: txn.level) else { return }
+        let reversal = stored.flatMap { OrderReversal(from: $0, to: order) }
+        guard reversal != nil || entry.event.isAnnounced else { return }
         let fact = OrderFact(order, entry, reversal: reversal)
         try await txn.schedule(fact, inLine: order.id.rawValue, at: Home(namedBy: order.id), due: now)
     }
@@ -162,7 +161,7 @@ extension OrderEditor {
         guard let order = try await txn.order(id)?.record else {
             throw TransactionError.unreadable("order \(id) of a matched request is missing")
         }
-        if order.status == .started, user == order.requester || txn.level < .managedOrders {
+        if order.status == .started, user == order.requester {
             throw order.illegalTransition(for: user.flatMap(order.party))
         }
         var editor = try await OrderEditor(order, context, in: txn)
@@ -201,7 +200,7 @@ extension Order.Event {
     var searchesAgain: Bool { self == .cancelled || self == .expired || self == .reassigned }
 
     /// Whether the event gets an ``OrderFact`` even without an ``OrderReversal``.
-    fileprivate func isAnnounced(at level: FeatureLevel) -> Bool {
-        changesStatus || self == .cashOffered || self == .corrected || self == .cashDisputed && level >= .managedOrders
+    fileprivate var isAnnounced: Bool {
+        changesStatus || self == .cashOffered || self == .corrected || self == .cashDisputed
     }
 }

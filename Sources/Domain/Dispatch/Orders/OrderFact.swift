@@ -82,7 +82,7 @@ package struct OrderWebhookEncoder: Sendable {
 }
 
 extension Order.Status {
-    fileprivate var webhookEvent: WebhookEventType {
+    fileprivate var webhookEvent: WebhookEvent {
         switch self {
         case .accepted: .orderAccepted
         case .arrived: .orderArrived

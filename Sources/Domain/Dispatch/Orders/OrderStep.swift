@@ -103,10 +103,12 @@ extension DomainError {
         faults: [Fault("/code", "wrong-code", "must be the four digits that the requester sees")]
     )
 
-    static func tooFar(advice: String) -> DomainError {
-        let rule = "No current position is within \(OrderLimits.arrivalMeters) m of the place, and that accurate."
-        return DomainError(.conflict, "too-far", "\(rule) \(advice)")
-    }
+    static let tooFar = DomainError(
+        .conflict,
+        "too-far",
+        "No current position is within \(OrderLimits.arrivalMeters) m of the place, and that accurate. "
+            + "Send one, or the requester's code."
+    )
 
     static func tooEarlyForNoShow(until time: Instant) -> DomainError {
         DomainError(.conflict, "too-early", "A no-show can be reported from \(time).")

@@ -7,7 +7,7 @@ import KVStore
 extension Orders {
     /// Makes a request's next offer to the associate whom a manager has chosen. They may still decline it.
     ///
-    /// Only the API's released member `associateId` uses this. The pages choose an associate with ``Assignments``.
+    /// Only the API's member `associateId` uses this. The pages choose an associate with ``Assignments``.
     ///
     /// - Throws: `associate-unavailable` without the reason, because that could reveal where an invited user is.
     func offer(_ id: DispatchRequestID, to user: UserID, in txn: Transaction) async throws {
@@ -36,7 +36,7 @@ extension OrderEditor {
         in txn: Transaction
     ) async throws {
         guard order.endedAt == nil else { return }
-        let release: Order.Event = actor == order.associate || txn.level < .managedOrders ? .cancelled : .reassigned
+        let release: Order.Event = actor == order.associate ? .cancelled : .reassigned
         var editor = try await OrderEditor(order, context, in: txn)
         if order.status == .arrived, try await editor.interrupt(fee: nil, by: actor) {
             try await editor.cancelRequest(by: actor)

@@ -11,7 +11,7 @@ extension Orders {
     /// - Parameter tappedAt: The time of a stop according to the actor's device, which can only lower the bill. A
     ///   requester's is ignored, because they could shorten their own bill with it.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `wrong-code`, `too-far`,
-    ///   `too-early`, `associate-unavailable`, `upgrade-not-finished`), ``TooManyOrderCodes``, or a store error.
+    ///   `too-early`, `associate-unavailable`), ``TooManyOrderCodes``, or a store error.
     package func take(
         _ step: OrderStep,
         on id: OrderID,
@@ -50,9 +50,9 @@ extension Orders {
         as role: Order.Role,
         _ txn: Transaction
     ) async throws -> Bool {
-        guard let end, txn.level >= .managedOrders, order.lowerMinutes(until: end) != nil,
-            order.billing.payment?.method != .cash
-        else { return false }
+        guard let end, order.lowerMinutes(until: end) != nil, order.billing.payment?.method != .cash else {
+            return false
+        }
         if role == .manager { return true }
         return try await txn.engagement(of: order.associate, in: order.organization) != nil
     }
@@ -76,9 +76,6 @@ extension Orders {
     }
 
     @inline(never) private func validate(_ step: OrderStep) throws(DomainError) {
-        if step.kind == .reassign || step.kind == .correct, database.level < .managedOrders {
-            throw .upgradeNotFinished
-        }
         guard let reason = step.reason else { return }
         var errors = ValidationErrorCollector()
         errors.check("/reason", reason, characters: OrderLimits.reasonCharacters)
@@ -143,10 +140,8 @@ extension Orders {
         at now: Instant
     ) throws(DomainError) {
         if step == .noShow, let earliest = order.noShowAt, now < earliest { throw .tooEarlyForNoShow(until: earliest) }
-        // Managers must learn of each unanswered door. Without a position at the place, it earns no fee.
-        let needsPresence = step == .arrive(code: nil) || step == .noShow && database.level < .attendedOrders
-        guard needsPresence, !order.isAssociatePresent(positions) else { return }
-        throw .tooFar(advice: step == .noShow ? "Send one, or cancel the order." : "Send one, or the requester's code.")
+        // A no-show needs no position, because managers must learn of each unanswered door. It then earns no fee.
+        if step == .arrive(code: nil), !order.isAssociatePresent(positions) { throw .tooFar }
     }
 
     // MARK: Codes

@@ -68,7 +68,7 @@ package struct DispatchPromoCodes: Sendable {
     let services: Services
 
     /// - Returns: The outcome. Refusal: `promo-code-taken`.
-    /// - Throws: ``DomainError`` `forbidden`, `invalid`, `upgrade-not-finished`; or a store error.
+    /// - Throws: ``DomainError`` `forbidden`, `invalid`; or a store error.
     package func create(
         _ draft: DispatchPromoDraft,
         by actor: Actor,
@@ -138,8 +138,6 @@ package struct DispatchPromoCodes: Sendable {
 
     @inline(never) private func admit(_ draft: DispatchPromoDraft, by actor: Actor) throws(DomainError) -> PromoTerms {
         try actor.require(.admin)
-        let terms = try draft.validated()
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
-        return terms
+        return try draft.validated()
     }
 }

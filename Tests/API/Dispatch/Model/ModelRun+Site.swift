@@ -7,7 +7,6 @@ import HTTPTypes
 extension ModelRun {
     /// Creates two sellers. The first has two managers, and may become the site's charity.
     func open() async throws {
-        try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()
         let commission = pick([1_500, 1_500, 3_333, 0])
         try await api.client.configure("dispatch.commissionBasisPoints", "\(commission)")
         try await api.client.configure("dispatch.debtLimit", "1000000")

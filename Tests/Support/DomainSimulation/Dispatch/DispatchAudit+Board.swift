@@ -46,8 +46,7 @@ extension DispatchAudit {
         for order in records.orders where order.request == request.id {
             try require(start <= order.acceptedAt.advanced(by: .seconds(31 * 60)), "order \(order.id) began too early")
         }
-        // A caller's request proves the feature level at which searches last until the start.
-        guard request.status == .noAssociate, request.details.isForCaller else { return }
+        guard request.status == .noAssociate else { return }
         try require(start <= records.now.advanced(by: .seconds(60)), "request \(request.id) gave up before its start")
     }
 

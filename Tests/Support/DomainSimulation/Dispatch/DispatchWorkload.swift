@@ -73,7 +73,6 @@ package final class DispatchWorkload: ServiceWorkload {
     // MARK: Opening
 
     private func open(_ client: CardMoneyClient) async throws -> (DispatchWorld, probeService: DispatchServiceID) {
-        try await client.awaitLevel()
         let users = plan.helpers.map(\.user) + plan.requesters.dropFirst() + plan.providers.map(\.manager)
         try await forEach(users + [DispatchPlan.prober]) { [outside] in
             try await client.signUp($0, .donor, secrets: outside)

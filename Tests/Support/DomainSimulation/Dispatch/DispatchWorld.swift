@@ -144,7 +144,7 @@ final class DispatchWorld: Sendable {
     func take(_ step: OrderStep, on order: Order, by user: UserID, _ name: String) async throws {
         let id = order.id
         let done = try await client.send("steps: \(step.kind.rawValue)", name, as: user) { node, key, respond in
-            // A delayed correction may find a lower bill than its own, which it cannot raise below feature level 8.
+            // A delayed correction may find a bill that it can no longer change.
             try await Self.refusing(step.kind == .correct ? "invalid" : "wrong-code") {
                 try await node.registry[Orders.self].take(step, on: id, by: user.actor, once: key) { _ in respond(0) }
             }

@@ -3,7 +3,7 @@ import DomainLedger
 import DomainPayments
 import KVStore
 
-/// Backfills an ``OrderMovement`` for each transfer that was posted at an earlier feature level.
+/// Backfills an ``OrderMovement`` for each transfer that was posted below level 7.
 enum EarlierMovements {
     static let scans = [invoiced, uninvoiced]
 

@@ -1,15 +1,7 @@
 import DomainCore
-import KVStore
 
-/// The encodings of a ``DispatchEvent`` up to feature level 6. They are written until the upgrade is finished, and
-/// read for ever.
+/// The forms in which a ``DispatchEvent`` was queued below level 7. Such a job may be due long after the migration.
 enum ReleasedJobs {
-    static func schedule(_ event: DispatchEvent, due: Instant, in txn: Transaction) throws(TransactionError) {
-        if let job = ForManagers(event), txn.level >= .managedOrders { try txn.schedule(job, at: event.home, due: due) }
-        if let job = ForParty(event) { try txn.schedule(job, at: Home(of: job.user), due: due) }
-        if let job = ForEngaged(event) { try txn.schedule(job, at: event.home, due: due) }
-    }
-
     static func handlers(_ notifier: DispatchNotifier) -> [JobHandler] {
         [
             JobHandler.commit(ForManagers.self) { try await notifier.notify($0.event, $1) },
@@ -19,7 +11,7 @@ enum ReleasedJobs {
     }
 
     struct ForManagers: Job {
-        /// Notifies an organization's managers of a dispatch event, up to feature level 6.
+        /// Notifies an organization's managers of a dispatch event.
         static let kind = JobKind(192, "dispatch-manager-alert")
         private static let numbers: [DispatchEvent.Kind: UInt64] = [
             .booked: 1, .unserved: 2, .late: 3, .overrun: 4, .cashContested: 5,
@@ -29,11 +21,6 @@ enum ReleasedJobs {
         var subject: UInt64 { event.subject }
         var revision: UInt64 { event.sequence }
         var unknownFields = UnknownFields()
-
-        init?(_ event: DispatchEvent) {
-            guard Self.numbers[event.kind] != nil else { return nil }
-            self.event = event
-        }
 
         init(from reader: inout RecordReader) throws(RecordError) {
             let kind = try reader.eventKind(1, among: Self.numbers)
@@ -56,23 +43,15 @@ enum ReleasedJobs {
     }
 
     struct ForParty: Job {
-        /// Notifies a requester, or the associate of an offer, of a dispatch event, up to feature level 6.
+        /// Notifies a requester, or the associate of an offer, of a dispatch event.
         static let kind = JobKind(212, "matching-notification")
         private static let numbers: [DispatchEvent.Kind: UInt64] = [.offered: 1, .searchResumed: 2, .unserved: 3]
 
         private(set) var event: DispatchEvent
-        let user: UserID
+        private let user: UserID
         var subject: UInt64 { event.subject }
         var revision: UInt64 { event.sequence }
         var unknownFields = UnknownFields()
-
-        init?(_ event: DispatchEvent) {
-            guard Self.numbers[event.kind] != nil, event.audience != .managers,
-                let user = event.kind == .offered ? event.associate : event.requester
-            else { return nil }
-            self.event = event
-            self.user = user
-        }
 
         init(from reader: inout RecordReader) throws(RecordError) {
             let kind = try reader.eventKind(1, among: Self.numbers)
@@ -95,7 +74,7 @@ enum ReleasedJobs {
     }
 
     struct ForEngaged: Job {
-        /// Notifies a user that an organization has engaged them, up to feature level 6.
+        /// Notifies a user that an organization has engaged them.
         static let kind = JobKind(213, "engagement-notification")
 
         private(set) var event: DispatchEvent
@@ -103,12 +82,6 @@ enum ReleasedJobs {
         var subject: UInt64 { user.rawValue }
         var revision: UInt64 { event.sequence }
         var unknownFields = UnknownFields()
-
-        init?(_ event: DispatchEvent) {
-            guard event.kind == .engaged, let user = event.associate else { return nil }
-            self.event = event
-            self.user = user
-        }
 
         init(from reader: inout RecordReader) throws(RecordError) {
             user = try reader.id(1)

@@ -2,10 +2,10 @@ import DomainCore
 import DomainPayments
 import KVStore
 
-/// Derives from the orders of earlier feature levels what a new order records itself: that its associate has accepted
-/// the engagement, and that they may be in debt.
+/// Derives from the orders stored below level 4 what a new order records itself: that its associate has accepted the
+/// engagement, and that they may be in debt.
 enum EarlierOrders {
-    static let backfill = Backfill("associate-consent-and-debts", since: .managedOrders)
+    private static let backfill = Backfill("associate-consent-and-debts", since: 4)
 
     static let scan = BackfillScan(backfill, over: Order.table) { rows, snapshot, database in
         // Only fields that never change are used, so the snapshot's orders will do.
