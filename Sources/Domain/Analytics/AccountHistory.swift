@@ -180,7 +180,7 @@ struct AccountHistory {
         }
     }
 
-    /// Stores the counters, unless another reader has done so since the snapshot. Needs feature level 3.
+    /// Stores the counters, unless another reader has done so since the snapshot.
     func store(in database: Database, timeout: Duration) async throws {
         let rows = posted.sorted { $0.key < $1.key }.map { Block.Row($0.key, $0.value) }
         let blocks = Dictionary(grouping: rows) { $0.period.number / Self.blockLength }

@@ -146,7 +146,7 @@ package final class Analytics: Sendable {
     ) async throws -> [QuarterHour: PeriodTotals] {
         var periods: [QuarterHour: PeriodTotals] = [:]
         for history in try await AccountHistory.read(of: event, in: homes, snapshot) {
-            if history.isWorthStoring, services.database.level >= .realMoney {
+            if history.isWorthStoring {
                 // The result does not depend on this write, so a page keeps its snapshot.
                 try? await ReadScope.outside { try await history.store(in: services.database, timeout: .seconds(1)) }
             }

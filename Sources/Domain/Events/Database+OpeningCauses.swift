@@ -22,7 +22,6 @@ extension Database {
     /// retry.
     func firstHomes(of event: EventID) -> CauseHomes {
         var homes = CauseHomes(of: event)
-        guard allowsLevel2Formats else { return homes }
         for home in homesToAdd(to: homes, with: EventHome(event: event, home: Home(of: event)), Self.maxHomesPerOpen) {
             homes.insert(home)
         }
@@ -89,7 +88,7 @@ extension Database {
         var partition = PartitionHomes(around: wanted.home.firstBucket, in: self)
         for _ in 0..<Home.count where added.count < limit {
             partition = PartitionHomes(around: partition.next ?? Bucket(0), in: self)
-            // Another home in the partition does not help: releases before feature level 3 chose different ones.
+            // Another home in the partition does not help: an event opened below level 3 has different ones.
             let home = partition.home(for: Bucket(of: wanted.event))
             if !partition.numbers.isEmpty, !homes.contains(home), !added.contains(home) { added.append(home) }
         }

@@ -16,9 +16,7 @@ extension Event {
     /// Sets ``withdrawnDate`` if an edit makes the date earlier or removes it. Before the first sale, this does
     /// nothing.
     mutating func keepAnnouncedDate(of old: Event, in txn: Transaction) async throws(TransactionError) {
-        guard txn.level >= .payoutRisks, let date = old.announcedDate, announcedDate.map({ $0 < date }) ?? true else {
-            return
-        }
+        guard let date = old.announcedDate, announcedDate.map({ $0 < date }) ?? true else { return }
         let sales = LedgerAccount.eventSales(id)
         let isBeingPaid = try await !txn.holds(at: sales).collect(limit: 1).items.isEmpty
         let wasPaid = try await !txn.allEntries(under: LedgerKeys.entries(of: sales)).collect(limit: 1).items.isEmpty

@@ -87,12 +87,6 @@ extension Event: TableRecord {
         indexes: [newestFirst, bySlug, byOrganization, openLists, byWord]
     ) { EventKeys.event($0.id) }
 
-    package static let indexBackfill = Backfill(
-        "event-indexes",
-        since: .realMoney,
-        stateKey: DomainKey(.eventIndexProgress, in: EventKeys.listBucket)
-    )
-
     static let newestFirst = list(.eventList, "event-list", key: "newest event first") { [EventKeys.listing($0.id)] }
 
     static let bySlug = list(.eventSlugs, "event-slugs", key: "slug") { $0.slugs.map(EventSlug.key) }

@@ -17,8 +17,8 @@ extension Events {
     /// one. An ``EventBindingProvider`` also prevents the move, for example for ticket orders or meetings.
     ///
     /// - Parameter user: An owner of the present organization, and a manager of the new one.
-    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `event-in-use`, `organization-hidden`,
-    ///   `upgrade-not-finished`), or ``TransactionError``.
+    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `event-in-use`, `organization-hidden`), or
+    ///   ``TransactionError``.
     package func move(_ id: EventID, to organization: OrganizationID, by user: UserID) async throws -> Stored<Event> {
         let committed = try await services.database.transact { txn -> (event: Event, unchangedAt: Timestamp?) in
             let stored = try await find(id, for: user, in: txn)
@@ -56,7 +56,6 @@ extension Events {
         guard try await txn.effectiveRole(of: user, in: event.organizationID) == .owner else {
             throw DomainError(.forbidden, DomainError.forbidden.code, "Only an owner of its organization can move it.")
         }
-        guard txn.level >= .sites else { throw DomainError.upgradeNotFinished }
         guard try await txn.organization(organization) != nil,
             try await organizers.mayOrganize(user, for: organization, in: txn)
         else { throw DomainError.invalid("/organizationId", "invalid", "must be an organization that you manage") }

@@ -40,7 +40,7 @@ extension EventsCapability: PersonalDataProvider {
                 event.details.thankYou = nil
                 event.picture = nil
                 event.details.slug = nil
-                if context.registry.services.database.level >= .declaredTables { event.slugs = [] }
+                event.slugs = []
                 if event == stored.record { continue }
                 event.made = event.made ?? stored.version.instant
                 try await context.registry[Events.self].replace(stored, with: event)

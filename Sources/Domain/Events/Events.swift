@@ -132,7 +132,7 @@ public struct Events: Sendable {
         let search = TextSearch(filter.words ?? "")
         if search.matchesNothing { return Page(items: [], places: [], next: nil) }
         var index: WordSearch?
-        if !search.isEmpty, organizations == nil, try await snapshot.isReadable(Event.byWord) {
+        if !search.isEmpty, organizations == nil {
             index = try await WordSearch(search, scopes: [EventKeys.words], in: snapshot)
         }
         let matches = { (event: Event) in search.isEmpty || event.details.searchTerms.matches(search) }
@@ -182,7 +182,6 @@ public struct Events: Sendable {
         var errors = ValidationErrorCollector()
         draft.details.validate(&errors)
         try errors.finish()
-        try requireLevel(isNeeded: draft.isDraft || draft.details.hasPresentation)
         let id: EventID = try await services.ids.mint()
         return try await requests.run(key, .init(.event, id)) { txn in answer(try await make(draft, id: id, in: txn)) }
     }
@@ -191,7 +190,7 @@ public struct Events: Sendable {
     ///
     /// - Parameter draft: Already validated.
     package func make(_ draft: Draft, id: EventID, in txn: Transaction) async throws -> Event {
-        let charity = txn.level >= .sites ? try await txn.siteCharity() : nil
+        let charity = try await txn.siteCharity()
         var event = Event(
             id: id,
             owner: draft.owner,
@@ -208,9 +207,7 @@ public struct Events: Sendable {
             try await checkOrganizer(draft.owner, of: event, in: txn)
         }
         event.isHiddenWithOrganization = try await txn.isHidden(event.organizationID)
-        if draft.derivesSlug, services.database.level >= .realMoney {
-            try await EventSlug.derive(for: &event, in: txn)
-        }
+        if draft.derivesSlug { try await EventSlug.derive(for: &event, in: txn) }
         try await EventSlug.claim(for: &event, in: txn)
         try await txn.insert(event)
         try open(event, in: txn)
@@ -242,7 +239,6 @@ public struct Events: Sendable {
             var errors = ValidationErrorCollector()
             event.details.validate(&errors)
             try errors.finish()
-            try requireLevel(isNeeded: event.details.hasPresentation && !stored.record.details.hasPresentation)
             try await event.keepAnnouncedDate(of: stored.record, in: txn)
             try await EventSlug.claim(for: &event, in: txn)
             event.made = event.made ?? stored.version.instant
@@ -260,10 +256,6 @@ public struct Events: Sendable {
             return event
         }
         return Stored(committed.value, version: committed.timestamp)
-    }
-
-    @inline(never) private func requireLevel(isNeeded: Bool) throws {
-        if isNeeded, services.database.level < .realMoney { throw DomainError.upgradeNotFinished }
     }
 
     /// Runs an update that may reduce capacity, and throws `capacity-below-sold` if those places are already sold.
@@ -340,7 +332,7 @@ public struct Events: Sendable {
     }
 
     func notifyWebhooks(_ type: WebhookEvent, _ event: Event, in txn: Transaction) async throws {
-        guard services.database.level >= .jobs, !event.isDraft else { return }
+        guard !event.isDraft else { return }
         try await txn.notifyWebhooks(type, EventPayload(event), of: event.organizationID, at: services.now)
     }
 

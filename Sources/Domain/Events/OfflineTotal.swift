@@ -14,8 +14,8 @@ package struct OfflineTotal: Hashable, Sendable {
 
 /// The keys of one part of an ``OfflineTotal``.
 ///
-/// From feature level 4, changes are counted in the organization's bucket, with the gifts, so that they commit in one
-/// phase. Earlier ones stay in the event's bucket.
+/// Changes are counted in the organization's bucket, with the gifts, so that they commit in one phase. Those that were
+/// stored below level 4 stay in the event's bucket.
 package struct OfflineCounters {
     package let amount: DomainKey
     package let count: DomainKey

@@ -36,7 +36,7 @@ enum OpenEvents {
     }
 }
 
-/// The lists of the start page. Until the index is complete, they filter all events.
+/// The lists of the start page.
 extension Events {
     /// With more approved organizations than this, the site's list is filtered instead of merging theirs.
     private static let maxMergedLists = 100
@@ -56,10 +56,9 @@ extension Events {
 
     /// Returns the first open events that start at or after an instant, in the order of their starts.
     package func starting(from start: Instant, limit: Int, _ filter: Filter) async throws(TransactionError) -> [Event] {
-        let found = try await read(.byStart, from: start, limit: limit, filter) { event in
+        try await read(.byStart, from: start, limit: limit, filter) { event in
             event.details.starts.map { $0 >= start } ?? false
         }
-        return Array(found.sorted(by: Self.startsEarlier).prefix(limit))
     }
 
     /// Returns open events that are running or will be next, in the order of their starts. Running events take at most
@@ -78,7 +77,6 @@ extension Events {
         (one.details.starts ?? .latest, one.id) < (other.details.starts ?? .latest, other.id)
     }
 
-    /// Without the index, a list by time is returned unsorted and may exceed the limit.
     private func read(
         _ list: OpenEvents,
         from time: Instant? = nil,
@@ -89,12 +87,6 @@ extension Events {
         let snapshot = try await services.database.snapshot()
         var filter = filter
         filter.status = .open
-        guard try await snapshot.isReadable(Event.openLists) else {
-            let all = ListCursor(pageSize: PageRequest.usualLimit) { page throws(TransactionError) in
-                try await select(page, filter, snapshot, where: isIncluded, from: snapshot.allEvents)
-            }
-            return try await all.collect(limit: time == nil ? limit : .max).items.map(\.record)
-        }
         var prefixes = [list.prefix(of: nil)]
         if let organizations = filter.organizations {
             prefixes = organizations.sorted().map { list.prefix(of: $0) }

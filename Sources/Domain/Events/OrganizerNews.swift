@@ -97,7 +97,7 @@ package struct OrganizerNews: Job {
         _ items: [(organization: OrganizationID, sum: Sum)],
         _ group: JobGroup
     ) async throws -> JobChanges {
-        guard group.database.level >= .realMoney, !items.isEmpty else { return { _ in } }
+        guard !items.isEmpty else { return { _ in } }
         let organizations = Set(items.map(\.organization)).sorted()
         let found = try await group.snapshot.entries(at: organizations.map(Subscription.key))
         let subscribers = zip(organizations, found).filter { $1 != nil }.map(\.0)

@@ -10,26 +10,17 @@ extension Snapshot {
 
     /// Returns the ids of all events of an organization, oldest first.
     package func eventIDs(of organization: OrganizationID) async throws(TransactionError) -> [EventID] {
-        guard try await isReadable(Event.byOrganization) else {
-            return try await events(of: organization).map(\.record.id)
-        }
-        return try await allRecords(EventListing.self, under: EventKeys.events(of: organization)).reversed()
+        try await allRecords(EventListing.self, under: EventKeys.events(of: organization)).reversed()
             .map(\.record.id)
     }
 
-    /// Returns one page of the events of some organizations, newest first. Until the index is complete, it filters the
-    /// list of all events, so a page may be empty and still have a next page.
+    /// Returns one page of the events of some organizations, newest first.
     package func events(
         of organizations: Set<OrganizationID>,
         _ page: PageRequest
     ) async throws(TransactionError) -> Page<Stored<Event>> {
         if organizations.isEmpty { return Page(items: [], places: [], next: nil) }
-        if try await isReadable(Event.byOrganization) {
-            return try await events(listedIn: entries(under: organizations.sorted().map(EventKeys.events), page))
-        }
-        let all = try await allEvents(page)
-        let kept = all.items.indices.filter { organizations.contains(all.items[$0].record.organizationID) }
-        return Page(items: kept.map { all.items[$0] }, places: kept.map { all.places[$0] }, next: all.next)
+        return try await events(listedIn: entries(under: organizations.sorted().map(EventKeys.events), page))
     }
 
     /// Returns one page of all events, newest first.

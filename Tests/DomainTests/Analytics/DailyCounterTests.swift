@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import KVStore
 import ModelStore
 import TestAssertions
@@ -127,22 +128,27 @@ import Testing
         try await expectEqual(days(event, services), [[1, 1, 0, 0], [1, 2, 0, 0]])
     }
 
-    @Test func theBackfillOfLevel2DataChangesNoResult() async throws {
+    @Test func theMigrationOfLevel2DataChangesNoResult() async throws {
         let platform = TicketFixture()
         let services = platform.services
         let model = platform.model
         let analytics = analytics(services)
-        model.level = .jobs
-        let event = try await platform.event(capacity: 10)
-        let type = try await platform.type(of: event, price: 100)
+        // The fixture must know the top-up that the rows contain.
         try await platform.fund()
-        let old = try await platform.buy([(type, 4)], at: event, key: "old")
-        let tickets = try await platform.tickets.reservations
-            .reservation(ReservationID(old.ids[0]), for: TicketFixture.buyer).reservation.tickets
+        try FrozenRows("uncounted-tickets").load(into: model, services)
+        var others = Backfills(services.database, capabilities: Capabilities.all)
+        while try await !others.step(skipping: ["event-counters"]) {}
+        let sales = try await services.database.snapshot()
+            .allRecords(Reservation.self, under: Reservation.keys(of: TicketFixture.buyer))
+        let sale = try require(sales.first).record
+        let event = sale.event
+        let type = sale.items[0].type
+        let shown = try await platform.tickets.reservations.reservation(sale.id, for: TicketFixture.buyer)
+        let codes = try require(shown.tickets).map(\.code)
         func refund(_ index: Int) async throws {
             let key = TestDomain.key("\(index)", organizer)
-            let draft = RefundDraft(tickets: [tickets[index]])
-            _ = try await platform.tickets.reservations.refund(ReservationID(old.ids[0]), draft, once: key) { _ in
+            let draft = RefundDraft(tickets: [sale.tickets[index]])
+            _ = try await platform.tickets.reservations.refund(sale.id, draft, once: key) { _ in
                 RecordedResponse(status: 201, content: [])
             }
         }
@@ -152,18 +158,12 @@ import Testing
             expectEqual([figures.sold, figures.used, figures.available], [sold, used, 10 - sold])
             try await expectEqual(platform.breaches(), [])
         }
-        model.advance(by: day)
-        _ = try await platform.scan(old.codes[0], nonce: "a")
-        try await refund(1)
-        let backfills = Backfills(services.database, capabilities: [EventsCapability.self, AnalyticsCapability.self])
-        try await backfills.complete()
         try await check([[0, 0, 3, 400], [0, 0, 0, -100]], sold: 3, used: 1)
-        expect(!model.contents.contains { (0xC8...0xCF).contains((try? KeyReader($0.key))?.table.rawValue ?? 0) })
 
-        model.level = .newest
         let new = try await platform.buy([(type, 2)], at: event, key: "new")
         _ = try await platform.scan(new.codes[0], nonce: "b")
         try await check([[0, 0, 3, 400], [0, 0, 2, 100]], sold: 5, used: 2)
+        let backfills = others
         try await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<3 { group.addTask { try await backfills.complete() } }
             try await group.waitForAll()
@@ -171,7 +171,7 @@ import Testing
         try await check([[0, 0, 3, 400], [0, 0, 2, 100]], sold: 5, used: 2)
         try await expectEqual(services.database.snapshot().count(at: TicketCounts.key(.sold, event)), 5)
 
-        _ = try await platform.scan(old.codes[2], nonce: "c")
+        _ = try await platform.scan(require(codes[2]), nonce: "c")
         try await refund(3)
         try await check([[0, 0, 2, 400], [0, 0, 2, 0]], sold: 4, used: 3)
 
@@ -183,5 +183,26 @@ import Testing
                 "daily-counters", "ticket-counts",
             ]
         )
+    }
+
+    @Test func theMigrationEndsTheSalesOfAnEventThatHasOnlyAStart() async throws {
+        let platform = TicketFixture()
+        let database = platform.services.database
+        let id = try await platform.event()
+        _ = try await platform.type(of: id)
+        let version = try await platform.events.event(id).version
+        let event = try await platform.events.change(id, seen: version, by: TicketFixture.organizer) { event in
+            var details = event.details
+            details.starts = platform.services.now.advanced(by: day)
+            return details
+        }
+        func sales() async throws -> TicketSales {
+            try require(try await database.snapshot().record(TicketSales.self, at: TicketKeys.sales(of: id))).record
+        }
+        var old = try await sales()
+        old.ends = nil
+        platform.model.damage(TicketKeys.sales(of: id).bytes, .bytes(old.encoded))
+        try await Backfills(database, capabilities: Capabilities.all).complete()
+        try await expectEqual(sales().ends, require(event.record.details.overAt))
     }
 }

@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import KVStore
 import ModelStore
 import TestAssertions
@@ -9,8 +10,6 @@ import Testing
 @Suite struct EventIndexTests {
     private let platform = TestDomain()
     private let organization = OrganizationID(5)
-
-    private var backfills: Backfills { Backfills(platform.services.database, capabilities: [EventsCapability.self]) }
 
     private func listed() async throws -> [EventID] {
         let snapshot = try await platform.services.database.snapshot()
@@ -32,39 +31,24 @@ import Testing
         try await platform.events.starting(from: Instant(milliseconds: start), limit: 10, Events.Filter()).map(\.id)
     }
 
-    @Test func theListIsCompleteBeforeDuringAndAfterTheBackfill() async throws {
-        platform.model.level = .jobs
-        var own: [EventID] = []
-        for number in 0..<105 {
-            let event = try await platform.cause(organization: number % 8 == 0 ? organization : nil)
-            if number % 8 == 0 { own.append(event) }
-        }
-        try await move(own[0], to: 3_000)
-        var backfills = backfills
-        _ = try await backfills.step()
-        try await expectEqual(backfills.statuses().map(\.state), [.disabled])
+    @Test func theMigrationListsTheEventsOfLevel2() async throws {
+        try await FrozenRows("unindexed-events").migrate(in: platform.model, platform.services)
+        let all = try await platform.services.database.snapshot().allEvents(PageRequest(limit: 1_000)).items
+        var own = all.reversed().map(\.record).filter { $0.organizationID == organization }.map(\.id)
+        expectEqual([all.count, own.count], [105, 14])
         try await expectEqual(listed(), own)
-        var steps = 0
-        var isComplete = false
-        while !isComplete {
-            platform.model.level = .newest
-            isComplete = try await backfills.step()
-            steps += 1
-            // A node that has not learned of the new level yet.
-            platform.model.level = .jobs
-            own.append(try await platform.cause(organization: organization))
-            try await move(own[1], to: UInt64(steps) * 100)
-            try await expectEqual(listed(), own)
-            try await expectEqual(platform.breaches(), [])
-        }
-        expectComparison(steps, >=, 3)
-        try await expectEqual(starting(from: UInt64(steps) * 100), [own[1], own[0]])
-        try await expectEqual(starting(from: UInt64(steps) * 100 + 1), [own[0]])
+        try await expectEqual(platform.breaches(), [])
+        own.append(try await platform.cause(organization: organization))
+        try await move(own[1], to: 300)
+        try await expectEqual(listed(), own)
+        try await expectEqual(platform.breaches(), [])
+        try await expectEqual(starting(from: 300), [own[1], own[0]])
+        try await expectEqual(starting(from: 301), [own[0]])
         try await move(own[0], to: nil)
         try await expectEqual(starting(from: 0), [own[1]])
     }
 
-    @Test func aCursorSurvivesTheEndOfTheBackfill() async throws {
+    @Test func aCursorContinuesTheListOfSeveralOrganizations() async throws {
         var events: [EventID] = []
         for number in 0..<4 {
             events.insert(try await platform.cause(organization: number % 2 == 0 ? organization : nil), at: 0)
@@ -73,7 +57,6 @@ import Testing
         var filter = Events.Filter()
         filter.organizations = [organization, .personal(TestDomain.organizer)]
         let first = try await platform.events.list(PageRequest(limit: 1), filter)
-        try await backfills.complete()
         let rest = try await platform.events.list(PageRequest(after: first.next), filter)
         expectEqual((first.items + rest.items).map(\.record.id), events)
         expectNil(rest.next)
@@ -81,7 +64,6 @@ import Testing
 
     @Test func verificationFindsMissingAndStaleEntries() async throws {
         let event = try await platform.events.event(platform.cause()).record
-        try await backfills.complete()
         platform.model.damage(Event.byOrganization.entries(event)[0].key.bytes, nil)
         let stale = OpenEvents.byStart.prefix(of: nil).appending(UInt64(7)).appending(event.id)
         platform.model.damage(stale.bytes, .bytes(EventListing(event.id).encoded))

@@ -41,10 +41,6 @@ import Testing
         }
     }
 
-    private func completeIndex() async throws {
-        try await Backfills(platform.services.database, capabilities: [EventsCapability.self]).complete()
-    }
-
     private func found(_ words: String, limit: Int = 50) async throws -> [EventID] {
         var filter = Events.Filter()
         filter.words = words
@@ -89,10 +85,9 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true]) func typedWordsFindTheEvent(isIndexed: Bool) async throws {
+    @Test func typedWordsFindTheEvent() async throws {
         let well = try await make("The Children's well", "For a village in the north.")
         let concert = try await make("Benefizkonzert", "東京都のチャリティー")
-        if isIndexed { try await completeIndex() }
         for words in ["children’s", "childrens", "CHILDREN", "well, village", "vill nor", "“well”"] {
             try await expectEqual(found(words), [well], "\(words)")
         }
@@ -103,7 +98,6 @@ import Testing
     @Test func longListsIntersectAndPageLikeAFilter() async throws {
         var names: [(id: EventID, name: String)] = []
         for number in 0..<330 {
-            if number == 120 { try await completeIndex() }
             let words = [(2, "well"), (3, "wells"), (5, "oak"), (1, "n\(number)"), (329, "rare")]
             let name = words.filter { number % $0.0 == 0 }.map(\.1).joined(separator: " ")
             names.insert((try await make(name), name), at: 0)
@@ -118,7 +112,6 @@ import Testing
     }
 
     @Test func editsReplaceTheWordsOfTextsOfAnyLength() async throws {
-        try await completeIndex()
         let event = try await make("A", "first")
         let letters = Array("abcdefghijklmnopqrstuvwxyz")
         // Indexed in full, by three bytes, and by the empty term.
@@ -138,18 +131,16 @@ import Testing
 
     @Test func verificationFindsAMissingWord() async throws {
         let event = try await platform.events.event(make("Well")).record
-        try await completeIndex()
         platform.model.damage(try require(Event.byWord.entries(event).first).key.bytes, nil)
         try await expectEqual(platform.breaches().map { $0.prefix(27) }, ["index: event-words: missing"])
     }
 
-    @Test(arguments: [false, true]) func theStartPageKeepsOldEventsAmongNewOnes(isIndexed: Bool) async throws {
+    @Test func theStartPageKeepsOldEventsAmongNewOnes() async throws {
         let cause = try await make("Cause")
         let tomorrow = try await make("Tomorrow", startsIn: 24 * Self.hour)
         let festival = try await make("Festival", startsIn: -50 * Self.hour, endsIn: 50 * Self.hour)
         let tonight = try await make("Tonight", startsIn: -Self.hour)
         try await make("Over", startsIn: -25 * Self.hour)
-        if isIndexed { try await completeIndex() }
         let closed = try await make("Closed", startsIn: Self.hour)
         _ = try await platform.events.bring(closed, to: .closed, by: TestDomain.organizer, once: nil) { _ in
             RecordedResponse(status: 200, content: [])
@@ -167,7 +158,6 @@ import Testing
     }
 
     @Test func onlyApprovedOrganizersAreListed() async throws {
-        try await completeIndex()
         let admin = Actor(user: UserID(91), roles: .admin)
         let own = try await make("Approved", by: admin.user)
         try await make("Unknown")

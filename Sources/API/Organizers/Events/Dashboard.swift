@@ -43,7 +43,7 @@ struct Dashboard: Sendable {
     /// Reads the totals, and prefetches the keys that the other steps begin with. Those steps can then run concurrently
     /// without reading a key twice.
     private func totals() async throws -> Causes.Totals {
-        ReadScope.expect(keys: [CommitmentKeys.promised(at: event.id), Backfill.offlineSums.stateKey])
+        ReadScope.expect(keys: [CommitmentKeys.promised(at: event.id)])
         return try await platform.causes.totals(of: event.id)
     }
 

@@ -103,8 +103,8 @@ struct OrganizerPages: PageGroup {
         /// Whether the form asks whom the new event raises money for. A charity's own site does not ask.
         var asksForWhom = false
         var canMove = false
-        /// Whether the cluster's feature level lets the dates of ticket types and promo codes move with the event.
-        var movesDates = false
+        /// Whether the event exists, so that a new date would move it.
+        var isStored = false
         let currency: String?
         let button: String
         let canEnd: Bool
@@ -169,7 +169,7 @@ struct OrganizerPages: PageGroup {
             headline: event.details.name,
             organizations: [],
             canMove: await platform.siteIdentity().charity != event.organizationID,
-            movesDates: platform.services.database.level >= .movedDates,
+            isStored: true,
             currency: event.currency.code,
             button: "Save",
             canEnd: event.status != .cancelled

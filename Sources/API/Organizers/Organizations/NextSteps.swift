@@ -45,7 +45,7 @@ struct NextSteps: Sendable {
             add("Upload a signature", warning, at: "/receipt-settings#signature", if: isUnsigned)
             add("Enter your new exemption notice", warning, at: "/receipt-settings#exemptionNotice", if: !isUnsigned)
         }
-        if receipts?.lacksInvoiceNote == true, platform.services.database.level >= .invoiceDetails {
+        if receipts?.lacksInvoiceNote == true {
             add(
                 "Add an invoice note",
                 "In your country, an invoice must say why it has no VAT.",
@@ -76,7 +76,7 @@ struct NextSteps: Sendable {
             "Give your home page a picture and your own words",
             "It also has a place for your sponsors’ logos.",
             at: "/home-page",
-            if: try await start == StartPage() && platform.services.database.level >= .startPages
+            if: try await start == StartPage()
         )
         if steps.isEmpty { return nil }
         self.steps = steps

@@ -54,7 +54,6 @@ struct OrganizationProfilePages: OrganizerPageGroup {
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
         let input = try call.read(OrganizationForm.read)
         let actor = try call.actor()
-        guard platform.services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         if platform.policy.hasStrictStaffLogins, input.bankAccount != nil {
             var form = call.form
             form.refuse("bankAccount", "Bank account", "Please leave this empty, and add it to the profile afterwards.")

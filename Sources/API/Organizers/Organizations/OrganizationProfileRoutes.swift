@@ -37,8 +37,7 @@ struct OrganizationProfileRoutes: SimpleRouteGroup {
                 for: .users(foreign: 403),
                 bodyBytesLimit: 256 << 10,
                 body: Self.draft,
-                reply: .value(Self.profile),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.profile)
             ) { call in
                 try await profiles.save(call.body, of: call.id("id"), call.actor())
             },
@@ -70,7 +69,7 @@ struct OrganizationProfileRoutes: SimpleRouteGroup {
                 largeBody: body,
                 bytesLimit: Self.logoBytesLimit,
                 reply: .nothing,
-                problems: [.storageQuotaExceeded, .upgradeNotFinished]
+                problems: [.storageQuotaExceeded]
             ) { call in
                 try await profiles.setLogo(upload: call.body.bytes[...], of: call.id("id"), call.actor())
             },
@@ -78,8 +77,7 @@ struct OrganizationProfileRoutes: SimpleRouteGroup {
                 .delete("/v1/organizations/{id}/logo"),
                 "Removes an organization's logo. For its owners.",
                 for: .users(foreign: 403),
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await profiles.setLogo(nil, of: call.id("id"), call.actor())
             },
@@ -105,7 +103,7 @@ struct OrganizationProfileRoutes: SimpleRouteGroup {
                 for: .users(foreign: 403),
                 body: Self.account,
                 reply: .value(Self.bankAccount),
-                problems: [.waitingPeriod, .upgradeNotFinished]
+                problems: [.waitingPeriod]
             ) { call in
                 try await profiles.setBankAccount(call.body, of: call.id("id"), call.actor())
                 return call.body

@@ -48,8 +48,7 @@ package struct TeamRoutes: PlatformRouteGroup {
                 details: "Owners and managers without one then have the rights of door staff. API keys keep working.",
                 for: .users(foreign: 403),
                 body: Self.isRequired,
-                reply: .value(Self.requirement),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.requirement)
             ) { call in
                 try await Organizations(services).setSecondFactor(
                     isRequired: call.body,
@@ -75,7 +74,7 @@ package struct TeamRoutes: PlatformRouteGroup {
                 key: .optional,
                 body: Self.invitee,
                 reply: .recorded(Self.invitation),
-                problems: [Self.tooManyInvitations, .organizationHidden, .upgradeNotFinished]
+                problems: [Self.tooManyInvitations, .organizationHidden]
             ) { call in
                 let (email, role) = call.body
                 return try await teams.invite(email, as: role, to: call.id("id"), call.actor(), once: call.key) {
@@ -98,8 +97,7 @@ package struct TeamRoutes: PlatformRouteGroup {
                 .delete("/v1/organizations/{id}/invitations/{invitation}"),
                 "Withdraws an invitation. For owners.",
                 for: .users(foreign: 403),
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await teams.withdraw(call.id("invitation"), of: call.id("id"), call.actor())
             },
@@ -148,8 +146,7 @@ package struct TeamRoutes: PlatformRouteGroup {
                 "Sets how often the caller is notified of gifts and ticket orders. For managers.",
                 for: .users(foreign: 403),
                 body: Self.frequency,
-                reply: .value(Self.settings),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.settings)
             ) { call in
                 try await alerts.choose(call.body, for: call.id("id"), call.actor())
                 return call.body

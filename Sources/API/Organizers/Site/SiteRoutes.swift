@@ -43,7 +43,7 @@ struct SiteRoutes: PlatformRouteGroup {
                     """,
                 for: .admins,
                 reply: .value(Self.link),
-                problems: [Self.alreadySetUp, .upgradeNotFinished]
+                problems: [Self.alreadySetUp]
             ) { call in
                 try await firstRun.makeLink(call.actor())
             },

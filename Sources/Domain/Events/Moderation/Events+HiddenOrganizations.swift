@@ -11,7 +11,7 @@ extension Events {
     /// events follow shortly afterwards, in ``hidingSweep``, and take money until then. Showing the organization leaves
     /// an event hidden if it was hidden separately, or if it is open and the site now belongs to another charity.
     ///
-    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or ``TransactionError``.
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`), or ``TransactionError``.
     package func setHidden(_ isHidden: Bool, organization id: OrganizationID, _ actor: Actor) async throws {
         try actor.require(.admin)
         _ = try await services.database.transact { txn in

@@ -50,10 +50,9 @@ extension Events {
     /// Hides an event or shows it again. Its status does not change, but a hidden event takes no donations and sells no
     /// tickets. The organization's owners are notified, unless the event stays hidden with its organization.
     ///
-    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `other-organizers`, `upgrade-not-finished`), or
-    ///   ``TransactionError``.
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `other-organizers`), or ``TransactionError``.
     package func setHidden(_ isHidden: Bool, _ id: EventID, _ actor: Actor) async throws -> Stored<Event> {
-        try requireModerator(actor)
+        try actor.require(.admin)
         let committed = try await services.database.transact { txn -> (event: Event, unchangedAt: Timestamp?) in
             let stored = try await find(id, in: txn)
             var event = stored.record
@@ -80,9 +79,7 @@ extension Events {
 
     /// Returns whether the event would collect money into the bank account of a charity that is not its own.
     func mustStayHidden(_ event: Event, in txn: Transaction) async throws -> Bool {
-        guard event.status == .open, txn.level >= .sites, let charity = try await txn.siteCharity() else {
-            return false
-        }
+        guard event.status == .open, let charity = try await txn.siteCharity() else { return false }
         return charity != event.organizationID
     }
 
@@ -102,7 +99,7 @@ extension Events {
     /// Approves an organization, or a user's personal one, and notifies its owners. If the site lists only approved
     /// organizers, the events of the others are open only to visitors who have their link.
     ///
-    /// - Throws: ``DomainError`` (`forbidden`, `not-found`, `upgrade-not-finished`), or ``TransactionError``.
+    /// - Throws: ``DomainError`` (`forbidden`, `not-found`), or ``TransactionError``.
     package func approve(_ organization: OrganizationID, _ actor: Actor) async throws {
         // An operator account has a personal organization, but no record.
         if organization != .personal(actor.user),
@@ -119,7 +116,7 @@ extension Events {
     }
 
     private func approve(existing organization: OrganizationID, _ actor: Actor) async throws {
-        try requireModerator(actor)
+        try actor.require(.admin)
         _ = try await services.database.transact { txn in
             let key = OrganizerApproval.key(organization)
             guard try await txn.get(key.bytes) == nil else { return }
@@ -137,7 +134,7 @@ extension Events {
 
     /// Withdraws an approval, if there is one.
     package func withdrawApproval(of organization: OrganizationID, _ actor: Actor) async throws {
-        try requireModerator(actor)
+        try actor.require(.admin)
         _ = try await services.database.transact { txn in txn.delete(OrganizerApproval.key(organization)) }
     }
 
@@ -145,10 +142,5 @@ extension Events {
     package func approvals(_ page: PageRequest, _ actor: Actor) async throws -> Page<Stored<OrganizerApproval>> {
         try actor.require(.admin)
         return try await services.database.snapshot().records(under: OrganizerApproval.all, page)
-    }
-
-    private func requireModerator(_ actor: Actor) throws(DomainError) {
-        try actor.require(.admin)
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
 }

@@ -5,9 +5,6 @@ extension EventDetails {
     package static let thankYouCharacters = 1...1_000
     package static let suggestedAmountsLimit = 6
 
-    /// Whether any of the fields that need the feature level `realMoney` is set.
-    var hasPresentation: Bool { story != nil || slug != nil || thankYou != nil || !suggestedAmounts.isEmpty }
-
     func validatePresentation(_ faults: inout ValidationErrorCollector) {
         if let story { faults.check("/story", story, characters: Self.storyCharacters, lines: true) }
         if let story, story.utf8.count > 4 * Self.storyCharacters.upperBound {

@@ -73,8 +73,7 @@ extension Events {
 
     /// Replaces or removes an event's picture. Repeating it changes nothing.
     ///
-    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `illegal-transition`, `upgrade-not-finished`), or
-    ///   ``TransactionError``.
+    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `illegal-transition`), or ``TransactionError``.
     package func setPicture(_ new: NewEventPicture?, of id: EventID, by user: UserID) async throws -> Stored<Event> {
         let committed = try await services.database.transact { txn -> (event: Event, unchangedAt: Timestamp?) in
             let stored = try await find(id, for: user, in: txn)
@@ -109,8 +108,7 @@ extension Events {
     }
 
     private func pictureRefusal(_ event: Event) -> DomainError? {
-        if event.status == .cancelled { return .illegalTransition(from: event.status.name, possible: []) }
-        return services.database.level >= .realMoney ? nil : .upgradeNotFinished
+        event.status == .cancelled ? .illegalTransition(from: event.status.name, possible: []) : nil
     }
 
     /// Returns a JPEG file of the picture of an event that the caller was allowed to read, or throws `not-found` if it

@@ -3,11 +3,11 @@ import DomainEvents
 import DomainTickets
 import KVStore
 
-/// Gives the events and tickets from before feature level 3 their counters and their ends of sales.
+/// Gives the events and tickets that were stored below level 3 their counters and their ends of sales.
 extension AnalyticsCapability {
-    static let counterBackfill = Backfill(
+    private static let counterBackfill = Backfill(
         "event-counters",
-        since: .realMoney,
+        since: 3,
         stateKey: DomainKey(.counterBackfill, in: Bucket(0)),
         completionField: 4
     )
@@ -25,22 +25,4 @@ extension AnalyticsCapability {
             }
         },
     ]
-}
-
-extension Analytics {
-    /// Brings the stored counters of an event's accounts up to date.
-    package func storeCounters(of id: EventID) async throws {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-        try await services.database.storeCounters(of: events.event(id).record)
-    }
-}
-
-extension Database {
-    fileprivate func storeCounters(of event: Event) async throws {
-        let snapshot = try await snapshot()
-        let homes: [Home?] = try await snapshot.homes(of: event.id).all + [nil]
-        for history in try await AccountHistory.read(of: event, in: homes, snapshot) where history.newEntries > 0 {
-            try await history.store(in: self, timeout: .seconds(5))
-        }
-    }
 }
