@@ -73,9 +73,6 @@ extension TicketsCapability: PersonalDataProvider {
         // This step must run after the names were removed from the account, the reservations and the tickets.
         .step("ticket-listings") { context in
             let database = context.registry[Tickets.self].reservations.services.database
-            guard try await database.transact({ try await $0.maintains(TicketListing.backfill) }).value else {
-                return nil
-            }
             let page = try await context.snapshot.tickets(naming: context.user, after: context.cursor)
             try await ListingWriter(database).refresh(page.tickets)
             return page.next

@@ -82,14 +82,6 @@ package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
         ]
     }
 
-    package static let backfillScans = [
-        OfflineSaleSums.scan,
-        BackfillScan(TicketListing.backfill, over: Ticket.table) { rows, _, database in
-            try await ListingWriter(database).refresh(rows.map { TicketIndexEntry(try ScannedEntry($0).record()) })
-        },
-        KeptTickets.backfill,
-    ]
-
     package static let requestSubjects = [
         RequestSubjectRule(.reservation, named: "reservation", record: ReservationHolder.self) { id, _ in
             TicketKeys.holder(of: id)
@@ -137,8 +129,8 @@ extension TicketsCapability: EventObserver {
     ) async throws(TransactionError) {
         guard try await txn.get(TicketKeys.sales(of: event.id).bytes) != nil else { return }
         try await txn.moveTicketDates(with: event, from: previous, at: now)
-        if txn.level >= .realMoney { try await EventMoved.announce(event.id, at: now, in: txn) }
-        try await RelistTickets(of: event.id).schedule(at: Home(of: event.id), due: now, in: txn)
+        try await EventMoved.announce(event.id, at: now, in: txn)
+        try RelistTickets(of: event.id).schedule(at: Home(of: event.id), due: now, in: txn)
     }
 
     package static func businessError(for error: TransactionError) -> DomainError? {

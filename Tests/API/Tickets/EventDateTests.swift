@@ -109,19 +109,6 @@ import Testing
         }
     }
 
-    @Test func noDateMovesBelowLevel8() async throws {
-        try await CharityScene.run { scene in
-            let uri = "/v1/events/\(scene.event)"
-            try await Self.change(scene, #"{"startsAt": "2031-03-10T19:00:00Z"}"#)
-            let seat = #"{"name": "Seat", "price": 0, "refundableUntil": "2031-03-03T12:00:00Z"}"#
-            let type = try await scene.create(uri + "/ticket-types", seat)
-            scene.server.backend.level = 7
-            try await Self.change(scene, #"{"startsAt": "2032-03-10T19:00:00Z"}"#)
-            let found = try await scene.get(uri + "/ticket-types/\(type)").json
-            expectEqual(found["refundableUntil"].string?.prefix(10), "2031-03-03")
-        }
-    }
-
     @Test func correctingAMistypedDateLosesNothing() async throws {
         try await CharityScene.run { scene in
             let uri = "/v1/events/\(scene.event)"

@@ -62,7 +62,6 @@ import Testing
         try await Self.run { evening in
             let world = evening.world
             let platform = evening.world.server.platform
-            try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()
             let ticket = try await evening.ticket()
             _ = try await evening.ticket()
             let body = #"{"username": "\#(world.owner.username)"}"#

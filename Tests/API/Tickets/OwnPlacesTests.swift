@@ -42,7 +42,6 @@ import Testing
             let token = scene.organizer.accessToken
             let event = #"{"name": "Concert", "currency": "USD", "capacity": 8}"#
             let type = #"{"name": "Seat", "price": \#(price), "quantity": 8, "maxPerUser": 6}"#
-            scene.server.backend.level = 8
             self.scene = scene
             self.identity = identity
             path = "/events/" + (try await scene.make("/v1/events", event, token))
@@ -331,22 +330,6 @@ import Testing
             _ = try await scene.send(.post, "/v1\(concert.path)/cancel", scene.organizer.accessToken)
             let emails = try await scene.mails(to: "vera@example.org")
             expectEqual(emails.count { $0.contains("Concert") }, 10)
-        }
-    }
-
-    @Test func belowLevel8AGuestMustSignInToWait() async throws {
-        try await GuestScene.run { scene in
-            let concert = try await Concert(scene, .guest)
-            try await concert.take(6)
-            let vera = try await concert.person("vera")
-            let guestForm = try await vera.browser.open(concert.waitlist)
-            scene.server.backend.level = 7
-            let page = try await vera.browser.open(concert.waitlist)
-            expectNotContains(page.html, #"name="email""#)
-            try await expectContains(vera.browser.send(page.form()).address, "/sign-in")
-
-            try await expectComparison(vera.send(guestForm, ["places": "3"]).status, >=, 400)
-            try await expectNotContains(vera.browser.open(concert.path).text, "You are on the waitlist")
         }
     }
 

@@ -15,7 +15,6 @@ import Testing
 @Suite struct SaleRefundTests {
     @Test func endingATicketAndReturningMoneyAreSeparateChoices() async throws {
         try await GuestScene.run { scene in
-            scene.server.backend.level = 8
             let sale = try await CardSale(scene)
             scene.world.refundInDashboard(sale.intent, amount: 1_200, at: scene.now)
             try await sale.deliverCallbacks()
@@ -42,7 +41,6 @@ import Testing
 
     @Test func aLostDisputeOfAPartKeepsTheTicketsAndTheRestCanBeRefunded() async throws {
         try await GuestScene.run { scene in
-            scene.server.backend.level = 8
             let sale = try await CardSale(scene)
             let dispute = try require(scene.world.dispute(sale.intent, amount: 1_200, at: scene.now))
             try await sale.deliverCallbacks()
@@ -133,17 +131,6 @@ import Testing
         }
     }
 
-    @Test func managersAreNotNotifiedOfAnAdvanceBelowLevel8() async throws {
-        try await GuestScene.run { scene in
-            let sale = try await CardSale(scene)
-            scene.server.backend.level = 7
-            scene.world.refundInDashboard(sale.intent, amount: 1_200, at: scene.now)
-            try await sale.deliverCallbacks()
-            try await expectContains(sale.page().text, "$12.00 was taken from this sale without cancelling a ticket")
-            try await expectNotContains(sale.organizerMails(), "are still valid")
-        }
-    }
-
     @Test func aFreeTicketCanBeGivenBackUnlessItWasPaidOffline() async throws {
         try await GuestScene.run { scene in
             let dora = try await scene.client.user("dora")
@@ -202,7 +189,6 @@ import Testing
     @Test(arguments: [true, false])
     func managersDecideIfAReturnEqualsTheGiftAndSomeTickets(isDispute: Bool) async throws {
         try await GuestScene.run { scene in
-            scene.server.backend.level = 8
             let sale = try await CardSale(scene, gift: 2_400)
             if isDispute {
                 let dispute = try require(scene.world.dispute(sale.intent, amount: 2_400, at: scene.now))
@@ -217,24 +203,6 @@ import Testing
         }
     }
 
-    @Test func ticketsWithAnAmountAreRefusedBelowLevel8() async throws {
-        try await GuestScene.run { scene in
-            let sale = try await CardSale(scene)
-            scene.server.backend.level = 7
-            let refused = try await sale.refund(#"{"ticketIds": ["\#(sale.tickets[0])"], "amount": 0}"#)
-            expectEqual(refused.code, "upgrade-not-finished")
-            let page = try await sale.page()
-            expectNotContains(page.text, "Type 0")
-            let sent = try await sale.browser.send(page.form(), ["amount": "0", "ticket" + sale.tickets[0]: "yes"])
-            expectContains(sent.text, "not both")
-            try await expectEqual(sale.statuses(), ["valid", "valid", "valid"])
-
-            _ = try require(scene.world.dispute(sale.intent, amount: 1_200, at: scene.now))
-            try await sale.deliverCallbacks()
-            try await expectNotContains(sale.page().text, "Refund or cancel")
-        }
-    }
-
     @Test func aSaleThatWasFullyChargedBackIsNotRefundable() async throws {
         try await GuestScene.run { scene in
             let sale = try await CardSale(scene)
@@ -245,13 +213,10 @@ import Testing
         }
     }
 
-    @Test func theEditorSaysThatDatesMoveOnlyFromLevel8() async throws {
+    @Test func theEditorSaysThatDatesMoveWithTheEvent() async throws {
         try await GuestScene.run { scene in
             let browser = try await scene.browser(scene.organizer)
             let path = "/organize/\(scene.event)/edit"
-            scene.server.backend.level = 7
-            try await expectNotContains(browser.open(path).text, "If you move the event")
-            scene.server.backend.level = 8
             try await expectContains(browser.open(path).text, "If you move the event")
         }
     }

@@ -18,10 +18,6 @@ extension TicketFixture {
         ).record.id
     }
 
-    func completeListings() async throws {
-        try await Backfills(services.database, capabilities: [TicketsCapability.self]).complete()
-    }
-
     /// Registers a user for free places.
     @discardableResult
     func register(

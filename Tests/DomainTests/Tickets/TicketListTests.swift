@@ -30,8 +30,7 @@ import Testing
         )
     }
 
-    @Test(arguments: [false, true]) func comingTicketsAreFirstAndEarlierOnesFollow(isIndexed: Bool) async throws {
-        if isIndexed { try await platform.completeListings() }
+    @Test func comingTicketsAreFirstAndEarlierOnesFollow() async throws {
         let ada = try await platform.signUp("ada", name: "Ada")
         let bob = try await platform.signUp("bob", name: "Bob")
         var events = [EventID]()

@@ -127,19 +127,28 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    /// A node of the last release resumes a cancellation after a loss only if it finds suspended tickets.
-    @Test(arguments: [(7, .cancelled(.disputed)), (8, .valid)] as [(FeatureLevel, ScanVerdict)])
-    func aPartialDisputeSuspendsTheTicketsBelowLevel8(levelOfLoss: FeatureLevel, verdict: ScanVerdict) async throws {
-        platform.model.level = 7
+    @Test func ticketsThatAPartialDisputeSuspendedBelowLevel8AreValidAfterItsLoss() async throws {
         let sale = try await sale()
         let dispute = try await platform.chargeBack(50)
+        try await suspendTickets(of: sale)
         try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "a").verdict, .cancelled(.disputed))
-        platform.model.level = levelOfLoss
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)
-        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "b").verdict, verdict)
-        try await expectEqual(platform.status(of: sale.bought), levelOfLoss == 7 ? .refunded : .paid)
+        try await expectEqual(platform.scan(sale.bought.codes[0], nonce: "b").verdict, .valid)
+        try await expectEqual(platform.status(of: sale.bought), .paid)
         try await expectEqual(platform.breaches(), [])
+    }
+
+    /// Stores the tickets as a dispute of any amount left them below level 8.
+    private func suspendTickets(of sale: Sale) async throws {
+        let tickets = try await platform.services.database.snapshot().allTickets(of: sale.event).collect()
+        _ = try await platform.services.database.transact { txn in
+            for old in tickets.map(\.record) {
+                var ticket = old
+                ticket.status = .suspended
+                try await txn.save(ticket, replacing: old)
+            }
+        }
     }
 
     // MARK: Cancelling
@@ -173,14 +182,13 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    @Test(arguments: [true, false], [[7, 7], [7, 8], [8, 8]] as [[FeatureLevel]])
-    func cancellingRefundsTheRestAfterALostDispute(isLostFirst: Bool, levels: [FeatureLevel]) async throws {
-        platform.model.level = levels[0]
+    @Test(arguments: [true, false], [true, false])
+    func cancellingRefundsTheRestAfterALostDispute(isLostFirst: Bool, wasSuspended: Bool) async throws {
         let sale = try await sale()
         let dispute = try await platform.chargeBack(50)
+        if wasSuspended { try await suspendTickets(of: sale) }
         if !isLostFirst { try await platform.bring(sale.event, to: .cancelled) }
         try await platform.runJobs()
-        platform.model.level = levels[1]
         platform.world.lose(dispute: dispute)
         try await platform.hear(dispute)
         if isLostFirst { try await platform.bring(sale.event, to: .cancelled) }
@@ -189,10 +197,28 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    /// Below level 8, the cancellation waits only while tickets are suspended, as it does in the last release.
-    @Test(arguments: [7, 8] as [FeatureLevel])
-    func cancellingRefundsAReturnThatIsReportedAfterALaterDispute(level: FeatureLevel) async throws {
-        platform.model.level = level
+    /// Below level 8, a lost dispute of any amount ended all tickets.
+    @Test func cancellingRefundsTheRestOfASaleWhoseDisputeWasLostBelowLevel8() async throws {
+        let sale = try await sale()
+        let dispute = try await platform.chargeBack(50)
+        platform.world.lose(dispute: dispute)
+        try await platform.hear(dispute)
+        let snapshot = try await platform.services.database.snapshot()
+        let key = TicketKeys.reservation(ReservationID(sale.bought.ids[0]), of: buyer)
+        let stored = try require(try await snapshot.record(Reservation.self, at: key))
+        let tickets = try await snapshot.allTickets(of: sale.event).collect()
+        let id = RefundID(try await platform.services.ids.mint(at: [Home(of: sale.event)])[0])
+        _ = try await platform.services.database.transact { txn in
+            _ = try await RefundPlan(takenBackFrom: stored, ending: tickets).write(as: id, at: txn.now(), in: txn)
+        }
+        try await expectEqual(platform.status(of: sale.bought), .refunded)
+        try await platform.bring(sale.event, to: .cancelled)
+        try await platform.runJobs()
+        try await expectEqual([platform.wallet(), platform.funds(of: sale.event)], [150, 0])
+        try await expectEqual(platform.breaches(), [])
+    }
+
+    @Test func cancellingRefundsAReturnThatIsReportedAfterALaterDispute() async throws {
         let sale = try await sale()
         let first = try await platform.chargeBack(70)
         try await platform.bring(sale.event, to: .cancelled)
@@ -200,7 +226,7 @@ import Testing
         let second = try await platform.chargeBack(100)
         platform.world.lose(dispute: second)
         try await platform.hear(second)
-        try await expectEqual(platform.wallet(), level == 7 ? 30 : 0)
+        try await expectEqual(platform.wallet(), 0)
         try await platform.hear(first)
         try await expectEqual([platform.wallet(), platform.funds(of: sale.event)], [100, 0])
         try await expectEqual(platform.breaches(), [])

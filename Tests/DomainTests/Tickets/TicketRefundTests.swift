@@ -174,7 +174,6 @@ import Testing
     }
 
     @Test func theLimitOnPartialRefundsHoldsAfterAllTicketsHaveEnded() async throws {
-        platform.model.level = 8
         let (_, _, bought, tickets) = try await sale()
         _ = try await refund(bought, RefundDraft(tickets: tickets, amount: 0), by: organizer, key: "end")
         let part = RefundDraft(amount: 1)
@@ -186,7 +185,6 @@ import Testing
     }
 
     @Test func aRefundRepaysItsOwnTicketBeforeOneThatEndedWithoutMoney() async throws {
-        platform.model.level = 8
         let event = try await platform.event(capacity: 5)
         let dinner = try await platform.type(of: event, price: 100) { $0.valueReceived = 80 }
         let concert = try await platform.type(of: event, price: 100) { $0.valueReceived = 10 }
@@ -203,7 +201,6 @@ import Testing
     }
 
     @Test func onlyAnOrganizerEndsATicketIfAnAdvanceMayHaveRepaidAKeptPrice() async throws {
-        platform.model.level = 8
         let event = try await platform.event(capacity: 5)
         let concert = try await platform.type(of: event, price: 25)
         let dinner = try await platform.type(of: event, price: 100) { $0.refundableUntil = .latest }

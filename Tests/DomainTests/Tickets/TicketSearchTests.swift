@@ -37,19 +37,18 @@ import Testing
     }
 
     @Test func theDoorFindsAGuestBeforeAnyJobHasRun() async throws {
-        try await platform.completeListings()
         let guest = try await platform.signUp("late", name: "Lena Latecomer")
         let sold = try await platform.register(guest, 1, of: lawn, at: event)
         try await expectEqual(search("latecomer"), sold)
     }
 
-    @Test func resultsAreTheSameWithoutIndexWhilePendingAndWhenListed() async throws {
+    @Test func resultsAreTheSameForMigratedPendingAndListedTickets() async throws {
         let annual = try await platform.type(of: event) { $0.name = "Annual pass" }
-        func sell(_ round: Int) async throws {
+        func sell() async throws {
             for (number, text) in ["Ann Müller", "Ali O’Neil", "Bo Li", "王小明", "Jo Wolfeschlegelsteinhausen"]
                 .enumerated()
             {
-                let user = try await platform.signUp("user\(round)\(number)", name: text)
+                let user = try await platform.signUp("user2\(number)", name: text)
                 let sold = try await platform.register(user, 2, of: number == 1 ? annual : lawn, at: event)
                 if number == 2 { try await name(sold[0], "Lawrence Passmore") }
             }
@@ -68,15 +67,9 @@ import Testing
             }
             try await expectEqual(platform.breaches(), [])
         }
-        platform.model.level = .realMoney
-        try await sell(1)
-        expect(!platform.model.contents.contains { $0.key[3] == Table.escape })
+        try await FrozenRows("unlisted-tickets").migrate(in: platform.model, platform.services)
         try await compare()
-        platform.model.level = .newest
-        try await platform.completeListings()
-        // A node that has not learned of the new level yet.
-        platform.model.level = .realMoney
-        try await sell(2)
+        try await sell()
         try await compare()
         try await platform.runJobs()
         expect(try await platform.services.database.snapshot().pendingTickets(of: event).isEmpty)
@@ -84,7 +77,6 @@ import Testing
     }
 
     @Test func theIndexFollowsAttendeesProfilesTransfersAndTypes() async throws {
-        try await platform.completeListings()
         let ada = try await platform.signUp("ada", name: "Ada Byron")
         _ = try await platform.signUp("bob", name: "Bob Stone")
         let sold = try await platform.register(ada, 30, of: lawn, at: event)
@@ -104,7 +96,6 @@ import Testing
     }
 
     @Test func aRebuildFromAnOlderSnapshotKeepsANewerName() async throws {
-        try await platform.completeListings()
         let sold = try await platform.register(TicketFixture.buyer, of: lawn, at: event)
         let database = platform.services.database
         let stale = try await ListingWriter.plan([TicketIndexEntry(sold[0], of: event)], database.snapshot())
@@ -116,7 +107,6 @@ import Testing
     }
 
     @Test func theLargestSaleWithALongNameFitsItsTransactions() async throws {
-        try await platform.completeListings()
         let user = try await platform.signUp("long", name: (100..<150).map { "x\($0)" }.joined())
         let sold = try await platform.register(user, ReservationDraft.placesLimit, of: lawn, at: event)
         try await platform.runJobs()
@@ -125,10 +115,11 @@ import Testing
     }
 
     @Test func verificationFindsATicketThatIsNeitherListedNorPending() async throws {
-        platform.model.level = .realMoney
         let sold = try await platform.register(TicketFixture.buyer, of: lawn, at: event)
-        let backfill = TicketListing.backfill
-        platform.model.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: true)))
+        let pending: [Table] = [.pendingListings, .pendingListingsOfUsers, .pendingListingCounts]
+        for key in platform.model.contents.map(\.key) where try pending.contains(KeyReader(key).table) {
+            platform.model.damage(key, nil)
+        }
         try await expectEqual(
             platform.breaches(),
             [
@@ -138,7 +129,6 @@ import Testing
     }
 
     @Test func aSearchReadsAsManyRowsAmongTenTimesTheTickets() async throws {
-        try await platform.completeListings()
         var rows: [Int] = []
         for (buyers, name) in [(0..<20, "Quill"), (20..<200, "Zweig")] {
             for number in buyers {

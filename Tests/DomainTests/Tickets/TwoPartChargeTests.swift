@@ -106,10 +106,8 @@ import Testing
         expectEqual(platform.world.charges().map(\.amount), [15_000])
     }
 
-    @Test func theSumHasALimitAndNeedsLevelFour() async throws {
+    @Test func theSumHasALimit() async throws {
         await expectEqual(expectThrows(DomainError.self) { try await setGift(Money.greatestAmount) }?.kind, .invalid)
-        platform.model.level = .realMoney
-        await expectThrows(DomainError.upgradeNotFinished) { try await setGift(1) }
     }
 
     @Test func aPaymentThatComesTooLateIsRefundedInFull() async throws {

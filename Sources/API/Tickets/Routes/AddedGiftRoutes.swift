@@ -28,7 +28,7 @@ struct AddedGiftRoutes: SimpleRouteGroup {
                 guests: .object(.reservation),
                 body: Self.gift,
                 reply: .nothing,
-                problems: problems + [.eventClosed, .upgradeNotFinished]
+                problems: problems + [.eventClosed]
             ) { call in
                 try await gifts.set(
                     call.body.amount,

@@ -34,8 +34,7 @@ package struct EventCopyRoutes: PlatformRouteGroup {
                 for: .users(foreign: 404),
                 key: .optional,
                 body: Changes.read,
-                reply: .recorded(EventSchemas.event, hasVersion: true),
-                problems: [.upgradeNotFinished]
+                reply: .recorded(EventSchemas.event, hasVersion: true)
             ) { call in
                 try await copies.copy(
                     call.id("event"),

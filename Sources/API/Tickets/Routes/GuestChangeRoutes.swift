@@ -12,7 +12,7 @@ struct GuestChangeRoutes: SimpleRouteGroup {
     static let problems = [guestChanged]
 
     private static let guestChanged = ProblemKind("guest-changed", 409, "The place has another guest by now.")
-    private static let refusals = [guestChanged, TicketGuestRoutes.notChangeable, .forbidden, .upgradeNotFinished]
+    private static let refusals = [guestChanged, TicketGuestRoutes.notChangeable, .forbidden]
     private static let changing = """
         A member that is absent stays as it is, and null removes it. Nothing is saved if a member is invalid. \
         Repeating the request changes nothing.
@@ -44,7 +44,7 @@ struct GuestChangeRoutes: SimpleRouteGroup {
                 key: .required,
                 body: Self.readTickets,
                 reply: .recorded(Self.mails, statuses: [200]),
-                problems: [.forbidden, .upgradeNotFinished]
+                problems: [.forbidden]
             ) { call in
                 let editor = GuestList.Editor.staff(of: try call.id("event"))
                 return try await guests.send(call.body, as: editor, once: call.requiredKey, answer: Self.sent)
@@ -83,8 +83,7 @@ struct GuestChangeRoutes: SimpleRouteGroup {
                 guests: .confirmedObject(.reservation),
                 key: .required,
                 body: Self.readTickets,
-                reply: .recorded(Self.mails, statuses: [200]),
-                problems: [.upgradeNotFinished]
+                reply: .recorded(Self.mails, statuses: [200])
             ) { call in
                 let editor = GuestList.Editor.host(of: try call.id("reservation"))
                 return try await guests.send(call.body, as: editor, once: call.requiredKey, answer: Self.sent)

@@ -132,7 +132,6 @@ package struct ReservationRoutes: PlatformRouteGroup {
             reply: .recorded(ReservationSchemas.refund, statuses: [201, 202]),
             problems: [
                 .notPaid, Self.notRefundable, .refundTooLarge, RefundRoutes.disputed, .insufficientFunds,
-                .upgradeNotFinished,
             ]
         ) { call in
             try await reservations.refund(

@@ -55,7 +55,7 @@ package struct SaleRoutes: PlatformRouteGroup {
                 guests: .object(.reservation),
                 body: Self.billing,
                 reply: .value(Self.sale),
-                problems: [.notPaid, ReservationRoutes.limitReached, .upgradeNotFinished]
+                problems: [.notPaid, ReservationRoutes.limitReached]
             ) { call in
                 try await orders.setBilling(call.body, of: call.id("reservation"), by: call.user())
                 return try await orders.sale(call.id("reservation"), for: call.user())

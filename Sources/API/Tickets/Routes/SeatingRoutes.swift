@@ -54,7 +54,7 @@ package struct SeatingRoutes: PlatformRouteGroup {
                 "Removes an empty table, by its number.",
                 for: .users(foreign: 404),
                 reply: .value(Self.chart),
-                problems: [Self.tableInUse, Self.tooManyGuests, .upgradeNotFinished]
+                problems: [Self.tableInUse, Self.tooManyGuests]
             ) { call in
                 let number = Int64(try call.id("table", as: TableNumber.self).rawValue)
                 try await seating.removeTable(number, of: call.id("event"), by: call.user())
@@ -129,7 +129,7 @@ package struct SeatingRoutes: PlatformRouteGroup {
             bodyBytesLimit: 32 << 10,
             body: body,
             reply: .value(Self.chart),
-            problems: problems + [Self.tooManyGuests, .upgradeNotFinished]
+            problems: problems + [Self.tooManyGuests]
         ) { call in
             try await run(call)
             return try await seating.chart(of: call.id("event"), for: call.user())

@@ -41,7 +41,7 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
                 key: .required,
                 body: Self.draft,
                 reply: .recorded(ReservationSchemas.reservation),
-                problems: [ReservationRoutes.soldOut, .eventClosed, .upgradeNotFinished]
+                problems: [ReservationRoutes.soldOut, .eventClosed]
             ) { call in
                 try await orders.add(call.body, to: call.id("event"), once: call.requiredKey, answer: Self.created)
             },

@@ -54,7 +54,7 @@ package struct TicketGuestRoutes: PlatformRouteGroup {
                 bodyBytesLimit: 64 << 10,
                 body: TicketGuestSchemas.readQuestions,
                 reply: .value(TicketGuestSchemas.questions),
-                problems: [Self.noTicketTypes, .upgradeNotFinished]
+                problems: [Self.noTicketTypes]
             ) { call in
                 try await tickets.attendees.setQuestions(call.body, of: call.id("event"), by: call.user())
             },
@@ -73,7 +73,7 @@ package struct TicketGuestRoutes: PlatformRouteGroup {
                 reply: .nothing,
                 problems: [
                     ProblemKind.alreadyPaid, ProblemKind.paymentInProgress, ReservationRoutes.holdExpired,
-                    .eventClosed, .upgradeNotFinished,
+                    .eventClosed,
                 ]
             ) { call in
                 try await tickets.attendees.setAttendees(call.body, of: call.id("reservation"), by: call.user())
@@ -86,7 +86,7 @@ package struct TicketGuestRoutes: PlatformRouteGroup {
                 guests: .object(.ticket),
                 body: TicketGuestSchemas.readAttendee,
                 reply: .nothing,
-                problems: [Self.notChangeable, .upgradeNotFinished]
+                problems: [Self.notChangeable]
             ) { call in
                 try await tickets.attendees.setAttendee(call.body, of: call.id("ticket"), by: call.user())
             },
@@ -146,8 +146,7 @@ package struct TicketGuestRoutes: PlatformRouteGroup {
                 "Undoes an admission, so that the ticket is valid again. Idempotent. For staff of the event.",
                 for: .users(foreign: 404),
                 query: [Self.usedAt],
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await tickets.doors.undoAdmission(
                     call.id("ticket"),

@@ -65,7 +65,7 @@ struct TicketRoutes: SimpleRouteGroup {
             key: .required,
             body: TicketSchemas.Receiver.read,
             reply: .recorded(TicketSchemas.ticket, statuses: [200]),
-            problems: [Self.notTransferable, .unknownUser, .upgradeNotFinished]
+            problems: [Self.notTransferable, .unknownUser]
         ) { call in
             if let address = call.body.email?.trimmed {
                 return try await holders.give(

@@ -39,7 +39,7 @@ struct TicketTypeRoutes: SimpleRouteGroup {
                 key: .optional,
                 body: TicketTypeInput.fields.read,
                 reply: .recorded(TicketTypeSchemas.type, hasVersion: true),
-                problems: [.capacityBelowSold, .eventClosed, Self.tooMany, .upgradeNotFinished]
+                problems: [.capacityBelowSold, .eventClosed, Self.tooMany]
             ) { call in
                 let event: EventID = try call.id("event")
                 let input = call.body.applied(to: TicketTypeInput())

@@ -27,8 +27,8 @@ package struct AddedGifts: Sendable {
     /// - Parameters:
     ///   - amount: Minor units, or nil for no gift.
     ///   - inSamePayment: Whether one payment covers both the places and the gift.
-    /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, `upgrade-not-finished`, and the errors of a
-    ///   payment for places that are no longer held; or ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, and the errors of a payment for places that
+    ///   are no longer held; or ``TransactionError``.
     package func set(
         _ amount: Int64?,
         inSamePayment: Bool,
@@ -61,9 +61,6 @@ package struct AddedGifts: Sendable {
     ) throws(DomainError) {
         try held.requireHold(at: now)
         guard let amount else { return }
-        guard services.database.level >= (held.includesGift ? .twoPartCharges : .realMoney) else {
-            throw .upgradeNotFinished
-        }
         let limit = Money.greatestAmount - (held.includesGift ? held.total.amount : 0)
         guard amount >= 1, amount <= limit else {
             throw .invalid("/amount", "out-of-range", "must be from 1 to \(limit) minor units")
@@ -71,7 +68,6 @@ package struct AddedGifts: Sendable {
         guard held.total.amount > 0 else { throw .invalid("/amount", "free-places", "needs places that are paid for") }
         guard isOpen else { throw .noDonations(to: held.event) }
         if held.giftTaxDetails.isEmpty { return }
-        guard services.database.level >= .taxFacts else { throw .upgradeNotFinished }
         let gift = held.gift(of: amount)
         try gift.validate()
         try gift.validateDeclaration()

@@ -17,7 +17,7 @@ public struct CheckIn: Record, Hashable {
     public let at: Instant
     /// The scanner's time for an offline scan uploaded later, otherwise nil. It does not affect the result.
     public let scannedAt: Instant?
-    /// The time at which staff undid this admission and made the ticket valid again. Belongs to feature level 3.
+    /// The time at which staff undid this admission and made the ticket valid again.
     package internal(set) var undoneAt: Instant?
     package internal(set) var undoneBy: UserID?
     public var unknownFields = UnknownFields()

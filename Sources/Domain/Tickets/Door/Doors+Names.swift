@@ -27,11 +27,9 @@ extension Doors {
     ///
     /// - Parameter usedAt: The time of the admission to undo, so that a late retry does not undo a newer admission. If
     ///   nil, any admission is undone.
-    /// - Throws: ``DomainError``: `not-found`, also if the user is not staff, or `upgrade-not-finished`.
+    /// - Throws: ``DomainError``: `not-found`, also if the user is not staff.
     package func undoAdmission(_ id: TicketID, usedAt: Instant?, by user: UserID) async throws {
-        let database = context.services.database
-        guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-        _ = try await database.transact { txn in
+        _ = try await context.services.database.transact { txn in
             let old = try await txn.ticket(id).record
             var ticket = old
             try await context.requireStaff(user, ticket.event, in: txn)

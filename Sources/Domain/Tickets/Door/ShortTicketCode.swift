@@ -53,7 +53,7 @@ package struct ShortTicketCode: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension Ticket {
-    /// Returns the short form of the ticket's signed code, or nil if the ticket was sold before feature level 3.
+    /// Returns the short form of the ticket's signed code, or nil if the ticket was sold below level 3.
     package func shortCode(of code: String?) -> ShortTicketCode? {
         guard hasShortCode, let signature = code.flatMap(TicketCode.read)?.signature else { return nil }
         return ShortTicketCode(id, signature: signature)

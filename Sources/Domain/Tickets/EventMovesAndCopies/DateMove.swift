@@ -58,8 +58,7 @@ struct DateMove: Record, Hashable {
     }
 
     /// Returns this move, prepared for a correction at `now`. Returns nil if the move is too old, or if `current` is no
-    /// longer its result: an organizer may have edited the dates since, or a node of an earlier release may have moved
-    /// the event.
+    /// longer its result: an organizer may have edited the dates since.
     func resumed(with current: Dates, of event: EventDetails, at now: Instant) -> DateMove? {
         guard now < lastChanged.advanced(by: Self.correctionPeriod), dates(for: event) == current else { return nil }
         var move = self

@@ -15,7 +15,7 @@ package struct EventCopies: Sendable {
     ///
     /// - Parameter starts: The new start. The end, and the dates of the ticket types, move with it by the rules of
     ///   ``EventShift``. If either event has no start, the copy has none of these dates.
-    /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer; `invalid`; `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer, or `invalid`.
     package func copy(
         _ sourceID: EventID,
         name: String?,
@@ -26,7 +26,6 @@ package struct EventCopies: Sendable {
     ) async throws -> IdempotentResult {
         let snapshot = try await services.database.snapshot()
         let source = try await context.event(sourceID, organizedBy: user, or: .notFound, in: snapshot)
-        try services.requireDinners()
         var details = source.details
         details.name = name ?? details.name
         details.starts = starts
@@ -65,9 +64,9 @@ package struct EventCopies: Sendable {
             }
             var sales = TicketSales(of: event, secret: secret, publicKey: context.signer.publicKey(of: secret))
             sales.typeCount = UInt64(types.count)
-            sales.ends = try await txn.endOfSales(of: event)
+            sales.ends = event.details.overAt
             let successors = Dictionary(uniqueKeysWithValues: zip(offer.types.map(\.id), types.map(\.id)))
-            sales.questions = try offer.sales.questions?.copy(for: successors, at: txn.level)
+            sales.questions = try offer.sales.questions?.copy(for: successors)
             try txn.putOnSale(types, of: sales, isFirst: true)
             txn.put(sales, at: TicketKeys.sales(of: id))
             return answer(event)
@@ -78,7 +77,7 @@ package struct EventCopies: Sendable {
 extension TicketQuestions {
     /// Returns the questions for a copy of the event, whose ticket types have other ids. Removed questions are left
     /// out.
-    fileprivate func copy(for types: [TicketTypeID: TicketTypeID], at level: FeatureLevel) throws -> TicketQuestions {
+    fileprivate func copy(for types: [TicketTypeID: TicketTypeID]) throws -> TicketQuestions {
         let copies = questions.map { question in
             var copy = question
             copy.id = 0
@@ -86,6 +85,6 @@ extension TicketQuestions {
             return copy
         }
         return try TicketQuestions(requiresNames: requiresNames, questions: copies)
-            .replacing(TicketQuestions(), types: types.values.sorted(), at: level)
+            .replacing(TicketQuestions(), types: types.values.sorted())
     }
 }

@@ -12,7 +12,7 @@ extension Transaction {
     /// holds, offers and orders keep their time to pay.
     func moveTicketDates(with event: Event, from old: EventDetails, at now: Instant) async throws(TransactionError) {
         let new = event.details
-        guard level >= .movedDates, old.starts != new.starts || old.ends != new.ends,
+        guard old.starts != new.starts || old.ends != new.ends,
             let offer = try await Offers.read(event.id, self)
         else { return }
         for stored in offer.types {

@@ -36,7 +36,7 @@ extension GuestList {
     /// only organizers correct the name.
     ///
     /// - Throws: ``DomainError``: `not-found`, `invalid`, `forbidden`, `not-changeable`, `guest-changed`,
-    ///   `paddle-taken`, `upgrade-not-finished`.
+    ///   `paddle-taken`.
     package func change(_ changes: [GuestChange], as editor: Editor, by user: UserID) async throws {
         let database = context.services.database
         let snapshot = try await database.snapshot().remembering()
@@ -60,7 +60,7 @@ extension GuestList {
     ///
     /// - Parameter answer: Builds the response from the number of emails. Tickets without an address, and those that
     ///   are not valid, are left out.
-    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `upgrade-not-finished`.
+    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`.
     package func send(
         _ ids: [TicketID],
         as editor: Editor,
@@ -73,7 +73,6 @@ extension GuestList {
         return try await Requests(context.services).run(key, .init(.ticketChange, first)) { txn in
             let editing = try await GuestEditing(editor, key.caller, context, in: txn)
             guard editing.role != .door else { throw DomainError.onlyForOrganizers("send tickets") }
-            guard txn.level >= .guestList else { throw DomainError.upgradeNotFinished }
             var subjects: Set<UInt64> = []
             for id in ids {
                 guard let ticket = try await editing.ticket(id, in: txn) else {
@@ -125,7 +124,6 @@ private struct GuestEditing {
             self.event = event
             role = .host(id)
         }
-        guard context.services.database.level >= .dinners else { throw DomainError.upgradeNotFinished }
     }
 
     func ticket(_ id: TicketID, in view: some RecordView) async throws -> Ticket? {
@@ -190,10 +188,6 @@ private struct GuestEditing {
         }
         guard isHost ? ticket.status == .valid : ticket.canBeSeated, event.status != .cancelled, ticket.revision < .max
         else { throw DomainError(.conflict, "not-changeable", "Only a valid ticket can be changed.") }
-        let movesTicket = change.email != nil && !(isHost && ticket.holder == user)
-        if change.replaces != nil || change.note != nil || movesTicket, context.services.database.level < .guestList {
-            throw .upgradeNotFinished
-        }
         guard let number = change.replaces else {
             if role != .organizer, change.name != nil, ticket.promiser != nil, ticket.attendee?.name != nil {
                 // This guest may have made a promise at a paddle raise. The screen and the donor record would show that
@@ -242,7 +236,6 @@ private struct GuestEditing {
         // If the holder was erased, the organization takes over the ticket, because the finished erasure would not
         // remove the new details. The ticket's code stays valid.
         if try await txn.isErased(ticket.holder) {
-            guard txn.level >= .guestList else { throw DomainError.upgradeNotFinished }
             ticket.holder = .keeper(of: event.id)
             ticket.isPassedByMail = false
             ticket.hostEntry = nil

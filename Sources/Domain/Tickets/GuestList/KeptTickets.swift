@@ -5,22 +5,6 @@ import KVStore
 enum KeptTickets {
     private static let ticketsPerCommit = 40
 
-    /// The backfill that moves such tickets to the organization. Below feature level 5, the organizer who added a guest
-    /// without an address held the tickets, even after leaving the team. The codes stay valid, because they may have
-    /// been printed.
-    static let backfill = BackfillScan(Backfill("kept-tickets", since: .guestList), over: Ticket.table) {
-        rows,
-        snapshot,
-        database in
-        let accepted = try rows.map { try ScannedEntry($0).record(Ticket.self) }.filter {
-            $0.acceptedAt != nil && $0.holder == $0.buyer && !$0.isKeptByOrganization
-        }
-        let kept = Set(try await snapshot.reservations(of: accepted).filter(\.isKeptByStaff).map(\.id))
-        try await change(accepted.filter { kept.contains($0.reservation) }, in: database) { ticket in
-            if ticket.holder == ticket.buyer { ticket.holder = .keeper(of: ticket.event) }
-        }
-    }
-
     /// Removes the names that the owner of a personal event has entered, when the owner is erased.
     static func eraseNames(of event: EventID, _ database: Database) async throws {
         let keeper = UserID.keeper(of: event)
@@ -40,8 +24,8 @@ enum KeptTickets {
         if !tickets.isEmpty { try await ListingWriter(database).refresh(tickets.map(TicketIndexEntry.init)) }
     }
 
-    private static func change(_ tickets: [Ticket], in database: Database, _ body: (inout Ticket) -> Void) async throws
-    {
+    /// Changes tickets in several commits, and leaves their codes and paddles as they are.
+    static func change(_ tickets: [Ticket], in database: Database, _ body: (inout Ticket) -> Void) async throws {
         for start in stride(from: 0, to: tickets.count, by: ticketsPerCommit) {
             _ = try await database.transact { txn in
                 for listed in tickets[start...].prefix(ticketsPerCommit) {

@@ -1,10 +1,5 @@
 package import DomainCore
-package import KVStore
-
-extension FeatureLevel {
-    /// The level from which guests can be replaced and have notes, and the organization can keep tickets.
-    package static let guestList: FeatureLevel = 5
-}
+import KVStore
 
 extension UserID {
     /// Returns the holder of an event's tickets whose guests have no email address. No such user exists, so nobody can
@@ -85,12 +80,6 @@ extension Transaction {
     @discardableResult
     func handOver(_ old: Ticket, as new: Ticket, at now: Instant) async throws -> Ticket {
         var ticket = new
-        // Nodes of earlier releases would not clear these fields in a transfer, so they are not stored yet.
-        if level < .guestList {
-            ticket.guestNumber = 0
-            ticket.hostEntry = nil
-            ticket.isBuyersOwn = nil
-        }
         try await Paddles(in: self).handOver(old, as: &ticket)
         try await save(ticket, replacing: old)
         try await scheduleListing(ofChanged: ticket, at: now)

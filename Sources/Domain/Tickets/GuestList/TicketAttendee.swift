@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// The person that a ticket is for, with their answers to the organizer's questions. Belongs to feature level 3.
+/// The person that a ticket is for, with their answers to the organizer's questions.
 ///
 /// The attendee is stored in the reservation while the places are held, and moves into the ticket with the sale.
 package struct TicketAttendee: Record, Hashable {

@@ -18,21 +18,20 @@ package struct TicketAttendees: Sendable {
 
     /// Replaces an event's questions. Sold tickets stay valid without the new answers.
     ///
-    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `no-ticket-types`, `upgrade-not-finished`.
+    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `no-ticket-types`.
     package func setQuestions(
         _ questions: TicketQuestions,
         of event: EventID,
         by user: UserID
     ) async throws -> TicketQuestions {
-        try requireLevel()
-        return try await services.database.transact { txn in
+        try await services.database.transact { txn in
             let owner = try await context.event(event, organizedBy: user, or: .forbidden, in: txn).organizationID
             guard let offer = try await Offers.read(event, txn) else {
                 throw DomainError(.conflict, "no-ticket-types", "The event needs a ticket type first.")
             }
             var sales = offer.sales
             let old = sales.questions ?? TicketQuestions()
-            let new = try questions.replacing(old, types: offer.types.map(\.id), at: txn.level)
+            let new = try questions.replacing(old, types: offer.types.map(\.id))
             if new == old { return new }
             sales.questions = new
             try await services.recordActivity(.ticketQuestionsChanged, by: user, for: owner, event: event, in: txn)
@@ -45,10 +44,8 @@ package struct TicketAttendees: Sendable {
 
     /// Sets the attendees of held places, one for each place in the order of the items.
     ///
-    /// - Throws: ``DomainError``: `not-found`, `invalid`, `upgrade-not-finished`, or the error of a hold that has
-    ///   ended.
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, or the error of a hold that has ended.
     package func setAttendees(_ attendees: [TicketAttendee], of id: ReservationID, by user: UserID) async throws {
-        try requireLevel()
         _ = try await services.database.transact { txn in
             guard let old = try await txn.reservation(id, of: user) else { throw DomainError.notFound }
             var held = old
@@ -68,9 +65,8 @@ package struct TicketAttendees: Sendable {
     /// replace its name only if its terms allow a transfer, or if it is a place at their own table. The ticket keeps
     /// its code.
     ///
-    /// - Throws: ``DomainError``: `not-found`, `invalid`, `not-changeable`, `upgrade-not-finished`.
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, `not-changeable`.
     package func setAttendee(_ attendee: TicketAttendee, of id: TicketID, by user: UserID) async throws {
-        try requireLevel()
         _ = try await services.database.transact { txn in
             let old = try await txn.ticket(id).record
             var ticket = old
@@ -107,10 +103,6 @@ package struct TicketAttendees: Sendable {
             !type.terms(of: ticket).isTransferable, !ticket.isWithHost
         else { return }
         throw DomainError(.conflict, "not-changeable", "Only the organizer can change the name on this ticket.")
-    }
-
-    private func requireLevel() throws(DomainError) {
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
 }
 

@@ -57,7 +57,6 @@ private struct TicketInvitations: InvitationSource {
                 throw DomainError.notFound
             }
             guard old.record.namedHolder(soldBy: sale.record).consent == .invited else { return }
-            guard services.database.level >= .consent else { throw DomainError.upgradeNotFinished }
             var ticket = old.record
             ticket.acceptedAt = try await txn.now()
             try await txn.save(ticket, replacing: old.record)
@@ -74,7 +73,7 @@ private struct TicketInvitations: InvitationSource {
                 try await txn.ticketSales(of: stored.record.event).status != .cancelled
             else { return }
             let ticket = stored.record
-            if sale.record.isKeptByStaff, txn.level >= .guestList {
+            if sale.record.isKeptByStaff {
                 try await txn.handOver(ticket, as: ticket.vacated(for: .keeper(of: ticket.event)), at: services.now)
                 return
             }

@@ -1,15 +1,13 @@
 package import DomainCore
 import KVStore
 
-/// The questions that an organizer asks about each ticket of an event. They are stored in ``TicketSales``, and belong
-/// to feature level 3.
+/// The questions that an organizer asks about each ticket of an event. They are stored in ``TicketSales``.
 package struct TicketQuestions: Record, Hashable {
     /// Whether each ticket needs a name. Otherwise a name is optional. A ticket can still lack a required name or
     /// answer, as when it was sold before the requirement.
     package var requiresNames = false
     package var questions: [TicketQuestion] = []
-    /// The removed questions, with the most recently removed last. Their answers stay in the export. Belongs to feature
-    /// level 4.
+    /// The removed questions, with the most recently removed last. Their answers stay in the export.
     private(set) var archived: [TicketQuestion] = []
     /// The highest id given to a question. Ids are not reused, because tickets keep the answers to removed questions.
     private(set) var lastID: UInt64 = 0
@@ -31,11 +29,7 @@ package struct TicketQuestions: Record, Hashable {
     /// the old question with the same label. A repeated request therefore changes nothing, and a question that is added
     /// again gets its answers back.
     @inline(never)
-    func replacing(
-        _ old: TicketQuestions,
-        types: [TicketTypeID],
-        at level: FeatureLevel
-    ) throws(DomainError) -> TicketQuestions {
+    func replacing(_ old: TicketQuestions, types: [TicketTypeID]) throws(DomainError) -> TicketQuestions {
         var faults = ValidationErrorCollector()
         if questions.count > Self.limit {
             faults.add("/questions", "out-of-range", "must be at most \(Self.limit) questions")
@@ -63,7 +57,7 @@ package struct TicketQuestions: Record, Hashable {
             }
         }
         try faults.finish()
-        let known = level >= .archivedQuestions ? old.archived + old.questions : old.archived
+        let known = old.archived + old.questions
         let removed = known.filter { question in !new.questions.contains { $0.id == question.id } }
         new.archived = removed.suffix(Self.archiveLimit).map { TicketQuestion(id: $0.id, $0.label) }
         return new
@@ -82,10 +76,6 @@ package struct TicketQuestions: Record, Hashable {
         writer.number(3, lastID)
         writer.records(4, archived)
     }
-}
-
-extension FeatureLevel {
-    fileprivate static let archivedQuestions: FeatureLevel = 4
 }
 
 package struct TicketQuestion: Record, Hashable {

@@ -38,34 +38,32 @@ public struct Ticket: Record, Hashable {
     public internal(set) var use: Use?
     /// See ``TicketType/termsRevision``.
     let termsRevision: UInt64
-    /// The time of sale, if ``TicketCounts`` includes the ticket. Belongs to feature level 3.
+    /// The time of sale, if ``TicketCounts`` includes the ticket.
     var countedAt: Instant?
-    /// The name and the answers that the holder gave. Belongs to feature level 3.
+    /// The name and the answers that the holder gave.
     package internal(set) var attendee: TicketAttendee?
-    /// Whether the ticket is in the index of ``ShortTicketCode``. Belongs to feature level 3.
+    /// Whether the ticket is in the index of ``ShortTicketCode``.
     var hasShortCode = false
-    /// Whether the ticket was passed on to its holder by their email address. Belongs to feature level 3.
+    /// Whether the ticket was passed on to its holder by their email address.
     var isPassedByMail = false
     /// The time at which the holder accepted a ticket that they did not buy. Accepting lets the organization see the
-    /// holder's details, and is not needed for admission. Belongs to feature level 4.
+    /// holder's details, and is not needed for admission.
     var acceptedAt: Instant?
-    /// The id of the first of the tickets that were sold together as one table, or nil for a single place. Belongs to
-    /// feature level 4.
+    /// The id of the first of the tickets that were sold together as one table, or nil for a single place.
     package let group: TicketID?
-    /// The table at which the guest is seated. Belongs to feature level 4.
+    /// The table at which the guest is seated.
     package internal(set) var tableNumber: Int64?
     /// The number of people who had the place before its current guest. Correcting a guest's details does not change
-    /// it, unless a host changes the address of a guest who has a ``promiser``. Belongs to feature level 5.
+    /// it, unless a host changes the address of a guest who has a ``promiser``.
     package internal(set) var guestNumber: UInt64 = 0
-    /// The staff's note about the guest. The holder's data export can include it. Belongs to feature level 5.
+    /// The staff's note about the guest. The holder's data export can include it.
     package internal(set) var note: String?
-    /// What the table's host entered about the guest, while that guest holds the ticket. Belongs to feature level 5.
+    /// What the table's host entered about the guest, while that guest holds the ticket.
     package internal(set) var hostEntry: HostEntry?
-    /// Whether the buyer, who holds the ticket, is also its guest, or nil if nobody has stated that. Belongs to feature
-    /// level 5.
+    /// Whether the buyer, who holds the ticket, is also its guest, or nil if nobody has stated that.
     var isBuyersOwn: Bool?
     /// The number of the guest's own or shared ``Paddle``, ``noPaddle`` if they have none, or nil if the guest uses
-    /// their party's paddle. Belongs to feature level 5, like ``promiser``.
+    /// their party's paddle.
     var paddle: Int64?
     /// The guest's ``Promiser``. It is set once the guest has made a promise at a paddle raise, or has agreed to be
     /// named.

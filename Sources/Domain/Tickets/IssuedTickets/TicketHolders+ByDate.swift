@@ -29,8 +29,7 @@ private struct TicketsByDate {
     private let context: TicketContext
     private let snapshot: Snapshot
     private let holders: [UserID]
-    private let isIndexed: Bool
-    /// The tickets that the index may lack: the pending tickets, or all tickets until the index is complete.
+    /// The pending tickets, which the index may lack.
     private let unlisted: [TicketDate]
     private let unlistedIDs: Set<TicketID>
     private var unfinished: [TicketDate] = []
@@ -42,19 +41,10 @@ private struct TicketsByDate {
         self.context = context
         self.snapshot = snapshot
         holders = [user] + (try await snapshot.guestUsers(of: user))
-        isIndexed = try await snapshot.state(of: TicketListing.backfill) == .readable
         var tickets: [TicketIndexEntry] = []
         for holder in holders {
-            if isIndexed {
-                let pending = snapshot.all(
-                    PendingListing.ofHolder,
-                    under: Table.pendingListingsOfUsers.rows(of: holder)
-                )
-                tickets += try await pending.collect().flatMap(\.record.references)
-            } else {
-                tickets += try await snapshot.allRecords(TicketIndexEntry.self, under: TicketKeys.tickets(of: holder))
-                    .map(\.record)
-            }
+            let pending = snapshot.all(PendingListing.ofHolder, under: Table.pendingListingsOfUsers.rows(of: holder))
+            tickets += try await pending.collect().flatMap(\.record.references)
         }
         unlisted = zip(tickets, try await snapshot.events(ofTickets: tickets)).map { TicketDate($0.ticket, $1) }
         unlistedIDs = Set(tickets.map(\.ticket))
@@ -88,7 +78,6 @@ private struct TicketsByDate {
     }
 
     private func listed(in index: Table, _ request: PageRequest) async throws -> Page<TicketDate> {
-        guard isIndexed else { return Page(items: [], places: [], next: nil) }
         let page = try await snapshot.entries(under: holders.map(index.rows(of:)), request)
             .map { try Stored<TicketDate>($0.entry, at: $0.key).record }
         let kept = zip(page.items, page.places).filter { !unlistedIDs.contains($0.0.ticket) }

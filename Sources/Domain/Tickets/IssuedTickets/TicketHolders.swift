@@ -103,7 +103,7 @@ public struct TicketHolders: Sendable {
     ///
     /// - Parameter name: The new name on the ticket.
     /// - Returns: The outcome. Refusals: `not-transferable`.
-    /// - Throws: ``DomainError``: `not-found`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`, `invalid`; or ``TransactionError``.
     package func give(
         _ id: TicketID,
         toAddress address: String,
@@ -135,7 +135,6 @@ public struct TicketHolders: Sendable {
 
     @inline(never)
     private func validate(_ address: String, _ name: String?) throws(DomainError) {
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
         var faults = ValidationErrorCollector()
         if let rule = Profile.violatedRule(ofNewAddress: address) { faults.add("/email", "no-address", rule) }
         if let name { faults.check("/name", name, characters: 1...TicketAttendee.nameLimit) }

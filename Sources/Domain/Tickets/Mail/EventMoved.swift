@@ -52,9 +52,7 @@ struct EventMoved: Job {
     /// Notes that the announcement must be made again when the admin shows the event again.
     private func withhold(in txn: Transaction) async throws(TransactionError) {
         let key = TicketKeys.sales(of: event)
-        guard txn.level >= .endedRights, var sales = try await txn.record(TicketSales.self, at: key)?.record else {
-            return
-        }
+        guard var sales = try await txn.record(TicketSales.self, at: key)?.record else { return }
         sales.isMoveWithheld = true
         txn.put(sales, at: key)
     }

@@ -4,8 +4,7 @@ import DomainEvents
 import DomainNotifications
 import KVStore
 
-/// Notifies one user of a change to an event or a ticket. The job is stored in the user's home, and belongs to feature
-/// level 3.
+/// Notifies one user of a change to an event or a ticket. The job is stored in the user's home.
 struct TicketNews: Job {
     static let kind = JobKind(166, "ticket-news")
     let news: News
@@ -30,7 +29,7 @@ struct TicketNews: Job {
         case received = 4
         /// The user has passed a ticket on to an email address.
         case passedOn = 5
-        /// Staff sent the user their ticket. This and the later cases belong to feature level 5.
+        /// Staff sent the user their ticket.
         case sent = 6
         /// A buyer is sent all the tickets of a sale that they still hold.
         case saleSent = 7

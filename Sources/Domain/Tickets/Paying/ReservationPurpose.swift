@@ -50,7 +50,7 @@ public struct ReservationPurpose: PaymentPurpose {
                 if reservation.status == .processing { try await reservation.endHold(.cancel, at: now, in: txn) }
                 return .tooLate
             }
-            let made = reservation.makeTickets(tickets, services)
+            let made = reservation.makeTickets(tickets)
             try reservation.releaseClient(buyingFrom: sales, at: now, in: txn)
             try reservation.take(.pay)
             reservation.gatewayMethod = payment.gatewayMethod

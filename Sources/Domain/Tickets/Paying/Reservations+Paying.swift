@@ -144,7 +144,7 @@ extension Reservations {
         if let donation = try await includedDonation(of: held) {
             try await include(donation, in: &reservation, paidBy: nil, in: txn)
         }
-        let tickets = reservation.makeTickets(ids.dropFirst().map { TicketID($0) }, services)
+        let tickets = reservation.makeTickets(ids.dropFirst().map { TicketID($0) })
         try reservation.take(.pay)
         try await txn.save(reservation, replacing: held)
         try await reservation.sell(tickets, services, in: txn)

@@ -11,7 +11,7 @@ struct TicketsBought: Job {
     let reservation: ReservationID
     let holder: UserID
     /// The organizer who issued complimentary tickets or a staff order. The email counts against their quota. Nil for a
-    /// buyer's own purchase, and below feature level 4.
+    /// buyer's own purchase, and in a job stored below level 4.
     let issuer: UserID?
     var subject: UInt64 { reservation.rawValue }
     var unknownFields = UnknownFields()

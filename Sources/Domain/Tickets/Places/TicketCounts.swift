@@ -1,13 +1,13 @@
-package import DomainCore
+import DomainCore
 package import DomainEvents
 package import KVStore
 
 /// Counts an event's sold tickets, in total and by time of sale, and its used tickets.
 ///
-/// The commit that sells, uses or ends a ticket also changes the counters, if the ticket has ``Ticket/countedAt``. For
-/// a ticket of an earlier release, a backfill sets that field and adds the ticket to the counters in one commit. The
-/// counters are therefore complete exactly when their total equals the number of sold places. Until then, readers count
-/// the missing tickets themselves.
+/// The commit that sells, uses or ends a ticket also changes the counters, if the ticket has ``Ticket/countedAt``. A
+/// migration sets that field in the tickets that were sold below level 3, but it may have missed one that a node sold
+/// before it learned of that level. The counters are complete exactly when their total equals the number of sold
+/// places. Otherwise, readers count the missing tickets themselves.
 package struct TicketCounts: Hashable, Sendable {
     /// The number of tickets that occupy a place. It includes complimentary tickets, and tickets that were refunded
     /// after they were used.
@@ -98,32 +98,8 @@ package struct TicketCounts: Hashable, Sendable {
         if ticket.countedAt != nil { try txn.add(delta, to: key(.used, ticket.event).bytes) }
     }
 
-    /// Adds the tickets that earlier releases sold to the counters. It is safe to repeat, and needs feature level 3.
-    package static func backfill(
-        _ tickets: [Stored<Ticket>],
-        from snapshot: Snapshot,
-        in database: Database
-    ) async throws {
-        let tickets = try await uncounted(tickets, snapshot)
-        let batchSize = 25
-        for start in stride(from: 0, to: tickets.count, by: batchSize) {
-            _ = try await database.transact { txn in
-                for (seen, soldAt) in tickets[start...].prefix(batchSize) {
-                    guard let old = try await txn.storedTicket(seen.record.id, of: seen.record.event)?.record,
-                        old.countedAt == nil, old.takesPlace
-                    else { continue }
-                    var ticket = old
-                    ticket.countedAt = soldAt
-                    try await txn.save(ticket, replacing: old)
-                    try add(1, for: ticket, in: txn)
-                    if ticket.use != nil { try addUse(of: ticket, in: txn) }
-                }
-            }
-        }
-    }
-
     /// Returns the tickets that take a place and are not counted, with their times of sale.
-    private static func uncounted(
+    static func uncounted(
         _ tickets: [Stored<Ticket>],
         _ snapshot: Snapshot
     ) async throws -> [(ticket: Stored<Ticket>, soldAt: Instant)] {

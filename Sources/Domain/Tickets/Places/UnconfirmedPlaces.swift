@@ -2,13 +2,6 @@ import DomainCore
 import DomainPayments
 import KVStore
 
-extension FeatureLevel {
-    /// The level from which Gala counts the free places that each client holds for unconfirmed addresses.
-    static let unconfirmedPlaces: FeatureLevel = 4
-    /// The level from which those counts also include places with a price.
-    static let unpaidHolds: FeatureLevel = 5
-}
-
 /// Limits the places that one client, identified by its network, may hold for guests with unconfirmed addresses.
 ///
 /// Visits and addresses cost nothing, so without a limit one client could hold all places of an event. A client gets at
@@ -83,13 +76,8 @@ struct HoldCounts {
 
     /// Assigns a new hold to the request's client, and returns the claims that count the hold towards the client's
     /// share.
-    func claimForClient(
-        _ hold: inout Reservation,
-        replacing replaced: Reservation?,
-        level: FeatureLevel
-    ) -> [PlaceClaim] {
-        guard hold.guest?.isConfirmed == false, level >= (hold.total.amount == 0 ? .unconfirmedPlaces : .unpaidHolds)
-        else { return [] }
+    func claimForClient(_ hold: inout Reservation, replacing replaced: Reservation?) -> [PlaceClaim] {
+        guard hold.guest?.isConfirmed == false else { return [] }
         hold.client = client
         let event = hold.event
         let freeOfEvent = self[TicketKeys.places(.free, of: event)]

@@ -93,7 +93,7 @@ struct RefundPlan: Sendable {
             reason: reason,
             isByBank: isByBank
         )
-        if txn.level >= .ticketsWithAmount, !isByBank, !isExternal, amount < after.onlinePrice(of: refund.tickets) {
+        if !isByBank, !isExternal, amount < after.onlinePrice(of: refund.tickets) {
             refund.knownChargeback = chargeback.amount
         }
         after.refunds.append(refund)

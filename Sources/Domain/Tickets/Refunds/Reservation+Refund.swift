@@ -16,7 +16,7 @@ extension Reservation {
         /// Whether this records a final chargeback. The bank took the money through the gateway, so the amount is 0.
         public let isByBank: Bool
         /// The amount that was charged back at the time of this refund. It is set only if the tickets ended for less
-        /// than their price, so that a later chargeback is not counted as their repayment. Belongs to feature level 8.
+        /// than their price, so that a later chargeback is not counted as their repayment.
         var knownChargeback: Int64?
         public var unknownFields = UnknownFields()
 

@@ -10,8 +10,8 @@ package import KVStore
 ///     nothing is left, and a dispute is open       suspended
 ///     nothing is left, and the bank has decided    cancelled
 ///
-/// Below feature level 8, a dispute of any amount suspends all tickets, and its loss cancels them. If the bank decides
-/// after the upgrade, the table applies.
+/// A sale that was disputed below level 8 has all its tickets suspended, whatever the amount. The table applies to it
+/// from the next change of its chargebacks.
 extension ReservationPurpose: OwingPurpose {
     package func chargebackReduced(_ payment: Payment) async throws -> @Sendable (Transaction) async throws -> Void {
         try await followChargebacks(of: payment, after: nil)
@@ -33,13 +33,10 @@ extension ReservationPurpose: OwingPurpose {
             let isOpen = balance.chargeback.isOpen
             let tickets = try await txn.remainingTickets(of: reservation)
             let wereSuspended = tickets.contains { $0.record.status == .suspended }
-            let followsAmount = txn.level >= .partialDisputes
-            let ends = followsAmount ? balance.isChargedBack && !isOpen : update == .lost && wereSuspended
-            if ends, !tickets.isEmpty {
+            if balance.isChargedBack, !isOpen, !tickets.isEmpty {
                 _ = try await RefundPlan(takenBackFrom: stored, ending: tickets).write(as: id, at: now, in: txn)
             } else {
-                let suspends = followsAmount ? balance.isChargedBack : update == .begun || wereSuspended && isOpen
-                for ticket in tickets { try await ticket.record.setSuspended(suspends, in: txn) }
+                for ticket in tickets { try await ticket.record.setSuspended(balance.isChargedBack, in: txn) }
                 var changed = reservation
                 changed.limitKnownChargebacks(to: balance.chargeback.amount)
                 if changed != reservation { try await txn.save(changed, replacing: reservation) }

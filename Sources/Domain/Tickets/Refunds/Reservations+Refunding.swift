@@ -78,7 +78,7 @@ extension Reservations {
     /// - Returns: The outcome. Refusals: `not-refundable`, `not-paid`, `refund-too-large`, `disputed`, or
     ///   `insufficient-funds` if the money was paid out, unless a buyer returns tickets under the terms of their sale.
     /// - Throws: ``DomainError``: `not-found`, also for another user's reservation; `forbidden`; `invalid`;
-    ///   `upgrade-not-finished` for tickets with an amount below feature level 8; or ``TransactionError``.
+    ///   or ``TransactionError``.
     public func refund(
         _ id: ReservationID,
         _ draft: RefundDraft,
@@ -86,9 +86,6 @@ extension Reservations {
         answer: (TicketRefund) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try draft.validate()
-        if draft.tickets != nil, draft.amount != nil, services.database.level < .ticketsWithAmount {
-            throw DomainError.upgradeNotFinished
-        }
         if draft.isForWallet, key.caller.isGuest { throw DomainError.guestHasNoWallet("/to") }
         for _ in 0..<Self.maxRefundAttempts {
             let known = try await find(id, for: key.caller, in: services.database.snapshot())
@@ -211,7 +208,7 @@ extension Reservations {
         do throws(DomainError) {
             if draft.amount != nil, !isOrganizer { throw .forbidden }
             let ending = try Self.tickets(draft, all)
-            try held.requireWhole(ending.map(\.record), of: all.map(\.record), at: services.database.level)
+            try Self.requireWhole(ending.map(\.record), of: all.map(\.record))
             if !isOrganizer, held.isPricedOffline {
                 throw .notRefundable("These tickets are paid to the organizer directly. Contact the organizer.")
             }
@@ -278,23 +275,19 @@ extension Reservations {
             }
         }
     }
+
+    /// Throws if a refund ends only some of a table's tickets.
+    private static func requireWhole(_ ending: [Ticket], of all: [Ticket]) throws(DomainError) {
+        let ids = Set(ending.map(\.id))
+        let groups = Set(ending.compactMap(\.group))
+        let isPartial = all.contains { ticket in
+            ticket.isLive && !ids.contains(ticket.id) && ticket.group.map(groups.contains) == true
+        }
+        if isPartial { throw .invalid("/ticketIds", "incomplete", "must be all tickets of a table") }
+    }
 }
 
 extension Reservation {
-    /// Throws if a refund ends only some of a table's tickets. Below feature level 6, the same rule applies to a whole
-    /// order that is unpaid or was paid offline.
-    fileprivate func requireWhole(_ ending: [Ticket], of all: [Ticket], at level: FeatureLevel) throws(DomainError) {
-        guard !ending.isEmpty else { return }
-        let ids = Set(ending.map(\.id))
-        let groups = Set(ending.compactMap(\.group))
-        let isOneUnit = isPricedOffline && level < .paymentMovements
-        let isPartial = all.contains { ticket in
-            ticket.isLive && !ids.contains(ticket.id) && (isOneUnit || ticket.group.map(groups.contains) == true)
-        }
-        guard isPartial else { return }
-        throw .invalid("/ticketIds", "incomplete", "must be all tickets of " + (isOneUnit ? "the order" : "a table"))
-    }
-
     fileprivate func requireRefundable(by draft: RefundDraft) throws(DomainError) {
         switch status {
         case .paid: return

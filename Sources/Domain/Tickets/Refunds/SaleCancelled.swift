@@ -53,7 +53,6 @@ struct ReservationCancelled: FanOutPart {
                         return
                     }
                     try await held.abandon(.cancel, at: run.now, in: txn)
-                    guard context.services.database.level >= .realMoney else { return }
                     try TicketNews(.cancelled, of: held.event, for: held.holder, about: held.id)
                         .schedule(at: run.now, in: txn)
                 }
@@ -73,13 +72,11 @@ extension TicketContext {
             at: reservation.tickets.map { TicketKeys.ticket($0, of: reservation.event) }
         )
         let balance = try await run.snapshot.saleBalance(of: reservation)
-        let hasSuspendedTickets = tickets.contains { $0.record.status == .suspended }
-        let awaitsBank = services.database.level >= .partialDisputes ? balance.chargeback.isOpen : hasSuspendedTickets
         // This job is scheduled again when the dispute ends.
-        if awaitsBank { return { txn in try reservation.scheduleReceipt(at: run.now, in: txn) } }
+        if balance.chargeback.isOpen { return { txn in try reservation.scheduleReceipt(at: run.now, in: txn) } }
         let left = balance.left
         // A reservation whose tickets have all ended may still have money to refund.
-        guard reservation.status == .paid || left > 0 && services.database.level >= .realMoney else { return { _ in } }
+        guard reservation.status == .paid || left > 0 else { return { _ in } }
         let ending = tickets.filter { $0.record.status == .valid || $0.record.status == .used }
         let plan = try RefundPlan(stored, balance, ending: ending, amount: left)
         guard left > 0 else {

@@ -4,12 +4,6 @@ import DomainEvents
 import DomainNotifications
 import KVStore
 
-extension FeatureLevel {
-    /// The level from which managers are notified of a ``SaleBalance/advance``. A node of an earlier release would show
-    /// the managers the text that is meant for the buyer.
-    fileprivate static let advanceNotices: FeatureLevel = 8
-}
-
 extension Transaction {
     /// Asks the event's managers to decide which tickets end, after the gateway has returned a part of their price.
     ///
@@ -18,7 +12,7 @@ extension Transaction {
     ///   - revision: A new id, which distinguishes this notification from others.
     func reportAdvance(_ advance: Int64, of reservation: Reservation, revision: RefundID, at now: Instant) async throws
     {
-        guard advance > 0, reservation.status == .paid, level >= .advanceNotices,
+        guard advance > 0, reservation.status == .paid,
             let event = try await event(reservation.event), event.status != .cancelled
         else { return }
         try notify(

@@ -70,21 +70,20 @@ public struct Reservation: Record, Hashable {
     var client: UInt64?
     /// The refunds, oldest first.
     public internal(set) var refunds: [Refund] = []
-    /// One attendee for each place, or none at all. The sale moves the attendees into the tickets. Belongs to feature
-    /// level 3.
+    /// One attendee for each place, or none at all. The sale moves the attendees into the tickets.
     var attendees: [TicketAttendee] = []
     /// The gift that the buyer adds to ``total``, in minor units. See ``AddedGifts``.
     package internal(set) var addedGift: Int64?
     /// The donation that pays ``addedGift``, once it has begun.
     package internal(set) var addedDonation: DonationID?
-    /// Whether one payment covers both the places and ``addedGift``. Belongs to feature level 4.
+    /// Whether one payment covers both the places and ``addedGift``.
     var includesGift = false
     /// The tax details for ``addedGift``. The array has at most one element: an optional would be stored inline, and
     /// would enlarge every copy of a reservation.
     var giftTaxDetails: [TaxDetails] = []
-    /// The details of the order, if staff made the reservation for a guest. Belongs to feature level 4.
+    /// The details of the order, if staff made the reservation for a guest.
     package internal(set) var staffOrder: StaffOrder?
-    /// The recipient of the invoice, if the buyer is to get one. Belongs to feature level 5.
+    /// The recipient of the invoice, if the buyer is to get one.
     package internal(set) var billing: BillingDetails?
     public var unknownFields = UnknownFields()
 

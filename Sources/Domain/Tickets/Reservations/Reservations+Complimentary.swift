@@ -51,13 +51,13 @@ extension Reservations {
                 expires: now
             )
             reservation.isComplimentary = true
-            var made = reservation.makeTickets(tickets, services)
-            if holder == key.caller, services.database.level >= .consent {
+            var made = reservation.makeTickets(tickets)
+            if holder == key.caller {
                 for index in made.indices { made[index].acceptedAt = now }
             }
             try reservation.take(.pay)
             try await write(reservation, in: txn)
-            try await reservation.sell(made, services, issuer: txn.level >= .quotas ? key.caller : nil, in: txn)
+            try await reservation.sell(made, services, issuer: key.caller, in: txn)
             let sales = try await txn.ticketSales(of: event.id)
             let shown = made.map { context.shown($0, to: key.caller, sales) }
             return answer(VisibleReservation(reservation: reservation, status: .paid, tickets: shown))
@@ -88,7 +88,7 @@ extension Reservations {
             let blocked = min(type.details.blocked, item.quantity)
             if blocked > 0 {
                 type.details.blocked -= blocked
-                if txn.level >= .usedBlockedTickets { type.usedBlocked += blocked }
+                type.usedBlocked += blocked
                 txn.put(type, at: key)
             }
             let others = (item.quantity - blocked) * type.details.admits
@@ -103,9 +103,4 @@ extension Reservations {
         if isChanged { txn.put(try await txn.ticketSales(of: draft.event), at: TicketKeys.sales(of: draft.event)) }
         return items
     }
-}
-
-extension FeatureLevel {
-    /// The level from which ``TicketType/usedBlocked`` is counted.
-    fileprivate static let usedBlockedTickets: FeatureLevel = 6
 }

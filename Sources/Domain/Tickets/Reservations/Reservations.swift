@@ -143,7 +143,7 @@ public struct Reservations: Sendable {
             // cases they are held like places with a price.
             guard reservation.total.amount == 0, !reservation.needsConfirmation, offer.sales.questions?.isEmpty ?? true
             else {
-                let claims = counts.claimForClient(&reservation, replacing: replaced, level: services.database.level)
+                let claims = counts.claimForClient(&reservation, replacing: replaced)
                 return .success(
                     Plan(
                         offer: offer,
@@ -260,7 +260,7 @@ public struct Reservations: Sendable {
     private func makeTickets(of reservation: inout Reservation) async throws -> [Ticket] {
         let homes = Array(repeating: Home(of: reservation.event), count: Int(reservation.places))
         let ids = try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
-        let tickets = reservation.makeTickets(ids, services)
+        let tickets = reservation.makeTickets(ids)
         try reservation.take(.pay)
         return tickets
     }
@@ -268,7 +268,7 @@ public struct Reservations: Sendable {
 
 extension Reservation {
     /// Assigns `ids` to the reservation and returns one ticket per place, in the order of the items.
-    mutating func makeTickets(_ ids: [TicketID], _ services: Services) -> [Ticket] {
+    mutating func makeTickets(_ ids: [TicketID]) -> [Ticket] {
         precondition(ids.count == places, "there must be one ticket id per place")
         var left = ids[...]
         tickets = ids
@@ -283,7 +283,7 @@ extension Reservation {
         }
         for place in made.indices {
             made[place].attendee = attendee(at: place)
-            made[place].hasShortCode = services.database.level >= .realMoney
+            made[place].hasShortCode = true
         }
         attendees = []
         return made
@@ -304,12 +304,10 @@ extension Reservation {
         }
         for var ticket in tickets {
             // The node's estimate of the time may be earlier than the reservation's creation.
-            if services.database.level >= .realMoney { ticket.countedAt = max(now, made) }
+            ticket.countedAt = max(now, made)
             try TicketCounts.add(1, for: ticket, in: txn)
             try await txn.insert(ticket)
         }
-        // A node of an earlier release may run ``TicketsBought``, and would not issue the receipt in that job.
-        if txn.level < .invoices, hasStatedValue { try scheduleReceipt(at: now, in: txn) }
         try await txn.scheduleListing(ofSold: self, at: now)
         try txn.schedule(TicketsBought(self, issuer: issuer), at: Home(of: holder), due: now)
     }

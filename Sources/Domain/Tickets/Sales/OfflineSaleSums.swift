@@ -14,24 +14,8 @@ package struct TicketIncome: Hashable, Sendable {
 
 /// Counts an event's offline ticket money, in total and by day. Each payment, refund or bounce counts on its own day.
 ///
-/// The counters include the sales with ``OfflineSale/isCounted``. Until the backfill has marked all sales, readers add
-/// up the sales themselves.
+/// The counters include the sales with ``OfflineSale/isCounted``. A migration has marked those stored below level 5.
 enum OfflineSaleSums {
-    static let backfill = Backfill("offline-sale-sums", since: .invoices)
-
-    static let scan = BackfillScan(backfill, over: OfflineSale.table) { rows, _, database in
-        for row in rows where try !ScannedEntry(row).record(OfflineSale.self).isCounted {
-            let seen: OfflineSale = try ScannedEntry(row).record()
-            _ = try await database.transact { txn in
-                let key = OfflineSale.key(seen.id, of: seen.organization)
-                guard let sale = try await txn.record(OfflineSale.self, at: key)?.record, !sale.isCounted else {
-                    return
-                }
-                try await txn.saveAndCount(sale, replacing: sale)
-            }
-        }
-    }
-
     /// Returns the key of an event's counter.
     ///
     /// - Parameter day: The day, or nil for the total.
@@ -51,7 +35,7 @@ extension OfflineSale {
 extension Transaction {
     func saveAndCount(_ sale: OfflineSale, replacing old: OfflineSale?) async throws(TransactionError) {
         var sale = sale
-        sale.isCounted = try await maintains(OfflineSaleSums.backfill)
+        sale.isCounted = true
         try await save(sale, replacing: old)
         for (key, amount) in old?.counts ?? [] { try add(-amount, to: key.bytes) }
         for (key, amount) in sale.counts { try add(amount, to: key.bytes) }
@@ -62,14 +46,9 @@ extension Snapshot {
     /// Returns the ticket income of each event, in order.
     package func ticketIncome(of events: [Event]) async throws -> [TicketIncome] {
         let offlineKeys = events.map { OfflineSaleSums.key(of: $0.id) }
-        expect(offlineKeys + [OfflineSaleSums.backfill.stateKey])
+        expect(offlineKeys)
         let online = try await ticketMoney(of: events)
-        var offline = try await counters(offlineKeys)
-        if try await state(of: OfflineSaleSums.backfill) != .readable {
-            for (index, event) in events.enumerated() {
-                offline[index] = try await offlineTicketMoneyByDay(of: event).values.reduce(0, &+)
-            }
-        }
+        let offline = try await counters(offlineKeys)
         return zip(events, offline).map { event, offline in
             TicketIncome(online: online[event.id] ?? .zero(event.currency), offline: Money(offline, event.currency))
         }
@@ -78,13 +57,6 @@ extension Snapshot {
     /// Returns an event's offline ticket money by day, in minor units.
     package func offlineTicketMoneyByDay(of event: Event) async throws -> [CalendarDate: Int64] {
         var days: [CalendarDate: Int64] = [:]
-        guard try await state(of: OfflineSaleSums.backfill) == .readable else {
-            for try await sale in all(OfflineSale.ofEvent, under: OfflineSale.list(of: event.id, event.organizationID))
-            {
-                for movement in sale.record.payment.movements { days[movement.date, default: 0] &+= movement.amount }
-            }
-            return days
-        }
         for try await item in allEntries(under: Table.offlineSaleSums.rows(ownedBy: event.id)) {
             let row = try ScannedEntry(item)
             let day = Int(try row.number(at: 8))

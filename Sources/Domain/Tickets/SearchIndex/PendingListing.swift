@@ -71,13 +71,11 @@ extension Transaction {
     /// Marks the tickets of a sale as pending. For any number of tickets, this costs four writes in partitions that the
     /// sale writes to anyway.
     func scheduleListing(ofSold sale: Reservation, at now: Instant) async throws(TransactionError) {
-        guard try await maintains(TicketListing.backfill) else { return }
         try await add(PendingListing(sale.tickets, of: sale.event, holder: sale.holder, since: now))
     }
 
     /// Marks one ticket as pending. Every change of a ticket's holder or name must call this in the same transaction.
     func scheduleListing(ofChanged ticket: Ticket, at now: Instant) async throws(TransactionError) {
-        guard try await maintains(TicketListing.backfill) else { return }
         let new = PendingListing([ticket.id], of: ticket.event, holder: ticket.holder, since: now)
         guard let old = try await record(PendingListing.self, at: PendingListing.table.key(new))?.record else {
             return try await add(new)

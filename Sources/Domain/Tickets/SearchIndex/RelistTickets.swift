@@ -42,8 +42,7 @@ struct RelistTickets: Job {
         writer.number(4, revision)
     }
 
-    func schedule(at home: Home, due: Instant, in txn: Transaction) async throws(TransactionError) {
-        guard try await txn.maintains(TicketListing.backfill) else { return }
+    func schedule(at home: Home, due: Instant, in txn: Transaction) throws(TransactionError) {
         // The same job may be waiting already.
         txn.cancel(self, at: home, due: due)
         try txn.schedule(self, at: home, due: due)

@@ -3,11 +3,10 @@ import DomainEvents
 
 /// A copy of the names and dates by which a ticket is searched and sorted. The copy is needed because an index is
 /// computed from one record, while these values are spread over the ticket, its reservation, its event and two users.
-/// Belongs to feature level 4.
 ///
 ///     sale, transfer, new name ──▶ PendingListing ──▶ ListPendingTickets ──┐
 ///     profile or event changed ──▶ RelistTickets ──────────────────────────┼──▶ ListingWriter ──▶ listing, indexes
-///     erasure, backfill ───────────────────────────────────────────────────┘
+///     erasure, migration ──────────────────────────────────────────────────┘
 ///
 /// Jobs write the listings, because the index entries for a sale of a hundred tickets would not fit in the sale's
 /// transaction. Readers add the pending tickets to the tickets that an index returns, and take everything that they
@@ -18,14 +17,6 @@ struct TicketListing: Record, Hashable {
     let holder: UserID
     let names: TicketNames
     var unknownFields = UnknownFields()
-
-    /// The backfill of the listings. Writers start as soon as the feature level is reached, so that a sale need not
-    /// read the backfill's state. The scan rewrites every listing, which corrects those that a node left stale before
-    /// it learned of the level.
-    static let backfill: Backfill = {
-        let usual = Backfill("ticket-listings", since: .declaredTables)
-        return Backfill(usual.name, since: usual.level, stateKey: usual.stateKey, isWrittenFromLevel: true)
-    }()
 
     init(_ ticket: Ticket, _ names: TicketNames, _ event: Event) {
         date = TicketDate(ticket.id, event)

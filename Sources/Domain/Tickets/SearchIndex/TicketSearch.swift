@@ -11,7 +11,7 @@ struct TicketSearch {
     private let typeLists: [DomainKey]
     private let pending: [TicketID]
 
-    /// Returns nil if the index is incomplete or does not narrow the search.
+    /// Returns nil if the index does not narrow the search.
     init?(
         _ search: TextSearch,
         at event: EventID,
@@ -19,7 +19,6 @@ struct TicketSearch {
         fields: [TicketListing.Field],
         in snapshot: Snapshot
     ) async throws {
-        guard try await snapshot.state(of: TicketListing.backfill) == .readable else { return nil }
         let matchingTypes = search.words.map { word in
             types.filter { TextSearch(word).matches($0.details.name) }.map(\.id)
         }

@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// The level from which guests can have their own paddles, and commitments can be paid in parts.
-    package static let promiseBalances: FeatureLevel = 5
-}
-
 /// The numbered card that a guest raises to make a promise at a paddle raise. A paddle belongs either to a whole party,
 /// which is the guests of one reservation, or to individual guests. The buyer holds a party's paddle. ``Paddles`` makes
 /// all changes to paddles.
@@ -17,8 +12,8 @@ package struct Paddle: Record, Hashable {
     package let number: Int64
     /// The party that the paddle was first given to.
     package let party: ReservationID
-    /// Whether everybody who had this paddle has given it up or got another number. From
-    /// ``FeatureLevel/promiseBalances``, the number can then be given out again, unless the paddle is used.
+    /// Whether everybody who had this paddle has given it up or got another number. The number can then be given out
+    /// again, unless the paddle is used.
     package internal(set) var isReplaced = false
     /// Whether the paddle belongs to individual guests. It is false for the paddle of a whole party.
     var isForGuests = false
@@ -28,16 +23,14 @@ package struct Paddle: Record, Hashable {
     /// The people who have made a promise with this paddle, with the latest last. A paddle with such a promise is
     /// *used*.
     var promisers: [PromiserID] = []
-    /// Whether ``promisers`` is complete. A paddle that was created below ``FeatureLevel/promiseBalances`` may lack the
-    /// buyer in that list.
-    let listsPromisers: Bool
+    /// Whether ``promisers`` is complete. A paddle that was stored below level 5 may lack the buyer in that list.
+    var listsPromisers = true
     package var unknownFields = UnknownFields()
 
-    init(_ number: Int64, of party: ReservationID, at event: EventID, level: FeatureLevel) {
+    init(_ number: Int64, of party: ReservationID, at event: EventID) {
         self.event = event
         self.number = number
         self.party = party
-        listsPromisers = level >= .promiseBalances
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

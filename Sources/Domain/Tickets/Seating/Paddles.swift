@@ -11,14 +11,13 @@ package struct Paddles {
     /// Sets the paddles of guests, and saves their tickets. Guests with the same number share that paddle, and the
     /// first of them holds it. A number of nil takes the guest's paddle away.
     ///
-    /// - Throws: ``DomainError`` `invalid`, `paddle-taken` or `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `invalid` or `paddle-taken`.
     package func set(_ paddles: [(ticket: TicketID, number: Int64?)], at event: EventID) async throws {
         var joining: [(ticket: TicketID, number: Int64)] = []
         // All guests give up their old paddles before any guest gets a new one, so that two guests can swap.
         for (id, number) in paddles {
             let old = try await ticket(id, at: event)
             guard try await txn.paddle(on: old) != number else { continue }
-            guard txn.level >= .promiseBalances else { throw DomainError.upgradeNotFinished }
             var ticket = old
             try await leave(&ticket)?.replaceIfEmpty(in: txn)
             if ticket != old { try await txn.save(ticket, replacing: old) }
@@ -33,7 +32,7 @@ package struct Paddles {
         let known = try await txn.paddle(number, at: event)
         let current = try await txn.paddle(of: party, at: event)
         if current?.number == number { return }
-        var paddle = Paddle(number, of: party, at: event, level: txn.level)
+        var paddle = Paddle(number, of: party, at: event)
         if let known, known.party == party, !known.isForGuests {
             paddle = known
             paddle.isReplaced = false
@@ -49,7 +48,6 @@ package struct Paddles {
     /// A new guest takes over an unused paddle, unless it is shared. A used paddle stays with the person who made the
     /// promise. The new guest does share the paddle of a party with several places, even a used one.
     func handOver(_ old: Ticket, as new: inout Ticket) async throws {
-        guard txn.level >= .promiseBalances else { return }
         if new.guestNumber == old.guestNumber { return try await correct(old, as: &new) }
         if let id = new.promiser.take(), var left = try await txn.storedPromiser(id, at: old.event), left.ticket != nil
         {
@@ -95,7 +93,7 @@ package struct Paddles {
 
     /// Records whether a person has made a promise with a paddle.
     package func setUsed(_ isUsed: Bool, _ number: Int64, by promiser: PromiserID, at event: EventID) async throws {
-        guard txn.level >= .promiseBalances, let paddle = try await txn.paddle(number, at: event) else { return }
+        guard let paddle = try await txn.paddle(number, at: event) else { return }
         try await Change(paddle) { $0.promisers = $0.promisers.filter { $0 != promiser } + (isUsed ? [promiser] : []) }
             .save(in: txn)
     }
@@ -150,7 +148,7 @@ package struct Paddles {
 
     private func join(_ number: Int64, _ old: Ticket) async throws {
         guard Paddle.numbers.contains(number) else { throw DomainError.paddleOutOfRange }
-        var paddle = Paddle(number, of: old.reservation, at: old.event, level: txn.level)
+        var paddle = Paddle(number, of: old.reservation, at: old.event)
         paddle.isForGuests = true
         let known = try await txn.paddle(number, at: old.event)
         if let known, try await !isFree(known) {
@@ -177,9 +175,7 @@ package struct Paddles {
 
     /// Returns whether the number may go to anybody: nobody has the paddle, and nobody has made a promise with it.
     private func isFree(_ paddle: Paddle) async throws -> Bool {
-        guard txn.level >= .promiseBalances, paddle.isReplaced || paddle.isForGuests && paddle.tickets.isEmpty else {
-            return false
-        }
+        guard paddle.isReplaced || paddle.isForGuests && paddle.tickets.isEmpty else { return false }
         return try await !isUsed(paddle)
     }
 

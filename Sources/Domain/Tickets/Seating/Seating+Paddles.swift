@@ -41,12 +41,8 @@ extension Seating {
         }
     }
 
-    /// Gives each guest without a paddle their own paddle, party by party. Below feature level 5, each party shares one
-    /// paddle instead.
+    /// Gives each guest without a paddle their own paddle, party by party.
     package func assignGuestPaddles(from first: Int64, at event: EventID, by user: UserID) async throws {
-        guard services.database.level >= .promiseBalances else {
-            return try await assignPaddles(from: first, at: event, by: user)
-        }
         let guests = try await chart(of: event, for: user).guests.filter { $0.paddle == nil }
         try await assign(from: first, to: guests.map(\.ticket.id), at: event, by: user) { number, id, txn in
             guard let ticket = try await txn.storedTicket(TicketID(id), of: event)?.record, ticket.canBeSeated,

@@ -34,7 +34,7 @@ package struct Seating: Sendable {
 
     /// Adds tables, or changes the size of those that exist.
     ///
-    /// - Throws: ``DomainError`` `invalid` or `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `invalid`.
     package func setTables(_ tables: [DiningTable], of event: EventID, by user: UserID) async throws {
         try await change(event, by: user) { txn in
             var plan = try await SeatingPlan.read(of: event, txn)
@@ -110,7 +110,6 @@ package struct Seating: Sendable {
     func change(_ event: EventID, by user: UserID, _ body: (Transaction) async throws -> Void) async throws {
         _ = try await services.database.transact { txn in
             _ = try await context.event(event, organizedBy: user, or: .notFound, in: txn)
-            try services.requireDinners()
             try await body(txn)
         }
     }

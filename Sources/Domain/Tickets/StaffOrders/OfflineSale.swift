@@ -33,9 +33,9 @@ package struct OfflineSale: Record, Hashable {
         /// Whether the payment settles an unpaid order, whatever its amount. If the amount is not what is due, the
         /// order's price changes to match it.
         package var isFinal = false
-        /// Whether the payment may exceed the amount due. Staff must then return the excess. Needs feature level 6.
+        /// Whether the payment may exceed the amount due. Staff must then return the excess.
         package var allowsExcess = false
-        /// The date of the postmark, if the payment came by post. Needs feature level 6.
+        /// The date of the postmark, if the payment came by post.
         package var postmarkedOn: CalendarDate?
 
         package init(amount: Int64?, method: Method, date: CalendarDate, reference: String?) {
@@ -53,11 +53,11 @@ package struct OfflineSale: Record, Hashable {
     package let event: EventID
     package let organization: OrganizationID
     package internal(set) var payment: OfflinePayment
-    /// The price that this payment has set for its order, in minor units. Belongs to feature level 6.
+    /// The price that this payment has set for its order, in minor units.
     package internal(set) var agreedPrice: Int64?
-    /// Whether staff have corrected a detail that the receipt shows. Belongs to feature level 6.
+    /// Whether staff have corrected a detail that the receipt shows.
     package internal(set) var isCorrected = false
-    /// Whether ``OfflineSaleSums`` includes this payment. Belongs to feature level 5.
+    /// Whether ``OfflineSaleSums`` includes this payment.
     var isCounted = false
     package var unknownFields = UnknownFields()
 
@@ -181,7 +181,7 @@ extension OfflineSale: TableRecord {
 }
 
 extension OfflineRefund {
-    /// Returns a refund of the only kind that exists below feature level 6. Until staff classify it, the refunded
+    /// Returns a refund of the only kind that was stored below level 6. Until staff classify it, the refunded
     /// amount is not due again and does not lower the price. `isByHand` says that staff recorded the refund, and not an
     /// import.
     package static func unclassified(_ amount: Int64, on date: CalendarDate) -> OfflineRefund {

@@ -11,7 +11,7 @@ struct OrderMail: Job {
     static let unpaidVariant = "unpaid"
     static let noCardVariant = "unpaid-no-card"
 
-    /// The purpose of the email. All cases except `request` belong to feature level 5.
+    /// The purpose of the email.
     enum Reason: UInt64 {
         /// Asks for the payment of an order that is held or unpaid.
         case request = 0

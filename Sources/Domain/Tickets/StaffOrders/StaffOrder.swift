@@ -1,22 +1,5 @@
 package import DomainCore
-package import KVStore
-
-extension FeatureLevel {
-    /// The level that adds ticket types that admit several guests, staff orders, seating, paddles and commitments.
-    package static let dinners: FeatureLevel = 4
-    /// The level that adds unpaid orders, invoices, receipts for offline sales and the sums of those sales.
-    package static let invoices: FeatureLevel = 5
-}
-
-extension Services {
-    package func requireDinners() throws(DomainError) {
-        guard database.level >= .dinners else { throw .upgradeNotFinished }
-    }
-
-    func requireInvoices() throws(DomainError) {
-        guard database.level >= .invoices else { throw .upgradeNotFinished }
-    }
-}
+import KVStore
 
 /// The extra fields of a ``Reservation`` that staff have made for a guest.
 ///
@@ -27,8 +10,7 @@ package struct StaffOrder: Record, Hashable {
     var name: String?
     /// The sum of all offline payments in minor units, including void and returned ones.
     package internal(set) var paidOffline: Int64?
-    /// The price in minor units, or nil if the price is the amount of the only payment or the reservation's total. This
-    /// field and the following ones belong to feature level 5.
+    /// The price in minor units, or nil if the price is the amount of the only payment or the reservation's total.
     var price: Int64?
     /// The due date. It is set once the order has tickets and is unpaid. An order that is held for a payment by link
     /// uses ``Reservation/expires`` instead.
@@ -45,11 +27,10 @@ package struct StaffOrder: Record, Hashable {
     var pendingPayment: PaymentID?
     var pendingSale: TransferID?
     /// The sum of the refunds that the buyer must pay again. ``waived`` is the sum of the refunds that lower the price.
-    /// Both belong to feature level 6.
     private var dueAgain: Int64 = 0
     private(set) var waived: Int64 = 0
     /// The part of the cancelled places' price that was unpaid when they were cancelled, minus any later excess payment
-    /// that the refunds in ``waived`` have returned. It may be negative. Belongs to feature level 6.
+    /// that the refunds in ``waived`` have returned. It may be negative.
     var cancelledUnpaid: Int64 = 0
     package var unknownFields = UnknownFields()
 
@@ -62,10 +43,9 @@ package struct StaffOrder: Record, Hashable {
     init(name: String?) { self.name = name }
 
     /// Derives the sums from all payments of the order.
-    mutating func addUp(_ payments: [OfflinePayment], at level: FeatureLevel) {
+    mutating func addUp(_ payments: [OfflinePayment]) {
         paidOffline = payments.reduce(0) { $0 + $1.money.amount }
         voided = payments.filter(\.isVoid).reduce(0) { $0 + $1.money.amount }
-        guard level >= .paymentMovements else { return }
         let refunds = payments.filter { $0.status != .removed }.flatMap(\.refunds).filter { !$0.isUnclassified }
         dueAgain = refunds.filter(\.isDueAgain).reduce(0) { $0 + $1.amount }
         waived = refunds.reduce(0) { $0 + $1.amount } - dueAgain
@@ -109,7 +89,7 @@ extension Reservation {
     package var statedName: String? { guest?.name ?? staffOrder?.name }
 
     /// Whether this is a staff order for a guest without an email address. The holder is then ``UserID/keeper(of:)``
-    /// or, below feature level 5, an organizer.
+    /// or, in an order stored below level 5, an organizer.
     package var isKeptByStaff: Bool { staffOrder != nil && !holder.isGuest }
 
     package var paidOffline: Money? { staffOrder?.paidOffline.map { Money($0, currency) } }

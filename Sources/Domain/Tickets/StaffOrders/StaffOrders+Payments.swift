@@ -90,7 +90,6 @@ extension StaffOrders {
         guard var terms = old.staffOrder, let event = try await txn.event(old.event) else { throw DomainError.notFound }
         let id = terms.paidOffline == nil ? old.id : newID
         var sale = try await OfflineSale(entry, id: id, for: old, of: event.organizationID, at: txn.now())
-        if entry.allowsExcess, txn.level < .paymentMovements { throw DomainError.upgradeNotFinished }
         guard entry.isFinal || entry.allowsExcess || sale.money.amount <= old.outstanding else {
             let rule = "must be at most what is due: record the rest as a gift, or accept it as too much"
             throw DomainError.invalid("/amount", "out-of-range", rule)
@@ -106,7 +105,7 @@ extension StaffOrders {
         if entry.isFinal, sale.money.amount != old.outstanding {
             let price = order.settlingPrice
             order.staffOrder?.price = price
-            if txn.level >= .paymentMovements { sale.agreedPrice = price }
+            sale.agreedPrice = price
         }
         try await save(sale, replacing: nil, in: txn)
         try await txn.save(order, replacing: old)
@@ -133,16 +132,16 @@ extension StaffOrders {
     ) async throws {
         var sale = old
         sale.payment = payment
-        guard txn.level >= .invoices, let before = try await txn.reservation(old.order, of: old.holder),
-            !before.isPaidOnline
-        else { return try await save(sale, replacing: old, in: txn) }
+        guard let before = try await txn.reservation(old.order, of: old.holder), !before.isPaidOnline else {
+            return try await save(sale, replacing: old, in: txn)
+        }
         var all = try await txn.offlinePayments(of: before, old.organization)
         guard let index = all.firstIndex(where: { $0.id == old.id }) else { throw DomainError.notFound }
         let agreed = all[index].agreedPrice
         all[index].payment = payment
         var order = before
         order.staffOrder?.price = before.price.amount
-        order.staffOrder?.addUp(all.map(\.payment), at: txn.level)
+        order.staffOrder?.addUp(all.map(\.payment))
         if let agreed {
             let corrected = before.agreedPrice(agreed, correctedBy: payment.money.amount - old.money.amount)
             all[index].agreedPrice = isFinal == false ? nil : corrected
@@ -157,10 +156,8 @@ extension StaffOrders {
         if order.isUnpaid, order.staffOrder?.payBy == nil {
             order.staffOrder?.payBy = try await txn.now().advanced(by: Self.usualTerm)
         }
-        if txn.level >= .paymentMovements {
-            sale.agreedPrice = all[index].agreedPrice
-            if payment.differsInReceipt(from: old.payment) { sale.isCorrected = true }
-        }
+        sale.agreedPrice = all[index].agreedPrice
+        if payment.differsInReceipt(from: old.payment) { sale.isCorrected = true }
         try await save(sale, replacing: old, in: txn)
         try await txn.save(order, replacing: before)
         if before.isUnpaid, !order.isUnpaid {

@@ -13,7 +13,6 @@ extension StaffOrders {
         newID: ReservationID,
         in txn: Transaction
     ) async throws -> OfflineSale {
-        guard txn.level >= .paymentMovements else { throw DomainError.upgradeNotFinished }
         guard let organization = try await txn.event(sale.event)?.organizationID else { throw DomainError.notFound }
         let isFirst = try await txn.record(OfflineSale.self, at: OfflineSale.key(sale.id, of: organization)) == nil
         let id = isFirst ? sale.id : newID

@@ -11,9 +11,8 @@ extension StaffOrders {
     /// hold when it is paid. An invoice with other details is cancelled and replaced. A buyer who repeats the call
     /// changes nothing. An organizer who repeats it puts the organization's current details on the invoice.
     ///
-    /// - Throws: ``DomainError`` `not-found`, `invalid`, `not-paid`, `limit-reached` or `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `not-found`, `invalid`, `not-paid` or `limit-reached`.
     package func setBilling(_ details: BillingDetails, of id: ReservationID, by user: UserID) async throws {
-        try services.requireInvoices()
         var errors = ValidationErrorCollector()
         details.validate(&errors)
         try errors.finish()
@@ -37,7 +36,7 @@ extension StaffOrders {
             sale.billing?.changesByBuyer = changes
             try await txn.save(sale, replacing: old)
             guard sale.isSold else { return }
-            try await RelistTickets(naming: sale.holder).schedule(at: Home(of: sale.holder), due: services.now, in: txn)
+            try RelistTickets(naming: sale.holder).schedule(at: Home(of: sale.holder), due: services.now, in: txn)
             try await issueInvoice(of: sale, in: txn)
             try txn.schedule(OrderMail(.invoice, sale, by: user), at: services.now)
             guard !isByBuyer, let event = try await txn.event(sale.event) else { return }

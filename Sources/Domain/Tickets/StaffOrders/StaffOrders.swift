@@ -55,8 +55,7 @@ package struct StaffOrders: Sendable {
 
     /// Creates an order for a guest. The event may be a draft or closed, but not cancelled or hidden by an admin.
     ///
-    /// - Returns: The outcome. Refusals: `sold-out`, `upgrade-not-finished`, and `event-closed` if the event is
-    ///   cancelled.
+    /// - Returns: The outcome. Refusals: `sold-out`, and `event-closed` if the event is cancelled.
     /// - Throws: ``DomainError`` `not-found`, also if the caller is not an organizer, or `invalid`.
     package func add(
         _ draft: Draft,
@@ -64,7 +63,6 @@ package struct StaffOrders: Sendable {
         once key: RequestKey,
         answer: (VisibleReservation) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try services.requireDinners()
         try validate(draft)
         let places = ReservationDraft(event: eventID, items: [draft.item])
         try places.validate(context.settings)
@@ -73,7 +71,7 @@ package struct StaffOrders: Sendable {
         return try await Requests(services).run(key, .init(.reservation, id)) { txn in
             let event = try await sellingEvent(eventID, for: key.caller, in: txn)
             let now = try await txn.now()
-            var holder = txn.level >= .guestList ? UserID.keeper(of: eventID) : key.caller
+            var holder = UserID.keeper(of: eventID)
             if let email = draft.email { holder = try await txn.guestUser(for: email, context.secrets).id }
             let block = try await txn.ticketType(draft.item.type, of: event.id)?.details.blocked ?? 0
             var held = Reservation(
@@ -86,7 +84,7 @@ package struct StaffOrders: Sendable {
                 expires: try Self.endOfHold(draft.settlement, of: event, at: now)
             )
             held.staffOrder = StaffOrder(name: holder.isGuest ? nil : draft.name)
-            if txn.level >= .invoices { held.staffOrder?.blocked = min(block, draft.item.quantity) }
+            held.staffOrder?.blocked = min(block, draft.item.quantity)
             held.billing = draft.billing
             if holder.isGuest {
                 let language = try await txn.noticePreferences(of: key.caller)?.language
@@ -138,7 +136,7 @@ package struct StaffOrders: Sendable {
             guard let held = try await txn.reservation(id, of: known.holder) else { throw DomainError.notFound }
             let event = try await context.event(held.event, organizedBy: key.caller, or: .notFound, in: txn)
             let isExcess = entry.allowsExcess && (held.isLapsedOrder || held.isPricedSale)
-            let isTooLate = event.status == .cancelled && !held.isSold && txn.level >= .paymentMovements
+            let isTooLate = event.status == .cancelled && !held.isSold
             if held.outstanding > 0 || isExcess || isTooLate {
                 let newID = ReservationID(tickets[0].rawValue)
                 let sale = try await addPayment(entry, to: held, newID: newID, by: key.caller, in: txn)
@@ -180,8 +178,6 @@ package struct StaffOrders: Sendable {
             errors.add("/email", "no-address", rule)
         }
         draft.billing?.validate(&errors)
-        if case .invoice = draft.settlement { try services.requireInvoices() }
-        if draft.billing != nil { try services.requireInvoices() }
         if case .link = draft.settlement {
             if draft.email == nil { errors.add("/email", "missing", "is required to send a link") }
             if !offersLinks {
@@ -253,7 +249,7 @@ package struct StaffOrders: Sendable {
         order.payment = nil
         order.addedGift = nil
         order.includesGift = false
-        var tickets = order.makeTickets(ids, services)
+        var tickets = order.makeTickets(ids)
         if order.isKeptByStaff { for index in tickets.indices { tickets[index].acceptedAt = now } }
         try order.take(.pay)
         if let old { try await txn.save(order, replacing: old) } else { try await txn.insert(order) }
@@ -285,7 +281,7 @@ package struct StaffOrders: Sendable {
     }
 
     func save(_ sale: OfflineSale, replacing old: OfflineSale?, in txn: Transaction) async throws {
-        if old == nil { try Postmark.check(sale.payment.postmarkedOn, receivedOn: sale.date, at: txn.level) }
+        if old == nil { try Postmark.check(sale.payment.postmarkedOn, receivedOn: sale.date) }
         try await txn.saveAndCount(sale, replacing: old)
         for observer in observers { try await observer.offlineSaleChanged(sale, from: old, in: txn) }
     }

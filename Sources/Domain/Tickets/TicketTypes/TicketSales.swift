@@ -28,12 +28,12 @@ struct TicketSales: Record, Hashable {
     /// Whether the event is a draft or is hidden by an admin. Buyers then cannot reserve places or join the waitlist,
     /// but they can still pay for a hold or get an offer.
     var isHidden: Bool
-    /// The organizer's questions for each ticket. Belongs to feature level 3.
+    /// The organizer's questions for each ticket.
     var questions: TicketQuestions?
-    /// The due time of the latest ``EventMoved``. Belongs to feature level 3.
+    /// The due time of the latest ``EventMoved``.
     var moveAnnouncedAt: Instant?
     /// Whether the announcement of a move was withheld while an admin hid the event. The holders are notified once the
-    /// event is shown again. Belongs to feature level 4.
+    /// event is shown again.
     var isMoveWithheld = false
     var unknownFields = UnknownFields()
 
@@ -118,7 +118,7 @@ extension Transaction {
         sales.status = event.status
         sales.isHidden = event.isHidden
         sales.capacity = event.details.capacity
-        sales.ends = try await endOfSales(of: event)
+        sales.ends = event.details.overAt
         let announcesMove = sales.isMoveWithheld && !event.isHiddenByAdmin
         if announcesMove { sales.isMoveWithheld = false }
         put(sales, at: key)

@@ -90,10 +90,10 @@ public struct TicketTypeDetails: Record, Hashable {
     /// and organizers may pass on a ticket that their organization keeps.
     public var isTransferable = true
     /// The value of what a ticket buys, such as a meal, in minor units. The remainder of its price is a gift. With nil,
-    /// no part of the price is a gift. Needs feature level 4.
+    /// no part of the price is a gift.
     package var valueReceived: Int64?
     /// The number of guests per unit, such as 10 for a table. The price, the value, the quantity, the blocked part and
-    /// the limit per user are in such units. The number never changes. A number other than 1 needs feature level 4.
+    /// the limit per user are in such units. The number never changes.
     package var admits: Int64 = 1
     public var unknownFields = UnknownFields()
 

@@ -52,7 +52,7 @@ public struct TicketTypes: Sendable {
     ///   - details: Returns the type's fields, given its event.
     ///   - answer: Builds the response.
     /// - Returns: The outcome. Refusals: `capacity-below-sold`, `too-many-ticket-types`, `event-closed`.
-    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`; or ``TransactionError``.
     public func make(
         of event: EventID,
         by user: UserID,
@@ -60,7 +60,6 @@ public struct TicketTypes: Sendable {
         _ details: (Event) throws -> TicketTypeDetails,
         answer: (TicketType) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        guard services.database.level >= .tickets else { throw DomainError.upgradeNotFinished }
         let id: TicketTypeID = try await services.ids.mint()
         let secret = context.secrets.random(32)
         let publicKey = context.signer.publicKey(of: secret)
@@ -73,7 +72,7 @@ public struct TicketTypes: Sendable {
             var sales = known ?? TicketSales(of: event, secret: secret, publicKey: publicKey)
             guard sales.typeCount < TicketType.limit else { throw DomainError.tooManyTypes }
             sales.typeCount += 1
-            sales.ends = try await txn.endOfSales(of: event)
+            sales.ends = event.details.overAt
             let type = TicketType(id: id, of: event, details, made: try await txn.now())
             try txn.putOnSale([type], of: sales, isFirst: known == nil)
             txn.put(sales, at: salesKey)
@@ -116,7 +115,7 @@ public struct TicketTypes: Sendable {
                 guard type.details.admits == old.admits else {
                     throw DomainError.invalid("/admits", "unchangeable", "cannot be changed: add another ticket type")
                 }
-                if services.database.level >= .realMoney { type.keepTerms(of: old, after: .edit) }
+                type.keepTerms(of: old, after: .edit)
                 let blocked = type.details.blockedPlaces - old.blockedPlaces
                 if blocked != 0 { type.usedBlocked = 0 }
                 let size = type.details.sizeInPlaces - old.sizeInPlaces
@@ -140,10 +139,6 @@ public struct TicketTypes: Sendable {
         var faults = ValidationErrorCollector()
         details.validate(&faults)
         try faults.finish()
-        guard details.valueReceived == nil || services.database.level >= .receiptRegister else {
-            throw DomainError.upgradeNotFinished
-        }
-        if details.admits > 1 { try services.requireDinners() }
         return details
     }
 }

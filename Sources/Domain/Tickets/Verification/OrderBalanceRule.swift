@@ -37,11 +37,11 @@ struct OrderBalanceRule: VerificationRule {
 }
 
 extension StaffOrder {
-    /// Returns whether the stored sums match the payments. It tolerates sums that lack void payments, as at feature
-    /// level 4, or refunds, as at level 5.
+    /// Returns whether the stored sums match the payments. It tolerates sums that lack void payments, as stored at
+    /// level 4, or refunds, as stored at level 5.
     fileprivate func agrees(with payments: [OfflinePayment]) -> Bool {
         var derived = self
-        derived.addUp(payments, at: .paymentMovements)
+        derived.addUp(payments)
         return paidOffline == derived.paidOffline && (voided == derived.voided || price == nil && voided == 0)
             && received - credited == derived.received - derived.credited && [0, derived.waived].contains(waived)
     }

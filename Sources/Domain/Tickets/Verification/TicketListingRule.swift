@@ -1,10 +1,9 @@
 import DomainCore
 import KVStore
 
-/// Checks that, after the backfill, each ticket is pending or is listed with its holder and its name, and that pending
-/// listings are counted. All these rows are in the event's bucket, where the tickets come first.
+/// Checks that each ticket is pending or is listed with its holder and its name, and that pending listings are counted.
+/// All these rows are in the event's bucket, where the tickets come first.
 struct TicketListingRule: GlobalVerificationRule {
-    private var isComplete = false
     private var bucket: Bucket?
     /// The tickets of the current bucket for which neither a listing nor a pending listing was seen yet.
     private var unmatched: [TicketID: (holder: UserID, name: String?)] = [:]
@@ -33,9 +32,7 @@ struct TicketListingRule: GlobalVerificationRule {
             for id in pending.tickets where unmatched[id]?.holder == pending.holder { unmatched[id] = nil }
             differences[pending.event, default: 0] -= 1
         case .pendingListingCounts: differences[EventID(try item.number(at: 0)), default: 0] += try item.counter()
-        default:
-            guard item.keyBytes == TicketListing.backfill.stateKey.bytes else { break }
-            isComplete = try item.record(BackfillState.self).isComplete
+        default: break
         }
         return []
     }
@@ -51,25 +48,15 @@ struct TicketListingRule: GlobalVerificationRule {
     }
 
     mutating func merge(_ later: Self, _ report: inout VerificationReport) {
-        isComplete = isComplete || later.isComplete
         missing += later.missing
         firstMissing = firstMissing ?? later.firstMissing
     }
 
     func conclude(_ report: inout VerificationReport) {
-        guard isComplete, let firstMissing else { return }
+        guard let firstMissing else { return }
         report.breach(
             "ticket-listing",
             "\(missing) tickets are neither listed nor pending, the first is \(firstMissing)"
         )
-    }
-
-    private struct BackfillState: Record {
-        let isComplete: Bool
-        var unknownFields = UnknownFields()
-
-        init(from reader: inout RecordReader) throws(RecordError) { isComplete = try reader.flag(2) }
-
-        func write(to writer: inout RecordWriter) { writer.flag(2, isComplete) }
     }
 }

@@ -21,7 +21,7 @@ struct PlacesReturned: Job {
     let revision: UInt64
     /// The cursor into a long queue, or nil for the start.
     let after: [UInt8]?
-    /// The entries before the cursor for which places are kept until their sale starts. Belongs to feature level 3.
+    /// The entries before the cursor for which places are kept until their sale starts.
     fileprivate var kept: [QueuedEntry] = []
     var subject: UInt64 { event.rawValue }
     var unknownFields = UnknownFields()
@@ -64,8 +64,8 @@ struct PlacesReturned: Job {
             for queued in queue.items.map(\.record) where users.count < offersLimit {
                 switch try await pools.eligibility(of: queued, run.now, run.snapshot) {
                 case .fits: users.append(queued)
-                case .fitsLater where reservations.services.database.level >= .realMoney: pools.keep(queued)
-                case .fitsLater, .mustWait, .saleEnded: break
+                case .fitsLater: pools.keep(queued)
+                case .mustWait, .saleEnded: break
                 }
             }
             let homes = users.map { Home(of: $0.user) }
@@ -122,7 +122,8 @@ private struct OfferRound {
             let eligibility = try await pools.eligibility(of: queued, now, txn)
             if eligibility == .mustWait { continue }
             if case .fitsLater(let starts) = eligibility {
-                if try keep(for: queued, until: starts) { kept.append(queued) }
+                try keep(for: queued, until: starts)
+                kept.append(queued)
                 continue
             }
             guard ended < maxDequeued, eligibility == .saleEnded || reservationIDs[queued.entry] != nil else {
@@ -150,20 +151,16 @@ private struct OfferRound {
         return next
     }
 
-    /// Sets places aside for an entry whose sale has not started, and schedules the round that offers them. Returns
-    /// false below feature level 3, where no places are kept.
-    private mutating func keep(for queued: QueuedEntry, until starts: Instant) throws(TransactionError) -> Bool {
-        guard reservations.services.database.level >= .realMoney else { return false }
+    /// Sets places aside for an entry whose sale has not started, and schedules the round that offers them.
+    private mutating func keep(for queued: QueuedEntry, until starts: Instant) throws(TransactionError) {
         pools.keep(queued)
         let job = PlacesReturned(pools.sales.event, cause: .max / 2)
         let home = Home(of: pools.sales.event)
         txn.cancel(job, at: home, due: starts)
         try txn.schedule(job, at: home, due: starts)
-        return true
     }
 
     private func announceEnd(to queued: QueuedEntry) throws(TransactionError) {
-        guard reservations.services.database.level >= .realMoney else { return }
         let news: TicketNews.News = pools.sales.status == .cancelled ? .cancelled : .waitlistClosed
         try TicketNews(news, of: pools.sales.event, for: queued.user, about: queued.entry).schedule(at: now, in: txn)
     }

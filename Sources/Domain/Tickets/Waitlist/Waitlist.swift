@@ -2,12 +2,6 @@ public import DomainCore
 import DomainEvents
 import KVStore
 
-extension FeatureLevel {
-    /// The level from which guests can join a waitlist. A node of an earlier release would make the offer without the
-    /// guest's visit, and would not erase the guest's name.
-    fileprivate static let waitingGuests: FeatureLevel = 8
-}
-
 /// Queues users for a ticket type that has too few free places, and lets them leave the queue.
 ///
 /// A ``WaitlistEntry`` is one user's request for a quantity of one ticket type. A user, or one visit of a guest, can
@@ -46,9 +40,6 @@ public struct Waitlist: Sendable {
 
     // MARK: Joining and leaving
 
-    /// Whether the cluster's feature level allows guests to join.
-    package var admitsGuests: Bool { services.database.level >= .waitingGuests }
-
     /// Joins the waitlist for a ticket type.
     ///
     /// - Parameter answer: Builds the response.
@@ -70,7 +61,6 @@ public struct Waitlist: Sendable {
     /// Joins the waitlist for a ticket type, with an account or as a guest.
     ///
     /// - Parameter guest: The caller's visit, if they are a guest. The entry and its offer belong to that visit.
-    /// - Throws: Also `upgrade-not-finished` for a guest, unless ``admitsGuests``.
     package func join(
         _ event: EventID,
         for type: TicketTypeID,
@@ -80,7 +70,6 @@ public struct Waitlist: Sendable {
         as guest: GuestMark?,
         answer: (Shown) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        guard guest == nil || admitsGuests else { throw DomainError.upgradeNotFinished }
         let id = WaitlistEntryID(try await services.ids.mint(at: [Home(of: user)])[0])
         let marker = TicketKeys.waiting(user, as: guest, for: type)
         let client = guest?.isConfirmed == false ? ClientShare.requestingClient(at: event) : nil

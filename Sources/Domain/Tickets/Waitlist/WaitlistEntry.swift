@@ -17,10 +17,9 @@ public struct WaitlistEntry: Record, Hashable {
     /// Whether the entry ended without an offer, for example because the user left or the sale ended.
     public internal(set) var hasEnded = false
     /// The guest's visit and name, if the user is a guest user. Once the entry has left the queue, only the visit is
-    /// kept. Belongs to feature level 8.
+    /// kept.
     package internal(set) var guest: GuestMark?
-    /// A digest of an unconfirmed guest's network, while the entry waits. See ``ClientShare``. Belongs to feature level
-    /// 8.
+    /// A digest of an unconfirmed guest's network, while the entry waits. See ``ClientShare``.
     var client: UInt64?
     public var unknownFields = UnknownFields()
 

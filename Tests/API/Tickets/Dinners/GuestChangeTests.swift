@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
@@ -74,27 +75,37 @@ import Testing
         }
     }
 
-    @Test(arguments: [FeatureLevel.dinners, .guestList])
-    func aFormerManagerKeepsNoGuestsTicket(addedAt level: FeatureLevel) async throws {
+    @Test func aFormerManagerKeepsNoGuestsTicket() async throws {
         try await DinnerScene.run { scene in
-            let member = scene.organization + "/members/\(scene.clerk.id)"
-            let cleo = scene.clerk.accessToken
-            try await scene.must(.put, member, #"{"role": "manager"}"#)
-            scene.base.server.backend.level = level
+            try await scene.must(.put, scene.organization + "/members/\(scene.clerk.id)", #"{"role": "manager"}"#)
             let order = #"{"ticketTypeId": "\#(scene.seat)", "name": "Sam Speaker", "payment": "free"}"#
-            let added = try await scene.must(.post, scene.event + "/staff-orders", order, as: cleo)
-            let ticket = "/v1/tickets/\(try DinnerScene.Party(added).tickets[0])"
-            scene.base.server.backend.level = .newest
-            try await scene.base.server.backfill()
-            try await scene.must(.delete, member)
-            try await expectEqual(scene.send(.get, ticket, as: cleo).status, 404)
-            try await expectEqual(
-                scene.send(.post, ticket + "/transfer", #"{"email": "c@example.org"}"#, as: cleo).status,
-                404
-            )
-            try await expectEqual(scene.get(ticket)["code"], added.json["tickets"].array?.first?["code"])
-            try await expectEqual(scene.items(scene.event + "/guests").map { $0["name"].string }, ["Sam Speaker"])
+            let added = try await scene.must(.post, scene.event + "/staff-orders", order, as: scene.clerk.accessToken)
+            try await Self.expectThatTheOrganizationKeeps(require(added.json["tickets"].array?.first), scene)
         }
+    }
+
+    @Test func theMigrationTakesAGuestsTicketFromTheManagerWhoAddedIt() async throws {
+        try await DinnerScene.run { scene in
+            let server = scene.base.server
+            try FrozenRows("guest-ticket-of-a-manager").load(into: server.backend, server.platform.services)
+            let held = try await scene.get("/v1/users/me/tickets", as: scene.clerk.accessToken)["items"].array?.first
+            try await Backfills(server.platform.services.database, capabilities: Capabilities.all).complete()
+            try await Self.expectThatTheOrganizationKeeps(require(held), scene)
+        }
+    }
+
+    /// Removes the clerk, who has added the guest of `added`, from the team.
+    private static func expectThatTheOrganizationKeeps(_ added: ReadJSON, _ scene: DinnerScene) async throws {
+        let cleo = scene.clerk.accessToken
+        let ticket = "/v1/tickets/\(try require(added["id"].string))"
+        try await scene.must(.delete, scene.organization + "/members/\(scene.clerk.id)")
+        try await expectEqual(scene.send(.get, ticket, as: cleo).status, 404)
+        try await expectEqual(
+            scene.send(.post, ticket + "/transfer", #"{"email": "c@example.org"}"#, as: cleo).status,
+            404
+        )
+        try await expectEqual(scene.get(ticket)["code"].string, require(added["code"].string))
+        try await expectEqual(scene.items(scene.event + "/guests").map { $0["name"].string }, ["Sam Speaker"])
     }
 
     @Test func aGuestKeepsTheirNameWhenStaffAddAnAddress() async throws {

@@ -211,17 +211,6 @@ import Testing
         }
     }
 
-    @Test func anEarlierLevelStoresNoQueryOfMovements() async throws {
-        try await DinnerScene.run { scene in
-            scene.base.server.backend.level = .invoices
-            for report in ["sales", "refunds"] {
-                try await scene.must(.post, "/v1/reports", #"{"report": "\#(report)", "format": "csv"}"#)
-                let own = #"{"query": "select id from all_\#(report)", "format": "csv"}"#
-                try await expectEqual(scene.send(.post, "/v1/reports", own).code, "upgrade-not-finished")
-            }
-        }
-    }
-
     @Test(arguments: [false, true])
     func aLinkOrderOfACancelledEventTakesMoneyToReturn(hasHoldEnded: Bool) async throws {
         try await DinnerScene.run { scene in
@@ -304,11 +293,9 @@ import Testing
     @Test(arguments: [(true, "Total $120.00", 10_000), (false, "Total $70.00", 5_000)])
     func aReturnOfAnEarlierLevelChangesNoPriceUntilStaffChoose(isDueAgain: Bool, total: String, due: Int) async throws {
         try await DinnerScene.run { scene in
-            scene.base.server.backend.level = .invoices
-            let party = try await scene.add("Vera", scene.seat, Self.byInvoice)
-            for amount in [5_000, 2_000] { try await scene.receive(amount, for: party) }
-            try await scene.must(.post, scene.event + "/offline-sales/\(party.id)/return", #"{"date": "2020-01-02"}"#)
-            scene.base.server.backend.level = .newest
+            try await scene.base.server.migrate("returned-cheque")
+            let orders = try await scene.items(scene.event + "/offline-sales").compactMap { $0["reservationId"].string }
+            let party = try DinnerScene.Party(await scene.must(.get, "/v1/reservations/\(try require(orders.first))"))
             for sale in try await scene.items(scene.event + "/offline-sales") {
                 try await scene.change(sale["id"].string ?? "", "correct", #"{"reference": "17"}"#)
             }
@@ -320,16 +307,14 @@ import Testing
         }
     }
 
-    @Test func theFormOfEarlierReleasesReturnsAndVoidsAPayment() async throws {
+    @Test func theMigrationAddsUpTheOfflineSalesOfAnEarlierLevel() async throws {
         try await DinnerScene.run { scene in
-            let browser = try await scene.browser()
-            let secrets = try await browser.open("/organize/\(scene.id)/guests/new").form().fields
-            var form = Browser.WebForm(head: #"action="?send""#, body: "", on: "/organize/\(scene.id)/offline-sales")
-            form.fields = secrets
-            for (step, state) in [("return", "Refunded"), ("void", "Removed")] {
-                let party = try await scene.add("Hugh", scene.seat, DinnerScene.cheque)
-                expect(try await browser.send(form, ["sale": party.id, "step": step]).text.contains(state))
-            }
+            try await scene.base.server.migrate("returned-cheque")
+            let snapshot = try await scene.base.server.platform.services.database.snapshot()
+            let event = try await snapshot.requiredEvent(require(EventID(scene.id)))
+            try await expectEqual(snapshot.ticketIncome(of: [event]).map(\.offline.amount), [2_000])
+            let days = try await snapshot.offlineTicketMoneyByDay(of: event).sorted { $0.key < $1.key }
+            expectEqual(days.map { "\($0.key): \($0.value)" }, ["2020-01-01: 7000", "2020-01-02: -5000"])
         }
     }
 

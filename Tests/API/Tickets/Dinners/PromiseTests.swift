@@ -285,8 +285,6 @@ extension DinnerScene {
 
     @Test func aChequeJoinsTheGuestsOwnRecordAndGoesWithTheirErasure() async throws {
         try await DinnerScene.run { scene in
-            let database = scene.base.server.platform.services.database
-            try await Backfills(database, capabilities: [DonorsCapability.self]).complete()
             let (party, token) = try await scene.seatVera()
             try await scene.must(.put, party.path + "/commitments/consent", #"{"showName": true}"#, as: token)
             try await scene.promise(10_000)
@@ -312,8 +310,6 @@ extension DinnerScene {
 
     @Test func anotherPayersReceiptReachesAnAccountAndKeepsNoCopyOfItsAddress() async throws {
         try await DinnerScene.run { scene in
-            let database = scene.base.server.platform.services.database
-            try await Backfills(database, capabilities: [DonorsCapability.self]).complete()
             let zelda = try await scene.base.client.user("zelda")
             let party = try await scene.buy(scene.seat, as: zelda.accessToken)
             try await scene.must(.post, scene.event + "/paddles", #"{"perGuest": true}"#)

@@ -48,7 +48,7 @@ struct GuestFields: Sendable {
 
         /// - Parameter key: Distinguishes the guests of a form.
         func suggest(_ key: String, in form: inout Form) {
-            // Without a baseline, a form from an earlier release would overwrite every row that it shows.
+            // Without a baseline, the form would overwrite every row that it shows.
             form.requireBaseline()
             for field in texts + numbers {
                 form.suggest(field.stored, for: "guest\(key)-\(field.name)")
@@ -65,8 +65,8 @@ struct GuestFields: Sendable {
     }
 
     let prefix: String
-    /// The value of a hidden field: the `guestNumber` of the guest whom the form first showed, then checksums for older
-    /// nodes. The form can replace only that guest.
+    /// The value of a hidden field: the `guestNumber` of the guest whom the form first showed. The form can replace
+    /// only that guest.
     let shown: String
     let inputs: [Input]
     /// The table and the paddle, which only organizers can change.
@@ -100,8 +100,7 @@ struct GuestFields: Sendable {
         self.prefix = prefix
         inputs = details.texts.map(input)
         numbers = details.numbers.map(input)
-        let number = Self.shownNumber(prefix, form) ?? guestNumber
-        shown = "\(number) " + Self.releasedChecksums(of: details.texts + details.numbers)
+        shown = String(Self.shownNumber(prefix, form) ?? guestNumber)
         isReplaced = form.isTicked(prefix + "replace")
         let hasError = form.faults.contains { $0.name.hasPrefix(prefix) }
         let isChanged = (inputs + numbers).contains { form.isChanged($0.name) }
@@ -150,6 +149,7 @@ struct GuestFields: Sendable {
         return change
     }
 
+    /// Reads only the leading digits, because a form from another release may have checksums after them.
     private static func shownNumber(_ prefix: String, _ form: Form) -> UInt64? {
         form.text(prefix + "shown").flatMap { UInt64($0.prefix(while: \.isNumber)) }
     }

@@ -31,7 +31,7 @@ struct TicketListView: Sendable {
                 others.append(Other(name: event.details.name, what: what, state: shown.state))
                 continue
             }
-            if questions[event.id] == nil, platform.services.database.level >= .realMoney {
+            if questions[event.id] == nil {
                 questions[event.id] = try await platform.tickets.attendees.questions(of: event.id)
             }
             var pass = PassView(ticket, code: code, event, catalog.types[ticket.type], questions[event.id], now: now)

@@ -13,18 +13,13 @@ struct AddedGiftView: Sendable {
     private(set) var address: String?
     /// The amount that was paid for the places and the gift together.
     private(set) var charge: String?
-    /// Whether the gift is a second payment, as it is until an upgrade is finalized.
-    private(set) var isSeparate = false
     private(set) var tax: TaxFields?
     /// Makes the tax partials say that they apply only to the gift, not to the tickets.
     let isWithTickets = true
 
     /// Creates the field for held places, and fills in the gift that was chosen earlier.
-    init?(offeredWith held: Reservation, _ event: Event, form: inout Form, _ platform: Platform) {
-        guard held.total.amount > 0, event.acceptsDonations, platform.services.database.level >= .realMoney else {
-            return nil
-        }
-        isSeparate = !Self.isOnePayment(platform)
+    init?(offeredWith held: Reservation, _ event: Event, form: inout Form) {
+        guard held.total.amount > 0, event.acceptsDonations else { return nil }
         sign = MoneyText.sign(held.currency)
         form.suggest(held.addedGift.map { MoneyText.plain(Money($0, held.currency)) }, for: "gift")
     }
@@ -36,7 +31,6 @@ struct AddedGiftView: Sendable {
         form: inout Form,
         _ platform: Platform
     ) async throws {
-        guard platform.services.database.level >= .taxFacts else { return }
         if form.text(PurchaseTotal.field) == nil, let details = held.taxDetailsOfGift {
             TaxFields.suggest(details, in: &form)
         }
@@ -83,18 +77,8 @@ struct AddedGiftView: Sendable {
         guard seen == total.amount else { throw FormRejection(form: call.form.withNotice(review), status: 200) }
         guard amount != nil || held.addedGift != nil else { return }
         try await call.repeating {
-            try await platform.addedGifts.set(
-                amount,
-                inSamePayment: isOnePayment(platform),
-                taxDetails: details,
-                for: id,
-                by: user
-            )
+            try await platform.addedGifts.set(amount, inSamePayment: true, taxDetails: details, for: id, by: user)
         }
-    }
-
-    private static func isOnePayment(_ platform: Platform) -> Bool {
-        platform.services.database.level >= .twoPartCharges
     }
 
     private static func validate(_ call: PageCall, _ held: Reservation, _ platform: Platform) async throws {
@@ -106,8 +90,7 @@ struct AddedGiftView: Sendable {
             guard let amount = form.amount("gift", label, in: held.currency, allowingZero: true), amount > 0 else {
                 return
             }
-            let charge = isOnePayment(platform) ? held.total(withGift: amount) : Money(amount, held.currency)
-            if isFromCard, let fault = platform.cardFault(in: charge) {
+            if isFromCard, let fault = platform.cardFault(in: held.total(withGift: amount)) {
                 form.refuse("gift", label, fault)
             } else if !isFromCard, balance < held.total.amount + amount {
                 form.refuse("gift", label, tr("Your wallet does not have enough for the tickets and this gift."))

@@ -132,9 +132,8 @@ struct AttendeesView: Sendable {
     /// Whether the fields start collapsed, because the organizer asks nothing and no name has been entered.
     let isFolded: Bool
 
-    /// Returns nil if all places are at tables, and while the cluster cannot store names.
+    /// Returns nil if all places are at tables.
     init?(_ reservation: Reservation, _ catalog: EventCatalog, _ form: Form, _ platform: Platform) async throws {
-        guard platform.services.database.level >= .realMoney else { return nil }
         let questions = try await platform.tickets.attendees.questions(of: reservation.event)
         let named = reservation.typesOfPlaces.enumerated().filter { !reservation.isNamedLater($0.offset) }
         if named.isEmpty { return nil }

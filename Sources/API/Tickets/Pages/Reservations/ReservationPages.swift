@@ -114,7 +114,7 @@ struct ReservationPages: SimplePageGroup {
         }
         var form = BillingPages.suggesting(reservation.billing, in: form)
         form.suggest(view.missing == nil && !view.isGuest ? "wallet" : "card", for: "source")
-        view.addedGift = AddedGiftView(offeredWith: reservation, event, form: &form, platform)
+        view.addedGift = AddedGiftView(offeredWith: reservation, event, form: &form)
         if view.addedGift != nil {
             try await view.addedGift?.askTaxDetails(of: reservation, event, form: &form, platform)
             view.total = PurchaseTotal(reservation, gift: AddedGiftView.typed(in: form, reservation.currency))

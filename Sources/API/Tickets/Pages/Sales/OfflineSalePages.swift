@@ -8,7 +8,7 @@ import KVStore
 struct OfflineSalePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    var routes: [PageRoute] { [PageRoute("/organize/{event}/offline-sales", for: .users, show: show, send: end)] }
+    var routes: [PageRoute] { [PageRoute("/organize/{event}/offline-sales", for: .users, show: show)] }
 
     private struct View: Sendable {
         struct Row: Sendable {
@@ -49,16 +49,6 @@ struct OfflineSalePages: OrganizerPageGroup {
         let sum = Money(due.reduce(0) { $0 + $1.dueBack }, event.currency)
         let view = View(sales: rows, dueBack: due.isEmpty ? nil : MoneyText.exact(sum))
         return .page("offline-sales", view, title: "Offline payments: " + event.details.name)
-    }
-
-    /// Handles the form that earlier releases had on this page.
-    @Sendable private func end(_ call: PageCall) async throws -> PageReply {
-        let event = try await lookup.event(call).record
-        guard let id = call.form.text("sale").flatMap({ ReservationID($0) }) else { throw Problem.notFound() }
-        let change: PaymentChange = call.form.text("step") == "void" ? .void : .refundRest(on: event.today(platform))
-        let payments = platform.registry[OfflinePayments.self]
-        try await call.repeating { try await payments.apply(change, to: id, at: event.id, by: call.user()) }
-        return .redirect("/organize/\(event.id)/offline-sales")
     }
 }
 

@@ -105,8 +105,6 @@ struct SalePages: OrganizerPageGroup {
         let tickets: [TicketRow]
         let canRefund: Bool
         let hasLiveTickets: Bool
-        /// Whether the cluster's feature level allows one refund to name both tickets and an amount.
-        let takesBoth: Bool
         /// The amount that was refunded without cancelling a ticket.
         let advance: String?
         let isDisputed: Bool
@@ -164,7 +162,6 @@ struct SalePages: OrganizerPageGroup {
         let refunds = try await snapshot.refunds(of: [reservation]).map { Refunds.Seen($0) }
         let isDisputed = balance.chargeback.isOpen
         let hasLiveTickets = tickets.contains(where: \.canBeChosen)
-        let takesBoth = platform.services.database.level >= .ticketsWithAmount
         let isRefundable = reservation.isPricedSale && balance.left > 0 && !isDisputed
         let isHeld = shown.status == .held || shown.status == .processing
         let text = { (amount: Int64) in amount > 0 ? MoneyText.exact(Money(amount, event.currency)) : nil }
@@ -185,9 +182,8 @@ struct SalePages: OrganizerPageGroup {
             refunds: try await RefundRow.rows(refunds, clock, in: snapshot),
             chargedBack: text(sale.returns.chargedBack),
             tickets: tickets,
-            canRefund: hasLiveTickets && (takesBoth || !isDisputed) || isRefundable,
+            canRefund: hasLiveTickets || isRefundable,
             hasLiveTickets: hasLiveTickets,
-            takesBoth: takesBoth,
             advance: hasLiveTickets && !isDisputed ? text(balance.advance) : nil,
             isDisputed: isDisputed,
             refundsToWallet: isRefundable && balance.chargeback.total > 0,
@@ -233,9 +229,6 @@ struct SalePages: OrganizerPageGroup {
                 form.amount("amount", "Amount to refund", in: event.currency, allowingZero: true),
                 form.optional("reason", "Reason", .text(1...500, lines: true))
             )
-        }
-        if platform.services.database.level < .ticketsWithAmount, chosen.isEmpty == (amount == nil) {
-            throw FormRejection(form: call.form.withNotice("Please choose tickets, or type an amount, not both"))
         }
         guard !chosen.isEmpty || (amount ?? 0) > 0 else {
             throw FormRejection(form: call.form.withNotice("Please choose tickets, type an amount, or both"))

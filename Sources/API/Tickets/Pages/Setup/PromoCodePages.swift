@@ -104,9 +104,7 @@ struct PromoCodePages: OrganizerPageGroup {
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let (event, used) = try await find(call)
-        var form = call.form.editing { Self.suggest(used.code, in: &$0, at: event) }
-        // A node of feature level 6 compares the code's end with this field, and may get the form during an upgrade.
-        form.suggest(LocalTime.text(used.code.ends, in: event.pageTimeZone), for: "shownEnd")
+        let form = call.form.editing { Self.suggest(used.code, in: &$0, at: event) }
         let view = Editor(
             row: Row(used, at: platform.services.now),
             isPercent: used.code.percentOff != nil,

@@ -67,7 +67,7 @@ struct WaitlistPages: PlatformPageGroup {
             price: MoneyText.price(type.price),
             question: Self.question(for: type),
             options: (left + 1...type.details.maxPerOrder).map { .init(count: $0, isChosen: $0 == chosen) },
-            admitsGuests: !call.isSignedIn && platform.tickets.waitlist.admitsGuests && platform.guests.hasMail
+            admitsGuests: !call.isSignedIn && platform.guests.hasMail
                 && (type.details.price == 0 || platform.acceptsCards)
         )
         return .page("waitlist", view, title: tr("Join the waitlist"), form: own.suggestingGuest(in: call.form))

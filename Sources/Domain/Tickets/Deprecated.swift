@@ -1,7 +1,0 @@
-// Names from earlier releases.
-
-@available(*, deprecated, renamed: "VisibleReservation")
-public typealias ShownReservation = VisibleReservation
-
-@available(*, deprecated, renamed: "VisibleTicket")
-public typealias ShownTicket = VisibleTicket
