@@ -117,7 +117,7 @@ extension Transaction {
         if own == old { return }
         var own = own
         let delta = own.due.amount - (old?.due.amount ?? 0)
-        if delta != 0, own.mailsSent > 0, level >= .promiseBalances { own.hasNewBalance = true }
+        if delta != 0, own.mailsSent > 0 { own.hasNewBalance = true }
         try await save(own, replacing: old)
         if delta != 0 { try add(delta, to: CommitmentKeys.promised(at: own.event).bytes) }
     }

@@ -14,7 +14,7 @@ extension Commitments {
     /// Applies a gift to the chosen commitments of a person, or else to their oldest open ones. Idempotent.
     ///
     /// - Parameter giftID: The id of a transaction or an offline gift.
-    /// - Throws: ``DomainError`` `invalid`, `already-attached` or `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `invalid` or `already-attached`.
     package func attach(
         _ giftID: UInt64,
         to chosen: [CommitmentID],
@@ -24,7 +24,6 @@ extension Commitments {
     ) async throws {
         let snapshot = try await services.database.snapshot()
         let event = try await event(eventID, for: user, as: .organizer, in: snapshot)
-        try services.requirePromiseBalances()
         let found = try await reader(of: event, in: snapshot).gift(giftID)
         // The refusal is the same for an anonymous gift, which is never matched with a person.
         guard let instalment = found.flatMap({ Self.instalment($0, at: event) }) else { throw Self.unknownGift }
@@ -40,13 +39,10 @@ extension Commitments {
                 guard let gift, !gift.isVoid, gift.event == eventID, gift.money == found?.money else {
                     throw Self.unknownGift
                 }
-                if gift.importID != nil {
-                    guard txn.level >= .paymentMovements else { throw DomainError.upgradeNotFinished }
-                    try await txn.serializeWithGifts(of: gift.organization)
-                }
+                if gift.importID != nil { try await txn.serializeWithGifts(of: gift.organization) }
             }
             var own = old
-            own.apply(instalment, to: try old.choosing(chosen).map(\.id), at: txn.level)
+            own.apply(instalment, to: try old.choosing(chosen).map(\.id))
             try await txn.store(own, replacing: old)
             try await record(.giftAttached, giftID, Money(instalment.amount, own.currency), event, by: user, in: txn)
         }

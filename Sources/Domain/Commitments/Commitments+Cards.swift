@@ -56,11 +56,7 @@ extension Commitments {
         let newID: PromiserID = try await services.ids.mint()
         _ = try await services.database.transact { txn in
             let (promiser, ticket) = try await txn.promiser(id.rawValue, being: user, newID: newID)
-            try services.requireDinners()
-            if let ticket, !promiser.hasBuyersAddress {
-                try services.requirePromiseBalances()
-                try await txn.keep(promiser, on: ticket)
-            }
+            if let ticket, !promiser.hasBuyersAddress { try await txn.keep(promiser, on: ticket) }
             guard let event = try await txn.event(promiser.event) else { throw DomainError.notFound }
             let old = try await txn.commitments(of: promiser.id, at: event.id)
             var own = old ?? PartyCommitments(of: promiser, in: event.currency)
@@ -88,11 +84,9 @@ extension Commitments {
     ) async throws -> IdempotentResult {
         let snapshot = try await services.database.snapshot()
         let (promiser, _) = try await snapshot.promiser(id.rawValue, being: key.caller, newID: PromiserID(id.rawValue))
-        try services.requireDinners()
         let event = try await snapshot.requiredEvent(promiser.event)
         let amount = part ?? due
         if amount > due { throw DomainError.invalid("/part", "out-of-range", "must not be more than is due") }
-        if amount < due { try services.requirePromiseBalances() }
         var gift = Gift(
             donor: key.caller,
             allocations: [.init(event: event.id, amount: amount)],
@@ -208,7 +202,7 @@ extension Transaction {
                 amount: donation.total.amount,
                 of: donation.donor
             )
-            own.apply(paid, to: pending.commitments, at: level)
+            own.apply(paid, to: pending.commitments)
         }
         try await store(own, replacing: old)
     }

@@ -5,7 +5,7 @@ import DomainEvents
 import DomainTickets
 package import KVStore
 
-/// An instalment whose gift is void. It applies again if that is corrected. Belongs to feature level 6.
+/// An instalment whose gift is void. It applies again if that is corrected.
 struct SuspendedInstalment: Record, Hashable {
     let instalment: Instalment
     let commitments: [CommitmentID]
@@ -31,7 +31,7 @@ extension PartyCommitments {
     /// Updates these commitments after a change of an offline gift that pays, or has paid, some of them.
     ///
     /// - Parameter new: Nil if the gift is deleted.
-    package mutating func follow(_ old: OfflineGift, to new: OfflineGift?, at level: FeatureLevel) {
+    package mutating func follow(_ old: OfflineGift, to new: OfflineGift?) {
         guard old.differsForCommitments(from: new) else { return }
         let gift = Commitment.GiftReference(old.id, isOffline: true)
         let waiting = suspended.first { $0.instalment.gift == gift }
@@ -41,12 +41,12 @@ extension PartyCommitments {
         if let new, new.money.amount > old.money.amount, !instalment.settles { chosen += open.map(\.id) }
         suspended.removeAll { $0.instalment.gift == gift }
         remove(gift)
-        guard let new, new.event == event, level >= .paymentMovements else { return }
+        guard let new, new.event == event else { return }
         instalment.amount = max(1, instalment.amount + new.money.amount - old.money.amount)
         if new.isVoid {
             suspended.append(SuspendedInstalment(instalment, for: chosen))
         } else {
-            apply(instalment, to: chosen, at: level)
+            apply(instalment, to: chosen)
         }
     }
 
@@ -90,7 +90,7 @@ extension Transaction {
         guard let old = try await commitments(of: id, at: gift.event) else { throw DomainError.notFound }
         let instalment = Instalment(.init(gift.id, isOffline: true), amount: gift.money.amount, of: gift.organization)
         var own = old
-        own.apply(instalment, to: try old.choosing([]).map(\.id), at: level)
+        own.apply(instalment, to: try old.choosing([]).map(\.id))
         try await store(own, replacing: old)
     }
 
@@ -107,7 +107,7 @@ extension Transaction {
                 let old = try await commitments(with: gift.old.id.rawValue, at: gift.old.event)
             else { continue }
             var own = old
-            own.follow(gift.old, to: gift.new, at: level)
+            own.follow(gift.old, to: gift.new)
             try await store(own, replacing: old)
         }
     }
@@ -123,11 +123,10 @@ extension Snapshot {
 extension Commitments {
     /// Undoes a write-off. A refunded amount stays written off. For organizers. Idempotent.
     ///
-    /// - Throws: ``DomainError`` `not-found`, `upgrade-not-finished`, or `illegal-transition` for an undone commitment.
+    /// - Throws: ``DomainError`` `not-found`, or `illegal-transition` for an undone commitment.
     package func reopen(_ id: CommitmentID, at eventID: EventID, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
             let event = try await self.event(eventID, for: user, as: .organizer, in: txn)
-            try services.requirePromiseBalances()
             guard let old = try await txn.commitments(with: id.rawValue, at: eventID),
                 let entry = old.commitments.first(where: { $0.id == id })
             else { throw DomainError.notFound }

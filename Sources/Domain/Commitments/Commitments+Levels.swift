@@ -31,11 +31,10 @@ extension Commitments {
 
     /// Replaces the levels that clerks choose from. For organizers. Idempotent.
     ///
-    /// - Throws: ``DomainError`` `invalid` or `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `invalid`.
     package func setLevels(_ amounts: [Int64], of id: EventID, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
             _ = try await event(id, for: user, as: .organizer, in: txn)
-            try services.requirePromiseBalances()
             guard amounts.count <= Self.presetLevelsLimit, amounts.allSatisfy(Commitment.amounts.contains) else {
                 let rule = "must be at most \(Self.presetLevelsLimit) amounts above zero"
                 throw DomainError.invalid("/levels", "out-of-range", rule)

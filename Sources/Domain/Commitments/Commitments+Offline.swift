@@ -58,7 +58,6 @@ extension Commitments {
     ) async throws -> IdempotentResult {
         let snapshot = try await services.database.snapshot()
         let event = try await event(eventID, for: key.caller, as: .organizer, in: snapshot)
-        if !payment.settles { try services.requirePromiseBalances() }
         let known = try await Self.party(paying: payment, at: eventID, in: snapshot)
         let person = try await snapshot.people(behind: [known], at: eventID)[0]
         guard let name = payment.name ?? person.name else {
@@ -75,11 +74,8 @@ extension Commitments {
             let isOwn = name.searchable == person.ownName?.searchable && !payment.isCompany
             let isTheirs = payment.isFromOwnRecord(of: person)
             // The person's email address must stay in a record that their erasure finds, but an account's donor record
-            // has only one name. Another payer's receipt is therefore sent to the account. Older nodes can send it only
-            // to the payer's contact.
-            let mailsAccount =
-                payment.sendsReceipt && payment.donor == nil && !isTheirs && person.email != nil
-                && txn.level >= .promiseBalances
+            // has only one name. Another payer's receipt is therefore sent to the account.
+            let mailsAccount = payment.sendsReceipt && payment.donor == nil && !isTheirs && person.email != nil
             let mailsDonor = payment.sendsReceipt && !mailsAccount
             var entry = OfflineGiftEntry(
                 amount: payment.amount ?? chosen.reduce(0) { $0 + ($1.uncovered > 0 ? $1.uncovered : $1.amount) },
@@ -107,7 +103,7 @@ extension Commitments {
             var instalment = Instalment(.init(id, isOffline: true), amount: entry.amount, of: organization)
             instalment.settles = payment.settles
             var own = old
-            own.apply(instalment, to: chosen.map(\.id), at: txn.level)
+            own.apply(instalment, to: chosen.map(\.id))
             try await txn.store(own, replacing: old)
             return answer(gift)
         }

@@ -26,7 +26,7 @@ package struct Commitments: Sendable {
     /// Records that a paddle was raised at a level. If its holder has that commitment already, it stays the only one.
     ///
     /// - Parameter answer: Builds the response. It also receives whether the entry is new.
-    /// - Returns: The outcome. Refusals: `event-closed`, `too-many-commitments`, `upgrade-not-finished`.
+    /// - Returns: The outcome. Refusals: `event-closed`, `too-many-commitments`.
     /// - Throws: ``DomainError`` `invalid`, also for a paddle that nobody has.
     package func enter(
         paddle number: Int64,
@@ -39,7 +39,6 @@ package struct Commitments: Sendable {
         let ids = try await services.ids.mint(2)
         return try await Requests(services).run(key, .init(.event, eventID)) { txn in
             let event = try await self.event(eventID, for: user, as: .clerk, in: txn)
-            try services.requireDinners()
             guard Commitment.amounts.contains(amount) else {
                 let rule = "must be from 1 to \(Commitment.amounts.upperBound) minor units"
                 throw DomainError.invalid("/amount", "out-of-range", rule)
@@ -141,12 +140,11 @@ package struct Commitments: Sendable {
 
     /// Sets the address that gets a person's links and receipts. For organizers. Idempotent.
     ///
-    /// - Throws: ``DomainError`` `invalid`, also for a buyer with an account, or `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `invalid`, also for a buyer with an account.
     package func setAddress(_ address: String, of id: PromiserID, at eventID: EventID, by user: UserID) async throws {
         _ = try await services.database.transact { txn in
             let event = try await self.event(eventID, for: user, as: .organizer, in: txn)
             guard try await txn.commitments(of: id, at: eventID) != nil else { throw DomainError.notFound }
-            try services.requirePromiseBalances()
             let promiser = try await txn.promiser(id, at: eventID)
             let fixed = promiser.isAddressChangeable ? nil : "cannot be changed: it is that of the buyer’s account"
             if let rule = fixed ?? Profile.violatedRule(ofNewAddress: address) {
@@ -193,12 +191,6 @@ package struct Commitments: Sendable {
             guard try await organizers.mayOrganize(user, event, in: view) else { throw DomainError.notFound }
         }
         return event
-    }
-}
-
-extension Services {
-    func requirePromiseBalances() throws(DomainError) {
-        guard database.level >= .promiseBalances else { throw .upgradeNotFinished }
     }
 }
 

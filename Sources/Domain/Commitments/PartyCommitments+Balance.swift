@@ -5,7 +5,7 @@ import DomainEvents
 import DomainTickets
 import KVStore
 
-/// A gift that is applied to commitments by its amount. Belongs to feature level 5.
+/// A gift that is applied to commitments by its amount.
 struct Instalment: Record, Hashable {
     let gift: Commitment.GiftReference
     /// In minor units, before any later refund.
@@ -66,7 +66,7 @@ package struct AppliedGift: Sendable {
 
 /// Only the amount due is stored. What is paid is read from the gifts, so it follows their refunds in every snapshot.
 extension PartyCommitments {
-    /// All applied gifts, in the order of arrival. Gifts from before feature level 5 come first. They have no
+    /// All applied gifts, in the order of arrival. Gifts stored below level 5 come first. They have no
     /// instalment, and have settled their commitments.
     var gifts: [(reference: Commitment.GiftReference, instalment: Instalment?)] {
         var seen = Set(instalments.map(\.gift))
@@ -89,10 +89,9 @@ extension PartyCommitments {
     }
 
     /// Applies a gift to the chosen commitments.
-    mutating func apply(_ instalment: Instalment, to ids: [CommitmentID], at level: FeatureLevel) {
+    mutating func apply(_ instalment: Instalment, to ids: [CommitmentID]) {
         update(ids) { $0.gifts.append(instalment.gift) }
         defer { rebalance() }
-        guard level >= .promiseBalances else { return }
         instalments.append(instalment)
         guard !instalment.settles, let own = shares.last, own.reduce(0, +) == instalment.amount else { return }
         let unreached = commitments.indices.filter { own[$0] == 0 }.map { commitments[$0].id }

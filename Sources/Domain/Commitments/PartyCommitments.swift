@@ -40,11 +40,10 @@ package struct PartyCommitments: Record, Hashable {
     package let party: ReservationID
     let buyer: UserID
     package let currency: Currency
-    /// Whether the person had an email address when this record was created. Nodes of feature level 4 rely on it.
+    /// Whether the person had an email address when this record was created. It is stored, but decides nothing.
     let wasReachable: Bool
     package internal(set) var commitments: [Commitment] = []
-    /// The applied gifts, in the order of arrival. A gift from before ``FeatureLevel/promiseBalances`` has no
-    /// instalment.
+    /// The applied gifts, in the order of arrival. A gift stored below level 5 has no instalment.
     var instalments: [Instalment] = []
     /// The instalments whose gifts are void. Each applies again if its gift is corrected.
     var suspended: [SuspendedInstalment] = []

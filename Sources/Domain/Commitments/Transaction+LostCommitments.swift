@@ -25,8 +25,7 @@ extension Transaction {
         let paid = donation.total.amount
         guard promiser.user == donation.donor, donation.legs.count == 1,
             levels.allSatisfy({ Commitment.amounts.contains($0) }), Set(levels).count == levels.count,
-            Set(promises.map(\.id)).count == levels.count,
-            level >= .promiseBalances ? levels.reduce(0, +) >= paid : levels.reduce(0, +) == paid
+            Set(promises.map(\.id)).count == levels.count, levels.reduce(0, +) >= paid
         else { throw RebuildObstacle("It paid for commitments that cannot be identified.", event: event) }
         guard old?.pending == nil else {
             throw DomainError(.conflict, "payment-in-progress", "Another payment of its party is not settled yet.")

@@ -309,8 +309,6 @@ struct CommitmentPages: PageGroup {
             entered.donor = id
             entered.name = known.whole.name
         }
-        // Until the upgrade is finished, only a payment that leaves nothing due can be stored.
-        if platform.services.database.level < .promiseBalances, entered.amount == nil { entered.settles = true }
         let payment = entered
         let key = try call.formKey(for: .payCommitmentsOffline.with(event.id))
         _ = try await call.runIdempotent {

@@ -34,7 +34,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 key: .optional,
                 body: CommitmentSchemas.Entry.read,
                 reply: .recorded(CommitmentSchemas.commitment, statuses: [200, 201]),
-                problems: [.eventClosed, Self.tooMany, .upgradeNotFinished]
+                problems: [.eventClosed, Self.tooMany]
             ) { call in
                 try await commitments.enter(
                     paddle: call.body.paddle,
@@ -122,7 +122,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 details: "A refunded amount stays written off.",
                 for: .users(foreign: 404),
                 reply: .nothing,
-                problems: [.illegalTransition, .upgradeNotFinished]
+                problems: [.illegalTransition]
             ) { call in
                 try await commitments.reopen(call.id("commitment"), at: call.id("event"), by: call.user())
             },
@@ -173,8 +173,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 "Sets the levels that clerks choose from. For organizers of the event.",
                 for: .users(foreign: 404),
                 body: CommitmentSchemas.readLevels,
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await commitments.setLevels(call.body, of: call.id("event"), by: call.user())
             },
@@ -192,8 +191,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 details: "A buyer with an account keeps its address.",
                 for: .users(foreign: 404),
                 body: CommitmentSchemas.address,
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await commitments.setAddress(
                     call.body,
@@ -217,7 +215,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 body: CommitmentSchemas.Attachment.read,
                 reply: .value(CommitmentSchemas.promiser),
-                problems: [Self.attached, .upgradeNotFinished]
+                problems: [Self.attached]
             ) { call in
                 let id: PromiserID = try call.id("promiser")
                 let event: EventID = try call.id("event")
@@ -261,8 +259,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 guests: .object(kind),
                 body: CommitmentSchemas.consent,
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await commitments.setShowsName(
                     call.body,
@@ -280,7 +277,7 @@ struct CommitmentRoutes: SimpleRouteGroup {
                 reply: .recorded(DonationSchemas.donation, statuses: [201, 202]),
                 problems: [
                     .commitmentsChanged, ProblemKind.paymentInProgress, .paymentDeclined, .eventClosed, .balanceLimit,
-                    .tooManyUnsettled, .upgradeNotFinished,
+                    .tooManyUnsettled,
                 ] + ProblemKind.cardProblems
             ) { call in
                 guard case .card(let source) = call.body.source else {
