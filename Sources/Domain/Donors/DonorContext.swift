@@ -55,11 +55,6 @@ package final class DonorContext: Sendable {
         return snapshot
     }
 
-    /// Throws `upgrade-not-finished` below feature level 3.
-    @inline(never) package func requireLevel() throws {
-        guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-    }
-
     /// Returns the event that a request's `eventId` names.
     func event(_ id: EventID, of organization: OrganizationID, in view: some RecordView) async throws -> Event {
         guard let event = try await view.event(id),

@@ -47,7 +47,7 @@ package enum DonorKeys {
         try gift(listed(entry.keyBytes).gift, of: OrganizationID(entry.number(at: 0)))
     }
 
-    package static func giftsRefundedByHand(in id: GiftImportID, of organization: OrganizationID) -> DomainKey {
+    static func giftsRefundedByHand(in id: GiftImportID, of organization: OrganizationID) -> DomainKey {
         rows(.giftsRefundedByHand, of: organization).appending(id)
     }
 

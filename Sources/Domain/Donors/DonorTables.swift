@@ -72,16 +72,6 @@ extension DonorsCapability {
     ]
 }
 
-extension DonorContact {
-    static let table = TableDeclaration(
-        .contacts,
-        "donor-contacts",
-        key: "organization │ newest contact first",
-        value: .record(DonorContact.self),
-        personalData: .deleted
-    )
-}
-
 extension OfflineGift: TableRecord {
     package static let byEvent = TableIndex<OfflineGift>(
         .offlineGiftIndexes,
@@ -101,9 +91,9 @@ extension OfflineGift: TableRecord {
         record: DonorKeys.gift(listedIn:)
     )
 
-    /// The imported gifts with a refund that staff have recorded by hand. Undoing the import of such a gift would lose
-    /// the record of money that has really left.
-    package static let refundedByHand = TableIndex<OfflineGift>(
+    /// The imported gifts with a refund that staff have recorded by hand. No reader uses this index. It is kept up to
+    /// date because earlier programs of feature level 8 verify it.
+    static let refundedByHand = TableIndex<OfflineGift>(
         .giftsRefundedByHand,
         "imported-gifts-refunded-by-hand",
         key: "organization │ import │ gift",

@@ -47,7 +47,7 @@ extension DonorsCapability: PersonalDataProvider {
             let page: Page<Stored<DonorRecord>> = try await context.snapshot.records(under: list, recordPage(context))
             return try await delete(page.map(\.record), context)
         },
-        .each("donor-contacts", under: { DonorKeys.contacts(of: .personal($0)) }, deleteContact),
+        DonorContact.erasure,
         .delete(under: { DonorKeys.rows(.contactIndexes, of: .personal($0)) }),
         .delete(under: { DonorKeys.contacts(of: .personal($0)) }),
         .delete(under: { DonorKeys.rows(.organizerMessages, of: .personal($0)) }),
@@ -83,19 +83,5 @@ extension DonorsCapability: PersonalDataProvider {
     private static func delete(_ page: Page<DonorRecord>, _ context: ErasureContext) async throws -> [UInt8]? {
         try await context.registry[DonorDirectory.self].context.change(page.items) { book, id in book.delete(id) }
         return page.next
-    }
-
-    /// Deletes a contact together with its index entry, which verification requires.
-    @Sendable private static func deleteContact(
-        _ stored: Stored<DonorContact>,
-        _ context: inout ErasureContext
-    ) async throws {
-        let contact = stored.record
-        let organization = OrganizationID.personal(context.user)
-        let identity = contact.details.identity(context.registry[(any SecretMaker).self])
-        context.change { txn in
-            txn.delete(DonorKeys.contact(contact.id, of: organization))
-            txn.delete(DonorKeys.identity(identity, of: organization))
-        }
     }
 }

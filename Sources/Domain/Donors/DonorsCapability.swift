@@ -54,7 +54,7 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
         registry.add(messages, jobHandlers: [messages.handler])
     }
 
-    package static var backfillScans: [BackfillScan] { donorScans + [IndexedDonation.scan, OfflineSums.scan] }
+    package static var backfillScans: [BackfillScan] { DonorRecord.scans + [IndexedDonation.scan, OfflineSums.scan] }
 
     package static func verificationRules() -> [any VerificationRule] {
         [OfflineGiftRule(), OfflineSumRule(), DonorRecordRule()]

@@ -9,15 +9,6 @@ extension Table {
     static let lateDonations = Table.extended(123)
     static let offlineGiftWords = Table.extended(124)
     static let voidGifts = Table.extended(125)
-    static let offlineRevisions = Table.extended(126)
-}
-
-extension FeatureLevel {
-    fileprivate static let giftSearch: FeatureLevel = 4
-}
-
-extension Backfill {
-    static let giftSearch = Backfill("gift-search", since: .giftSearch)
 }
 
 extension IndexedDonation: TableRecord {

@@ -39,7 +39,7 @@ struct GiftSearch {
             && words.matches((gift.donor?.searchTexts ?? []) + [gift.reference, gift.message, gift.tribute])
     }
 
-    /// Returns nil if the indexes are not readable or do not narrow the search.
+    /// Returns nil if the indexes do not narrow the search.
     ///
     /// - Parameter isContinued: Whether the first page used the indexes. Later pages accept more candidates, because
     ///   new gifts may have arrived.
@@ -58,7 +58,6 @@ struct GiftSearch {
 
     /// Returns the candidates from the indexes, or nil if they cannot narrow the search. `scale` multiplies the limits.
     private func indexedGifts(scale: Int) async throws -> [ReceivedGift]? {
-        guard try await snapshot.state(of: .giftSearch) == .readable else { return nil }
         let maxGifts = scale * Self.maxGifts
         for limit in [Self.rareWordGifts, maxGifts] {
             var rare: [String] = []

@@ -102,7 +102,7 @@ struct GiftTimeline {
 
     /// Returns a ledger cursor that skips later entries but no gift of the period. An empty cursor is the beginning.
     private func seek(endOf day: CalendarDate) async throws -> [UInt8] {
-        guard !histories.isEmpty, try await snapshot.state(of: .giftSearch) == .readable else { return [] }
+        guard !histories.isEmpty else { return [] }
         let settled = try await snapshot.lastSettlement(
             ofGiftsTo: reader.organization,
             from: filter.from.map(reader.zone.startOfDay) ?? Instant(milliseconds: 0),

@@ -55,7 +55,6 @@ extension IndexedDonation {
         let settled = changes.filter { $0.isSettlement && mayHaveRecord($0.donation) }
         let records = try await missing(for: settled.map(\.donation), in: group.snapshot)
         return { txn in
-            guard !records.isEmpty, try await txn.maintains(.giftSearch) else { return }
             for record in records { try await record.add(in: txn) }
         }
     }
@@ -69,22 +68,6 @@ extension IndexedDonation {
         snapshot.expect(payments: cards.compactMap { card in card.payment.map { ($0, card.donor) } })
     }
 
-    static let scan = BackfillScan(.giftSearch, over: DonationsCapability.tables[0]) { rows, snapshot, database in
-        let donations = try rows.map { try Stored<Donation>($0.entry, at: $0.key).record }.filter(mayHaveRecord)
-        var rest = try await missing(for: donations, in: snapshot)[...]
-        while !rest.isEmpty {
-            var operations = 0
-            let batch = rest.prefix { record in
-                operations += 2 + 2 * record.organizations.count + byWord.entries(record).count
-                return operations <= TransactionLimits.operations
-            }
-            _ = try await database.transact { txn in
-                for record in batch { try await record.add(in: txn) }
-            }
-            rest = rest.dropFirst(batch.count)
-        }
-    }
-
     static let erasure = PersonalDataPart.each("donation-words", under: Table.indexedDonations.rows(of:)) {
         (stored: Stored<IndexedDonation>, context) in
         var record = stored.record
@@ -92,20 +75,19 @@ extension IndexedDonation {
         if !stored.record.texts.isEmpty { context.replace(stored, with: record) }
     }
 
-    /// The job and the backfill may both add a record. They write the same rows, unless the donor's erasure has begun
-    /// in between. In that case, the write that still has the texts is refused.
-    private func add(in txn: Transaction) async throws {
+    /// A record with texts is refused if the donor's erasure has begun since the record was made.
+    func add(in txn: Transaction) async throws {
         if !texts.isEmpty { txn.requireNotErased(donor) }
         try await txn.save(self, replacing: nil)
     }
 
-    private static func mayHaveRecord(_ donation: Donation) -> Bool {
+    static func mayHaveRecord(_ donation: Donation) -> Bool {
         donation.status == .succeeded
             && (donation.payment != nil || donation.message != nil || donation.options.tribute != nil)
     }
 
     /// Returns the records to add for those of the donations that have none yet and need one.
-    private static func missing(for all: [Donation], in snapshot: Snapshot) async throws -> [IndexedDonation] {
+    static func missing(for all: [Donation], in snapshot: Snapshot) async throws -> [IndexedDonation] {
         if all.isEmpty { return [] }
         let stored = try await snapshot.entries(at: all.map { key($0.id, of: $0.donor) })
         let donations = zip(all, stored).filter { $1 == nil }.map(\.0)

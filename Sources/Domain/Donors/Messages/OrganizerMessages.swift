@@ -47,7 +47,6 @@ package struct OrganizerMessages: Sendable {
         once key: RequestKey?,
         answer: (OrganizerMessage) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try context.requireLevel()
         let id: OrganizerMessageID = try await context.services.ids.mint()
         return try await Requests(context.services).run(key, RequestSubject(.organizerMessage, id)) { txn in
             try await context.authorize(user, for: organization, in: txn)

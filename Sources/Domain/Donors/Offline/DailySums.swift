@@ -200,16 +200,10 @@ extension DailySums {
             add(0 &- sums.checksum, to: OrganizationID(try entry.number(at: 0)))
         }
 
-        /// A record may be missing from the sums only until the backfill is complete.
-        package func unsummed(_ id: UInt64) -> [Expectation] {
-            if hasSeenUnsummed { return [] }
+        /// Reports a record that is missing from the sums, unless one has been reported already.
+        package func unsummed(_ id: UInt64, _ report: inout VerificationReport) {
+            if !hasSeenUnsummed { report.breach(rule, "the sums of \(subject) lack \(id)") }
             hasSeenUnsummed = true
-            let breach = "the sums of \(subject) lack \(id)"
-            return [
-                Expectation(rule, Backfill.offlineSums.stateKey) {
-                    (try? Backfill.offlineSums.state(from: $0)) == .readable ? breach : nil
-                }
-            ]
         }
 
         package func finish(_ report: inout VerificationReport) {

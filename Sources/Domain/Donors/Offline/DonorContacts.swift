@@ -23,7 +23,6 @@ package struct DonorContacts: Sendable {
         once key: RequestKey?,
         answer: (DonorRecord) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try context.requireLevel()
         let id: DonorID = try await context.services.ids.mint()
         return try await Requests(context.services).run(key, RequestSubject(.contact, id)) { txn in
             try await context.authorize(user, for: organization, in: txn)
@@ -31,7 +30,6 @@ package struct DonorContacts: Sendable {
             let book = try await DonorBook(of: organization, in: txn, context)
             try await book.loadCandidates(for: [details])
             guard book.contact(matching: details) == nil else { throw DomainError.contactExists }
-            try book.requireStorable(details)
             book.createContact(id, details, statedAt: book.now)
             try await book.save()
             return answer(try await txn.contact(id, of: organization).record)
@@ -63,7 +61,7 @@ package struct DonorContacts: Sendable {
                     throw DomainError.contactExists
                 }
             }
-            try book.correct(id, from: old, to: details)
+            book.correct(id, from: old, to: details)
             if details.identity != old.identity { book.join(id) }
             try await book.save()
             return try await txn.contact(id, of: organization)

@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// The first day of the books, changes to offline gifts, and Gift Aid and the gateway's payouts in the books.
-    package static let wholeBooks: FeatureLevel = 5
-}
-
 /// A gift from before the first day of the books is *history*: it counts for its donor and its cause, but not as
 /// income. A gift that is in a deposit is not history, whatever its date.
 extension OfflineGift {

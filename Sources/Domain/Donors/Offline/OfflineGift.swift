@@ -45,9 +45,9 @@ package struct OfflineGift: Record, Hashable {
     package let recordedAt: Instant
     /// When the gift's bounce or removal was recorded.
     package var voidedAt: Instant?
-    /// The day of the bounce, which is ignored unless the gift is void. Needs feature level 6.
+    /// The day of the bounce, which is ignored unless the gift is void.
     private var bouncedOn: CalendarDate?
-    /// Whether staff have changed the gift's donor or a detail on its receipt. Needs feature level 6.
+    /// Whether staff have changed the gift's donor or a detail on its receipt.
     package internal(set) var isCorrected = false
     package var importID: GiftImportID?
     /// Whether the gift got a tax receipt, or was claimed for Gift Aid, before its import. Nil if that is unknown.
@@ -59,7 +59,7 @@ package struct OfflineGift: Record, Hashable {
     /// Whether the cause's public pages may show the donor's name.
     package var showsName: Bool
     package var terms: TaxTerms
-    /// Whether the stored ``OfflineSums`` include the gift.
+    /// Whether the stored ``OfflineSums`` include the gift. False only until the migration has added it.
     var isSummed = false
     /// The first day of the books, if the gift is older. The gift, and its refunds before that day, are then not in the
     /// books.
@@ -92,13 +92,6 @@ package struct OfflineGift: Record, Hashable {
         bouncedOn = payment.bouncedOn
         terms.postmarkedOn = payment.postmarkedOn
         voidedAt = payment.isVoid ? voidedAt ?? now : nil
-    }
-
-    /// See ``OfflinePayment/void(at:)``.
-    mutating func void(at now: Instant, level: FeatureLevel) {
-        var voided = payment
-        voided.void(at: level)
-        setPayment(voided, at: now)
     }
 
     package init(
@@ -185,10 +178,8 @@ package struct OfflineGiftEntry: Hashable, Sendable {
     package var donor: ContactDetails?
     package var reference: String?
     package var note: String?
-    /// `refunds` and `showsName` need feature level 4.
     package var refunds: [OfflineRefund] = []
     package var showsName = false
-    /// Terms other than ``TaxTerms/plain`` need feature level 5.
     package var terms = TaxTerms.plain
 
     package init(

@@ -42,7 +42,7 @@ extension OfflineGifts {
         if gift.date != old.date, !isDeposited {
             gift.observe(firstDay: try await txn.firstDayOfBooks(of: old.organization))
         }
-        if txn.level >= .paymentMovements, payment.differsInReceipt(from: old.payment) || gift.contact != old.contact {
+        if payment.differsInReceipt(from: old.payment) || gift.contact != old.contact {
             gift.isCorrected = true
         }
         try await book.update(ids: [old.id]) { $0 = gift }

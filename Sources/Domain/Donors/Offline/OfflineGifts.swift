@@ -43,8 +43,6 @@ package struct OfflineGifts: Sendable {
         once key: RequestKey?,
         answer: (OfflineGift) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try context.requireLevel()
-        if draft.entry.showsName, context.database.level < .donorRecords { throw DomainError.upgradeNotFinished }
         let id: OfflineGiftID = try await context.services.ids.mint()
         return try await Requests(context.services).run(key, RequestSubject(.offlineGift, id)) { txn in
             answer(try await record(draft, as: id, for: organization, by: user, in: txn))
@@ -64,15 +62,13 @@ package struct OfflineGifts: Sendable {
         try await context.authorize(user, for: organization, in: txn)
         let now = try await txn.now()
         try draft.entry.validate(at: now)
-        if !draft.entry.terms.isPlain, txn.level < .taxFacts { throw DomainError.upgradeNotFinished }
-        try Postmark.check(draft.entry.terms.postmarkedOn, receivedOn: draft.entry.date, at: txn.level)
+        try Postmark.check(draft.entry.terms.postmarkedOn, receivedOn: draft.entry.date)
         // Money may arrive after its event was closed or cancelled.
         let event = try await context.event(draft.event, of: organization, in: txn)
         let book = try await DonorBook(of: organization, in: txn, context)
-        try book.requireStorable(draft.entry.donor)
         if let id = draft.contact { try await book.prepareForGift(id) }
         var donor = draft.contact
-        if let giver = draft.giver, let stated = draft.entry.donor, book.storesRecords {
+        if let giver = draft.giver, let stated = draft.entry.donor {
             donor = try await book.reader.record(of: giver, named: stated.name)
             txn.requireNotErased(giver)
             try await book.enroll([donor].compactMap(\.self))
@@ -104,7 +100,7 @@ package struct OfflineGifts: Sendable {
     /// Corrects how much of a gift is deductible. A job then replaces the gift's receipt, and cancels its yearly
     /// statement. Idempotent.
     ///
-    /// - Throws: ``DomainError`` `not-found`, `invalid`, `upgrade-not-finished`, or `not-paid` for a void gift.
+    /// - Throws: ``DomainError`` `not-found`, `invalid`, or `not-paid` for a void gift.
     package func setTerms(
         _ terms: TaxTerms,
         of id: OfflineGiftID,
@@ -116,25 +112,17 @@ package struct OfflineGifts: Sendable {
         try errors.finish()
         return try await context.database.transact { txn in
             try await context.authorize(user, for: organization, in: txn)
-            guard txn.level >= .taxFacts else { throw DomainError.upgradeNotFinished }
             let key = DonorKeys.gift(id, of: organization)
             guard let old = try await txn.record(OfflineGift.self, at: key)?.record else { throw DomainError.notFound }
             if old.terms == terms { return old }
-            try Postmark.check(terms.postmarkedOn, receivedOn: old.date, at: txn.level)
+            try Postmark.check(terms.postmarkedOn, receivedOn: old.date)
             if old.isVoid { throw DomainError(.conflict, "not-paid", "A void gift cannot be changed.") }
             let book = try await DonorBook(of: organization, in: txn, context)
-            let isMarked = old.isCorrected || txn.level >= .paymentMovements
-            guard
-                let gift = try await book.update(
-                    ids: [id],
-                    {
-                        $0.terms = terms
-                        $0.isCorrected = isMarked
-                    }
-                ).first
-            else {
-                throw DomainError.notFound
+            let updated = try await book.update(ids: [id]) { gift in
+                gift.terms = terms
+                gift.isCorrected = true
             }
+            guard let gift = updated.first else { throw DomainError.notFound }
             try await book.save()
             try await conclude(.taxTermsChanged, gift, by: user, txn)
             return gift
@@ -171,7 +159,7 @@ package struct OfflineGifts: Sendable {
 
     /// Schedules the email with the receipt of a gift that this transaction has recorded.
     ///
-    /// - Parameter recipient: Nil sends the email to the gift's donor. Naming a user needs feature level 5.
+    /// - Parameter recipient: Nil sends the email to the gift's donor.
     package func scheduleReceipt(
         of gift: OfflineGift,
         to recipient: UserID?,

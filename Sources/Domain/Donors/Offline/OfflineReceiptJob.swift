@@ -10,7 +10,7 @@ struct OfflineReceiptJob: Job {
     static let kind = JobKind(187, "offline-gift-receipt")
     let gift: OfflineGiftID
     let organization: OrganizationID
-    /// The user who gets the email instead of the contact. Feature level 4 ignores this field.
+    /// The user who gets the email instead of the contact.
     let recipient: UserID?
     var subject: UInt64 { gift.rawValue }
     var unknownFields = UnknownFields()

@@ -1,17 +1,6 @@
-import DomainAccounts
 package import DomainCore
 package import DomainEvents
 package import KVStore
-
-extension FeatureLevel {
-    /// The stored sums of offline gifts and of the books.
-    package static let storedSums: FeatureLevel = 5
-}
-
-extension Backfill {
-    /// Adds the older offline gifts and bookings to their ``DailySums``.
-    package static let offlineSums = Backfill("offline-gift-sums", since: .storedSums)
-}
 
 extension Table {
     static let offlineGiftSums = Table.extended(127)
@@ -21,7 +10,7 @@ extension Table {
 ///
 /// ``DonorBook`` passes every change of a gift to ``save(_:of:in:)``, which subtracts the old record from the sums and
 /// adds the new record. A new kind of change therefore needs no code here. ``OfflineGift/isSummed`` marks a gift that
-/// is in the sums, so writers and the backfill count each gift once, in any order.
+/// is in the sums, so writers and the migration count each gift once, in any order.
 package enum OfflineSums {
     package struct Sum: Sendable {
         package let event: EventID
@@ -36,36 +25,22 @@ package enum OfflineSums {
     }
 
     static let table = DailySums.declaration(.offlineGiftSums, "offline-gift-sums")
-    static let revisionTable = TableDeclaration(
-        .offlineRevisions,
-        "offline-revisions",
-        key: "organization │ event",
-        value: .counter,
-        personalData: .none
-    )
 
-    /// Returns the sums of all events in no order, or nil until the backfill is complete.
-    package static func stored(of organization: OrganizationID, in snapshot: Snapshot) async throws -> [Sum]? {
-        guard try await snapshot.state(of: .offlineSums) == .readable else { return nil }
-        return try await sums(DailySums(under: Table.offlineGiftSums.rows(ownedBy: organization), in: snapshot))
+    /// Returns the sums of all events in no order.
+    package static func stored(of organization: OrganizationID, in snapshot: Snapshot) async throws -> [Sum] {
+        try await sums(under: Table.offlineGiftSums.rows(ownedBy: organization), in: snapshot)
     }
 
-    /// Returns an event's sums in no order. Until the backfill is complete, this reads all of its gifts.
+    /// Returns an event's sums in no order.
     package static func of(_ event: Event, in snapshot: Snapshot) async throws -> [Sum] {
-        let organization = event.organizationID
-        if try await snapshot.state(of: .offlineSums) == .readable {
-            let prefix = Table.offlineGiftSums.rows(ownedBy: organization).appending(event.id)
-            return try await sums(DailySums(under: prefix, in: snapshot))
-        }
-        var counted = DailySums()
-        try await snapshot.forEachOfflineGift(to: [event.id], of: organization, days: 0...Int.max) { gifts in
-            for gift in gifts { counted.add(gift, sign: 1) }
-        }
-        return try sums(counted)
+        try await sums(
+            under: Table.offlineGiftSums.rows(ownedBy: event.organizationID).appending(event.id),
+            in: snapshot
+        )
     }
 
-    private static func sums(_ sums: DailySums) throws -> [Sum] {
-        try sums.rows.map { row in
+    private static func sums(under prefix: DomainKey, in snapshot: Snapshot) async throws -> [Sum] {
+        try await DailySums(under: prefix, in: snapshot).rows.map { row in
             let method = OfflineGift.Method(rawValue: UInt64(row.category % DailySums.history / 2))
             guard let event = row.event, let method else {
                 throw RecordError("a sum of offline gifts has no event or an unknown method")
@@ -88,59 +63,18 @@ package enum OfflineSums {
         of organization: OrganizationID,
         in txn: Transaction
     ) async throws {
-        if changes.isEmpty { return }
-        let isSummed = try await txn.maintains(.offlineSums)
         var sums = DailySums()
         for (old, new) in changes {
             if let old, old.isSummed { sums.add(old, sign: -1) }
             if var new {
-                new.isSummed = isSummed
-                if isSummed { sums.add(new, sign: 1) }
+                new.isSummed = true
+                sums.add(new, sign: 1)
                 try await txn.save(new, replacing: old)
             } else if let old {
                 try await txn.remove(old)
             }
         }
         try await sums.apply(to: .offlineGiftSums, of: organization, in: txn)
-        // Nodes of feature level 4 cache an event's sums until its revision changes.
-        guard !isSummed, try await txn.maintains(.giftSearch) else { return }
-        for event in Set(changes.flatMap { [$0.old?.event, $0.new?.event] }.compactMap(\.self)).sorted() {
-            try txn.add(1, to: DonorKeys.rows(.offlineRevisions, of: organization).appending(event).bytes)
-        }
-    }
-
-    static let scan = BackfillScan(.offlineSums, over: OfflineGift.table) { rows, _, database in
-        let gifts = try rows.map { try Stored<OfflineGift>($0.entry, at: $0.key).record }.filter { !$0.isSummed }
-        for (organization, gifts) in Dictionary(grouping: gifts, by: \.organization).sorted(by: { $0.key < $1.key }) {
-            try await add(gifts.map { DonorKeys.gift($0.id, of: organization) }, of: organization, in: database)
-        }
-    }
-
-    private static func add(_ keys: [DomainKey], of organization: OrganizationID, in database: Database) async throws {
-        do {
-            _ = try await database.transact { txn in
-                let snapshot = try await DonorBook.open([organization], in: txn, database)
-                var changes: [(old: OfflineGift?, new: OfflineGift?)] = []
-                for case (let key, let entry?) in zip(keys, try await snapshot.entries(at: keys)) {
-                    let gift = try Stored<OfflineGift>(entry, at: key.bytes).record
-                    if gift.isSummed { continue }
-                    // An erasure rewrites gifts without touching the `ContactBook`, so the gift's version is checked.
-                    txn.check(key.bytes, .hasVersion(entry.version))
-                    changes.append((gift, gift))
-                }
-                if changes.isEmpty { return }
-                if try await !snapshot.isErased(UserID(organization.rawValue)) {
-                    try await txn.touchContactBook(of: organization)
-                }
-                try await save(changes, of: organization, in: txn)
-            }
-        } catch TransactionError.invalid where keys.count > 1, TransactionError.refused(.checkFailed, _)
-            where keys.count > 1
-        {
-            for half in [keys[..<(keys.count / 2)], keys[(keys.count / 2)...]] {
-                try await add(Array(half), of: organization, in: database)
-            }
-        }
     }
 }
 
@@ -188,8 +122,7 @@ extension Snapshot {
     }
 }
 
-/// Checks that the stored sums equal the gifts that are marked as summed, and that every gift is marked once the sums
-/// are in use.
+/// Checks that the stored sums equal the gifts that are marked as summed, and that every gift is marked.
 struct OfflineSumRule: VerificationRule {
     private let audit = DailySums.Audit(rule: "offline-gift", subject: "offline gifts")
 
@@ -197,7 +130,10 @@ struct OfflineSumRule: VerificationRule {
         if item.table == .offlineGiftSums { try audit.take(stored: item) }
         guard item.table == .offlineGifts else { return [] }
         let gift = try item.record(OfflineGift.self)
-        guard gift.isSummed else { return audit.unsummed(gift.id.rawValue) }
+        guard gift.isSummed else {
+            audit.unsummed(gift.id.rawValue, &report)
+            return []
+        }
         var sums = DailySums()
         sums.add(gift, sign: 1)
         audit.expect(sums, of: gift.organization)

@@ -10,14 +10,7 @@ extension DonorBook {
     private static let maxCandidates = 16
 
     func loadCandidates(for all: [ContactDetails]) async throws {
-        var ids: [DonorID] = []
-        if storesRecords {
-            ids = try await reader.snapshot.donorIDs(under: candidateLists(for: all), limit: Self.maxCandidates)
-        }
-        if context != nil, !all.isEmpty, try await reader.snapshot.state(of: .donorRecords) != .readable {
-            let known = try await reader.snapshot.optionalRecords(DonorReference.self, at: all.compactMap(identityKey))
-            ids += known.compactMap { $0.map { DonorID($0.id) } }
-        }
+        let ids = try await reader.snapshot.donorIDs(under: candidateLists(for: all), limit: Self.maxCandidates)
         try await reader.load(ids)
         for id in Set(ids).sorted() { addCandidate(id) }
     }
@@ -49,7 +42,7 @@ extension DonorBook {
     /// the result is nil if several donors could be meant. Call ``loadCandidates(for:)`` first.
     func contact(matching details: ContactDetails) -> DonorID? {
         let known = (candidates[details.identity] ?? []).compactMap { self[$0] }.filter { $0.kind == .contact }
-        guard storesRecords, details.email == nil else { return known.first?.id }
+        guard details.email == nil else { return known.first?.id }
         return reader.contact(at: details, among: known)
     }
 
@@ -78,9 +71,7 @@ extension DonorBook {
     /// Merges a record's donor with another donor who has the record's name and email address. Two accounts stay apart.
     func join(_ id: DonorID) {
         defer { addCandidate(id) }
-        guard storesRecords, let details = self[id]?.details, details.email != nil, let own = reader.donor(id) else {
-            return
-        }
+        guard let details = self[id]?.details, details.email != nil, let own = reader.donor(id) else { return }
         // An unproven record must not lead other people's gifts to a root with another address.
         let same = (candidates[details.identity] ?? []).compactMap { self[$0] }
             .filter { $0.parent == nil || !isUnproven($0) }

@@ -3,7 +3,7 @@ package import DomainCore
 import DomainEvents
 package import KVStore
 
-/// Writes an organization's donor records and offline gifts, for one transaction. Only an erasure and the backfills
+/// Writes an organization's donor records and offline gifts, for one transaction. Only an erasure and the migrations
 /// also write them directly.
 ///
 /// A book is used in three steps:
@@ -19,9 +19,7 @@ package import KVStore
 package final class DonorBook {
     package let txn: Transaction
     package let reader: DonorReader
-    /// Whether donor records are stored. Until then there are only contacts, in the format of feature level 3.
-    package let storesRecords: Bool
-    /// Nil in the backfill, which changes no gift and no contact in the format of feature level 3.
+    /// Nil in the migration `donor-records`, which changes no gift and leaves each ``DonorContact`` in place.
     let context: DonorContext?
     var offlineGifts: [OfflineGiftID: (old: OfflineGift?, new: OfflineGift?)] = [:]
     /// This and the next three members are passed to the observers. See ``DonorBookChange``.
@@ -38,30 +36,13 @@ package final class DonorBook {
 
     package convenience init(of organization: OrganizationID, in txn: Transaction, _ context: DonorContext) async throws
     {
-        try await self.init(of: organization, in: txn, context.database, context)
-    }
-
-    convenience init(
-        of organization: OrganizationID,
-        in txn: Transaction,
-        _ database: Database,
-        _ context: DonorContext?
-    ) async throws {
-        try await self.init(of: organization, in: txn, Self.open([organization], in: txn, database), context)
+        self.init(of: organization, in: txn, try await Self.open([organization], in: txn, context.database), context)
     }
 
     /// - Parameter snapshot: The result of ``open(_:in:_:)`` for the same transaction and organization.
-    init(
-        of organization: OrganizationID,
-        in txn: Transaction,
-        _ snapshot: Snapshot,
-        _ context: DonorContext?
-    )
-        async throws
-    {
+    init(of organization: OrganizationID, in txn: Transaction, _ snapshot: Snapshot, _ context: DonorContext?) {
         self.txn = txn
         self.context = context
-        storesRecords = try await txn.maintains(.donorRecords)
         reader = DonorReader(of: organization, in: snapshot)
     }
 
@@ -84,15 +65,6 @@ package final class DonorBook {
         set {
             reader.records[id] = newValue
             changed.insert(id)
-        }
-    }
-
-    /// Refuses details that the format of an earlier feature level would lose.
-    func requireStorable(_ details: ContactDetails?) throws {
-        if details?.language != nil, txn.level < .donorLanguages { throw DomainError.upgradeNotFinished }
-        guard !storesRecords, let details else { return }
-        if details.firstName != nil || details.lastName != nil || details.isCompany {
-            throw DomainError.upgradeNotFinished
         }
     }
 
@@ -124,24 +96,16 @@ package final class DonorBook {
 
     private func write(_ record: DonorRecord?, replacing stored: DonorRecord?) async throws {
         var new = record
-        if let stored, stored.hasContactRow, let key = identityKey(of: stored.details) {
+        if let stored, stored.hasContactRow, let context {
             txn.delete(DonorKeys.contact(stored.id, of: organization))
-            txn.delete(key)
+            txn.delete(DonorKeys.identity(stored.details.identity(context.secrets), of: organization))
             new?.hasContactRow = false
         }
-        let old = stored.flatMap { reader.unmigrated.contains($0.id) ? nil : $0 }
-        if let new, !storesRecords, let key = identityKey(of: new.details) {
-            txn.put(DonorContact(new), at: DonorKeys.contact(new.id, of: organization))
-            txn.put(DonorReference(new.id), at: key)
-        } else if let new {
-            try await txn.save(new, replacing: old)
-        } else if let old {
-            try await txn.remove(old)
+        if let new {
+            try await txn.save(new, replacing: stored)
+        } else if let stored {
+            try await txn.remove(stored)
         }
-    }
-
-    func identityKey(of details: ContactDetails) -> DomainKey? {
-        context.map { DonorKeys.identity(details.identity($0.secrets), of: organization) }
     }
 
     private func write(_ gifts: [(old: OfflineGift?, new: OfflineGift?)]) async throws {
@@ -158,11 +122,10 @@ package final class DonorBook {
             guard let old, let new else { return old == nil && new?.importID == nil }
             return new.event != old.event || new.importID == nil && new.net.amount > old.net.amount
         }
-        let isColocated = txn.level >= .colocatedGifts
         for (event, total) in totals.sorted(by: { $0.key < $1.key }) {
-            let counters = OfflineCounters(of: event, in: isColocated ? organization : nil)
+            let counters = OfflineCounters(of: event, in: organization)
             if total.amount != 0 {
-                let other = OfflineCounters(of: event, in: isColocated ? nil : organization).amount
+                let other = OfflineCounters(of: event, in: nil).amount
                 let ceiling = try await isLimited ? OfflineGift.maxTotal - reader.snapshot.count(at: other) : nil
                 try txn.add(total.amount, to: counters.amount.bytes, ceiling: ceiling)
             }

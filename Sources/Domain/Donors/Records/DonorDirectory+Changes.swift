@@ -24,10 +24,7 @@ extension DonorDirectory {
             guard details != donor.details else { return false }
             try await book.loadCandidates(for: [details])
             let isRenamed = details.identity != donor.details.identity
-            if isRenamed, !book.storesRecords, book.contact(matching: details) != nil {
-                throw DomainError.contactExists
-            }
-            try book.correct(donor.id, from: donor.details, to: details)
+            book.correct(donor.id, from: donor.details, to: details)
             if details.address == nil, donor.details.address != nil {
                 for record in donor.records { book[record.id]?.details.address = nil }
             }
@@ -44,7 +41,7 @@ extension DonorDirectory {
 
     /// Shows a duplicate's gifts as those of another donor, whose name and addresses count from then on.
     ///
-    /// - Throws: ``DomainError`` `not-found`, `invalid`, `donor-erased`, `merge-limit` or `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `not-found`, `invalid`, `donor-erased` or `merge-limit`.
     package func merge(
         _ duplicateID: DonorID,
         into id: DonorID,
@@ -113,7 +110,7 @@ extension DonorDirectory {
                 try await book.update(ids: [OfflineGiftID(gift)]) { gift in
                     gift.contact = id
                     gift.showsName = false
-                    if book.txn.level >= .paymentMovements { gift.isCorrected = true }
+                    gift.isCorrected = true
                 }
                 return true
             }
@@ -161,7 +158,6 @@ extension DonorDirectory {
 extension DonorBook {
     /// Stores the records of donors that staff change, in case their job has not run yet.
     func prepare(_ donors: [Donor]) async throws {
-        guard storesRecords else { throw DomainError.upgradeNotFinished }
         for donor in donors {
             guard donor.name != nil else {
                 throw DomainError(.conflict, "donor-erased", "The donor's account is deleted.")
@@ -172,8 +168,7 @@ extension DonorBook {
         }
     }
 
-    func correct(_ id: DonorID, from shown: ContactDetails, to details: ContactDetails) throws {
-        try requireStorable(details)
+    func correct(_ id: DonorID, from shown: ContactDetails, to details: ContactDetails) {
         self[id]?.correct(shown, to: details, at: now)
         self[id] = self[id].map(reader.followingOwner)
     }

@@ -79,7 +79,6 @@ package struct DonorDirectory: Sendable {
         let reader = DonorReader(of: organization, in: try await context.snapshot(for: user, of: organization))
         let summary = try await reader.summaries(of: [reader.requiredDonor(donor)], reader.zone())[0]
         guard let found = summary.recurringGifts.first(where: { $0.gift.id == id }) else { throw DomainError.notFound }
-        guard context.database.level >= .donorRecords else { throw DomainError.upgradeNotFinished }
         _ = try await context.database.transact { txn in
             try await context.authorize(user, for: organization, in: txn)
             guard try await recurring.end(id, of: found.gift.gift.donor, for: organization, in: txn) else { return }

@@ -4,7 +4,7 @@ import DomainDonations
 import DomainEvents
 import KVStore
 
-/// Stores the donor records of donations, for the job after a gift and for the backfill.
+/// Stores the donor records of donations, for the job after a gift and for the migration `donor-records`.
 ///
 /// Enrollment is idempotent. A known account that states no new details costs one read and no write.
 struct DonorEnrollment {
@@ -14,7 +14,7 @@ struct DonorEnrollment {
     private static let batchSize = 32
 
     let database: Database
-    /// Nil in the backfill.
+    /// Nil in the migration.
     let context: DonorContext?
 
     /// Returns the writes for a job's commit, which must open no other ``DonorBook``.
@@ -40,7 +40,8 @@ struct DonorEnrollment {
         }
     }
 
-    fileprivate func enroll(_ donations: [Stored<Donation>], _ snapshot: Snapshot) async throws {
+    /// Commits the records of donations to all their organizations.
+    func enroll(_ donations: [Stored<Donation>], _ snapshot: Snapshot) async throws {
         try await commit(gifts(toEnroll: donations, only: nil, snapshot)) { try await enroll($0, in: $1) }
     }
 
@@ -73,10 +74,10 @@ struct DonorEnrollment {
         let organizations = Set(gifts.map(\.organization)).sorted()
         let current = try await DonorBook.open(organizations, in: txn, database).remembering()
         let reads = gifts.flatMap { Self.usualReads(for: [$0.share.donation.donor], of: $0.organization) }
-        _ = try await current.entries(at: [Backfill.donorRecords.stateKey] + reads)
+        _ = try await current.entries(at: reads)
         var books: [(book: DonorBook, ids: [DonorID])] = []
         for organization in organizations where try await !current.isErased(UserID(organization.rawValue)) {
-            let book = try await DonorBook(of: organization, in: txn, current, context)
+            let book = DonorBook(of: organization, in: txn, current, context)
             let shares = gifts.filter { $0.organization == organization }.map(\.share)
             books.append((book, try await book.reader.payers(of: shares)))
         }
@@ -92,22 +93,8 @@ struct DonorEnrollment {
         }
     }
 
-    /// Copies contacts to donor records. A writer that has changed a contact since the scan has already copied it.
-    fileprivate func copy(_ rows: [EntryPage.Entry]) async throws {
-        try await commit(rows.map { try ScannedEntry($0) }) { batch, txn in
-            let contacts = try batch.map { (OrganizationID(try $0.number(at: 0)), DonorID(endOf: $0.keyBytes)) }
-            for organization in Set(contacts.map(\.0)).sorted() {
-                let reader = try await DonorBook(of: organization, in: txn, database, nil).reader
-                try await reader.load(contacts.filter { $0.0 == organization }.map(\.1))
-                for record in reader.unmigrated.sorted().compactMap({ reader.stored[$0] }) {
-                    try await txn.save(record, replacing: nil)
-                }
-                try await txn.touchContactBook(of: organization)
-            }
-        }
-    }
-
-    private func commit<Item>(
+    /// Writes items in batches, each in a transaction of its own.
+    func commit<Item>(
         _ items: [Item],
         size: Int = batchSize,
         _ write: ([Item], Transaction) async throws -> Void
@@ -120,20 +107,5 @@ struct DonorEnrollment {
                 try await commit(batch, size: size / 2, write)
             }
         }
-    }
-}
-
-extension DonorsCapability {
-    /// Contacts come first, so that users and guests can be matched with them.
-    static var donorScans: [BackfillScan] {
-        [
-            BackfillScan(.donorRecords, over: DonorContact.table) { rows, _, database in
-                try await DonorEnrollment(database: database, context: nil).copy(rows)
-            },
-            BackfillScan(.donorRecords, over: DonationsCapability.tables[0]) { rows, snapshot, database in
-                let donations = try rows.map { try Stored<Donation>($0.entry, at: $0.key) }
-                try await DonorEnrollment(database: database, context: nil).enroll(donations, snapshot)
-            },
-        ]
     }
 }

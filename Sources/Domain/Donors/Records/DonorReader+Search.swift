@@ -11,7 +11,7 @@ extension DonorReader {
     /// `com`, are the most common of all, and their lists are then not read.
     func search(_ search: TextSearch, _ page: PageRequest) async throws -> Page<Donor>? {
         if search.matchesNothing { return Page(items: [], places: [], next: nil) }
-        guard !search.isEmpty, try await snapshot.state(of: .donorRecords) == .readable else { return nil }
+        guard !search.isEmpty else { return nil }
         let address = search.words.joined(separator: " ")
         let exact = try await snapshot.donorIDs(
             under: [DonorKeys.records(with: .email, address, of: organization)],
@@ -34,7 +34,7 @@ extension DonorReader {
     /// A fast path for names such as `John Smith`. Returns the donors whose name consists of two or more common words,
     /// or nil if there are none or too many, or a word is rare.
     func donors(withCommonName search: TextSearch, limit: Int) async throws -> Page<Donor>? {
-        guard search.words.count > 1, try await snapshot.state(of: .donorRecords) == .readable else { return nil }
+        guard search.words.count > 1 else { return nil }
         let named = try await donors(named: search, limit: limit)
         guard !named.items.isEmpty, named.next == nil else { return nil }
         let scope = DonorKeys.rows(.donorWords, of: organization)

@@ -5,16 +5,13 @@ package import KVStore
 
 /// Reads an organization's donors from one snapshot, in batches. Each record is read only once.
 ///
-/// A job stores a record after the gift's commit. Until then, and below feature level 4, the reader derives the same
-/// record from the gifts. An account's name and email address are those of its current profile, unless staff have
-/// corrected them.
+/// A job stores a record after the gift's commit. Until then, the reader derives the same record from the gifts. An
+/// account's name and email address are those of its current profile, unless staff have corrected them.
 package final class DonorReader {
     package let snapshot: Snapshot
     let organization: OrganizationID
     /// The records as they are stored.
     package private(set) var stored: [DonorID: DonorRecord] = [:]
-    /// The records that are stored only as a ``DonorContact``.
-    private(set) var unmigrated: Set<DonorID> = []
     /// The stored and derived records, up to date.
     package var records: [DonorID: DonorRecord] = [:]
     /// The user that each payer stands for. For a guest user whom an account has claimed, it is that account.
@@ -90,15 +87,7 @@ package final class DonorReader {
         let unread = ids.filter { readIDs.insert($0).inserted }
         if unread.isEmpty { return }
         let keys = unread.map { DonorKeys.record($0, of: organization) }
-        let current = try await snapshot.optionalRecords(DonorRecord.self, at: keys)
-        var found = current.compactMap(\.self)
-        let contacts = zip(unread, current).filter { $1 == nil && !readUsers.contains($0.user) }
-            .map { DonorKeys.contact($0.0, of: organization) }
-        for case let (key, entry?) in zip(contacts, try await snapshot.entries(at: contacts)) {
-            let record = DonorRecord(try Stored(entry, at: key.bytes), of: organization)
-            unmigrated.insert(record.id)
-            found.append(record)
-        }
+        let found = try await snapshot.optionalRecords(DonorRecord.self, at: keys).compactMap(\.self)
         try await loadOwners(of: found.compactMap(\.user))
         for record in found {
             stored[record.id] = record

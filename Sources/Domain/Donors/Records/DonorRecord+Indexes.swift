@@ -1,15 +1,5 @@
 package import DomainCore
-package import KVStore
-
-extension FeatureLevel {
-    /// Donor records, and the refunds and public names of offline gifts.
-    package static let donorRecords: FeatureLevel = 4
-}
-
-extension Backfill {
-    /// Copies the contacts to the table of donor records, and adds the donors of earlier donations.
-    package static let donorRecords = Backfill("donor-records", since: .donorRecords)
-}
+import KVStore
 
 extension Table {
     static let donorRecords = Table.extended(130)

@@ -43,7 +43,6 @@ struct DonorRenamed: Job {
 
 extension DonorsCapability: ProfileObserver {
     package static func profileChanged(from old: User, to new: User, in txn: Transaction) async throws {
-        guard try await txn.maintains(.donorRecords) else { return }
         for user in [new.id] + new.claimedGuests {
             let first = try await txn.allEntries(under: Table.userDonorRecords.rows(of: user)).collect(limit: 1)
             if first.items.isEmpty { continue }

@@ -99,8 +99,7 @@ struct GiftsReceived: Job {
         in txn: Transaction
     ) async throws {
         let named = changes.filter { !$0.donation.isAnonymous }
-        guard !named.isEmpty, try await txn.maintains(.donorRecords) else { return }
-        let holdsMails = txn.level >= .heldReceiptMails && group.kinds.contains(kind)
+        let holdsMails = group.kinds.contains(kind)
         var lists: [OrganizationID: [Change]] = [:]
         for change in named {
             for id in Set(change.parts.map(\.event.organizationID)).sorted() {

@@ -2,8 +2,7 @@ package import DomainCore
 import DomainDonations
 package import KVStore
 
-/// Methods with which other capabilities read donors. They check no permission, follow merges, and work at every
-/// feature level.
+/// Methods with which other capabilities read donors. They check no permission, and follow merges.
 extension Snapshot {
     package func donor(_ id: DonorID, of organization: OrganizationID) async throws -> Donor? {
         try await donors([id], of: organization)[0]
@@ -73,15 +72,10 @@ extension Snapshot {
 }
 
 extension DonorReader {
-    /// Returns a page of ``DonorRecord/offline``, with the contacts that the backfill has not reached.
+    /// Returns a page of ``DonorRecord/offline``.
     func offlineRecords(_ page: PageRequest) async throws -> Page<DonorRecord> {
-        var lists = [DonorKeys.rows(.offlineDonors, of: organization)]
-        var seen = Set<DonorID>()
-        if try await snapshot.state(of: .donorRecords) != .readable {
-            lists.append(DonorKeys.contacts(of: organization))
-        }
-        let ids = try await snapshot.entries(under: lists, page).map { DonorID(endOf: $0.key) }
-            .keeping { seen.insert($0).inserted }
+        let list = DonorKeys.rows(.offlineDonors, of: organization)
+        let ids = try await snapshot.entries(under: list, page).map { DonorID(endOf: $0.key) }
         try await load(ids.items)
         return try ids.map { id in
             guard let record = records[id] else { throw RecordError("donor record \(id) is listed but missing") }
@@ -91,17 +85,12 @@ extension DonorReader {
 }
 
 extension RecordView {
-    /// Returns a stored record, without following a merge. The backfill does not change its version.
+    /// Returns a stored record, without following a merge.
     package func contact(_ id: DonorID, of organization: OrganizationID) async throws -> Stored<DonorRecord> {
-        if let found = try await record(DonorRecord.self, at: DonorKeys.record(id, of: organization)),
-            !found.record.hasContactRow
-        {
-            return found
-        }
-        guard let found = try await record(DonorContact.self, at: DonorKeys.contact(id, of: organization)) else {
+        guard let found = try await record(DonorRecord.self, at: DonorKeys.record(id, of: organization)) else {
             throw DomainError.notFound
         }
-        return Stored(DonorRecord(found, of: organization), version: found.version)
+        return found.record.hasContactRow ? try await contactRow(id, of: organization) : found
     }
 }
 

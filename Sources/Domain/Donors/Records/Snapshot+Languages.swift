@@ -3,11 +3,6 @@ package import DomainCore
 package import DomainNotifications
 package import KVStore
 
-extension FeatureLevel {
-    /// The language of a donor record, and of an organization.
-    package static let donorLanguages: FeatureLevel = 5
-}
-
 extension Snapshot {
     package func language(ofUser user: UserID) async throws -> Language {
         try await noticePreferences(of: user)?.language ?? .english

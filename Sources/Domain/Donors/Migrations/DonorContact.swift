@@ -1,7 +1,12 @@
-package import DomainCore
-package import KVStore
+import DomainAccounts
+import DomainCore
+import DomainEvents
+import KVStore
 
-/// A contact as feature level 3 stores it. It is read as a ``DonorRecord``.
+/// A contact as feature level 3 stored it.
+///
+/// The migration `donor-records` copies each contact to a ``DonorRecord``, and leaves this row and its entry in the
+/// index of identities behind. The record's next change deletes both, and so does the erasure of their owner.
 struct DonorContact: Record, Hashable {
     let id: DonorID
     let details: ContactDetails
@@ -12,14 +17,6 @@ struct DonorContact: Record, Hashable {
     /// The import that created the contact. Undoing that import deletes the contact if it has no other gift.
     var importID: GiftImportID?
     var unknownFields = UnknownFields()
-
-    init(_ record: DonorRecord) {
-        id = record.id
-        details = record.details
-        importID = record.importID
-        giftCount = record.giftCount
-        given = record.given
-    }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         id = try reader.id(1)
@@ -46,6 +43,36 @@ struct DonorContact: Record, Hashable {
     }
 }
 
+extension DonorContact {
+    static let table = TableDeclaration(
+        .contacts,
+        "donor-contacts",
+        key: "organization │ newest contact first",
+        value: .record(DonorContact.self),
+        personalData: .deleted
+    )
+
+    static let erasure = PersonalDataPart.each(
+        "donor-contacts",
+        under: { DonorKeys.contacts(of: .personal($0)) },
+        delete
+    )
+
+    /// Deletes a contact together with its index entry, which verification requires.
+    @Sendable private static func delete(
+        _ stored: Stored<DonorContact>,
+        _ context: inout ErasureContext
+    ) async throws {
+        let contact = stored.record
+        let organization = OrganizationID.personal(context.user)
+        let identity = contact.details.identity(context.registry[(any SecretMaker).self])
+        context.change { txn in
+            txn.delete(DonorKeys.contact(contact.id, of: organization))
+            txn.delete(DonorKeys.identity(identity, of: organization))
+        }
+    }
+}
+
 extension DonorRecord {
     /// Converts a contact of feature level 3. That format has no dates, so the time of the contact's last change is
     /// used. An older file then restores neither an old address nor a consent that was withdrawn.
@@ -62,37 +89,13 @@ extension DonorRecord {
     }
 }
 
-/// The record that serializes the writers of an organization's donor records and offline gifts. See ``DonorBook``.
-package struct ContactBook: Record {
-    /// The import that is being booked or undone. There is at most one, which `ImportedRow` relies on.
-    package var activeImport: GiftImportID?
-    /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
-    /// Older gifts do not count as income, unless they are in a deposit. With nil, all gifts count.
-    var firstDay: CalendarDate?
-    /// The random key with which imports digest lines and payers. See `LineKey`.
-    package var lineKey: [UInt8]?
-    package var unknownFields = UnknownFields()
-
-    package init() {}
-
-    package init(from reader: inout RecordReader) throws(RecordError) {
-        activeImport = try reader.id(ifPresent: 1)
-        firstDay = try reader.text(ifPresent: 5).flatMap { CalendarDate($0) }
-        lineKey = try reader.bytes(ifPresent: 6)
-    }
-
-    package func write(to writer: inout RecordWriter) {
-        writer.id(1, activeImport)
-        writer.text(5, firstDay?.description)
-        writer.bytes(6, lineKey)
-    }
-}
-
-extension Transaction {
-    /// Rewrites the ``ContactBook`` unchanged, so that this transaction conflicts with the organization's other
-    /// writers.
-    package func touchContactBook(of organization: OrganizationID) async throws(TransactionError) {
-        let key = DonorKeys.book(of: organization)
-        put(try await record(ContactBook.self, at: key)?.record ?? ContactBook(), at: key)
+extension RecordView {
+    /// Reads a record that has ``DonorRecord/hasContactRow`` from that row. The row has the version that clients have
+    /// seen, whereas the migration has given the record a later one.
+    func contactRow(_ id: DonorID, of organization: OrganizationID) async throws -> Stored<DonorRecord> {
+        guard let found = try await record(DonorContact.self, at: DonorKeys.contact(id, of: organization)) else {
+            throw DomainError.notFound
+        }
+        return Stored(DonorRecord(found, of: organization), version: found.version)
     }
 }
