@@ -24,7 +24,7 @@ extension CharitiesCapability: SaleObserver {
         _ snapshot: Snapshot,
         _ group: JobGroup
     ) async throws -> JobChanges {
-        let updates = try await snapshot.registerUpdates(for: sales, at: group.database.level)
+        let updates = try await snapshot.registerUpdates(for: sales)
         var writers: [InvoiceWriter] = []
         // An erasure removes the billing details but leaves the invoice, so a refunded sale may have an invoice without
         // them.

@@ -31,7 +31,7 @@ extension Books {
         let period = try await BookPeriod(of: organization, days: first...today.lastOfMonth, calendar, snapshot)
         await period.storeHistories(in: services.database)
         let months = Array(zip(starts, try await period.totals(ofMonths: starts)))
-        let balances = try await period.allOfflineTotals()
+        let balances = period.allOfflineTotals()
         let income: Set<BookLine.Kind> = [.gift, .tickets, .refund, .chargeback]
         return BookOverview(
             today: today,

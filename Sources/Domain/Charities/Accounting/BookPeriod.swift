@@ -70,7 +70,7 @@ package struct BookPeriod: Sendable {
             )
             let events = calendar.events
             ledger = try await LedgerHistory.all(events.flatMap(\.ledgerAccounts), of: events, in: snapshot)
-            offline = try await OfflineLines(of: organization, events: events.map(\.id), in: snapshot)
+            offline = try await OfflineLines(of: organization, in: snapshot)
         }
     }
 
@@ -120,8 +120,8 @@ package struct BookPeriod: Sendable {
         }
         if let offline {
             let first = days.lowerBound.daysSince1970
-            earlier += try await offline.totals(of: (base.map { $0.lastDay.daysSince1970 + 1 } ?? 0)..<first)
-            own += try await offline.totals(of: first..<days.upperBound.daysSince1970 + 1)
+            earlier += offline.totals(of: (base.map { $0.lastDay.daysSince1970 + 1 } ?? 0)..<first)
+            own += offline.totals(of: first..<days.upperBound.daysSince1970 + 1)
         }
         return (earlier, own)
     }
@@ -131,7 +131,7 @@ package struct BookPeriod: Sendable {
         var all: [BookTotals] = []
         for month in months {
             let days = month.daysSince1970..<month.lastOfMonth.daysSince1970 + 1
-            all.append(try await offline?.totals(of: days) ?? BookTotals())
+            all.append(offline?.totals(of: days) ?? BookTotals())
         }
         let ends = months.map {
             calendar.lastCommit(throughDay: $0.lastOfMonth.daysSince1970, upTo: snapshot.timestamp)
@@ -145,8 +145,8 @@ package struct BookPeriod: Sendable {
 
     /// Returns the totals of all lines outside the ledger. It includes the day after the period, on which lines are
     /// booked after an early closing.
-    func allOfflineTotals() async throws -> BookTotals {
-        try await offline?.totals(of: 0..<days.upperBound.daysSince1970 + 2) ?? BookTotals()
+    func allOfflineTotals() -> BookTotals {
+        offline?.totals(of: 0..<days.upperBound.daysSince1970 + 2) ?? BookTotals()
     }
 
     /// Visits the entries after a position, in no particular order. It visits at least those at the next `count`

@@ -79,8 +79,7 @@ struct BookRule: VerificationRule {
     private static func sum(_ lines: [BookLine]) -> Int128 { lines.reduce(0) { $0 + Int128($1.money.amount) } }
 }
 
-/// Checks that the stored sums equal the bookings that are marked as summed. Once the sums are in use, every booking
-/// must have that mark.
+/// Checks that the stored sums equal the bookings that are marked as summed. Every booking must have that mark.
 struct BookingSumRule: VerificationRule {
     private let audit = DailySums.Audit(rule: "books", subject: "bookings")
 
@@ -88,7 +87,10 @@ struct BookingSumRule: VerificationRule {
         if item.table == .bookingSums { try audit.take(stored: item) }
         guard item.table == .bookings else { return [] }
         let booking: Booking = try item.record()
-        guard booking.isSummed else { return audit.unsummed(booking.subject) }
+        guard booking.isSummed else {
+            audit.unsummed(booking.subject, &report)
+            return []
+        }
         let key = OfflineGift.key(OfflineGiftID(booking.subject), of: booking.organization)
         let lookup = Expectation("books", key) { [audit] entry in
             let gift = entry.flatMap { try? Stored<OfflineGift>($0, at: key.bytes).record }

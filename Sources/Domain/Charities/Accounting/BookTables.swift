@@ -1,11 +1,6 @@
 package import DomainCore
 import DomainDonors
-package import KVStore
-
-extension FeatureLevel {
-    /// Closed months, deposits and account codes.
-    package static let closedMonths: FeatureLevel = 4
-}
+import KVStore
 
 extension Table {
     static let closedMonths = Table.extended(160)
@@ -104,6 +99,7 @@ struct BookTables: DeclaredTables {
 }
 
 extension Booking: TableRecord {
+    /// No reader uses this index. It is kept up to date because earlier programs of feature level 8 verify it.
     static let byLastDay = TableIndex<Self>(
         .bookingDays,
         "booking-days",

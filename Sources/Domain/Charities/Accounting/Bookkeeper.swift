@@ -18,9 +18,8 @@ final class Bookkeeper {
     init(of organization: OrganizationID, in txn: Transaction) async throws {
         self.organization = organization
         self.txn = txn
-        // Read the last closed day at every feature level, because a node learns of a new level late.
         lastClosed = try await txn.lastClosedDay(of: organization)
-        if txn.level >= .closedMonths { try txn.add(1, to: BookKeys.revision(of: organization).bytes) }
+        try txn.add(1, to: BookKeys.revision(of: organization).bytes)
     }
 
     static func book(_ change: DonorBookChange, in txn: Transaction) async throws {
@@ -46,8 +45,8 @@ final class Bookkeeper {
 
     /// Books an offline sale. Unlike a gift, a sale always has a booking.
     func book(_ sale: OfflineSale, replacing old: OfflineSale?) async throws {
-        let payment = try await updateDeposit(of: OfflineGiftID(sale.id.rawValue), from: old?.payment, to: sale.payment)
-        try await book(sale.bookLines(of: payment), as: sale.id)
+        try await updateDeposit(of: OfflineGiftID(sale.id.rawValue), from: old?.payment, to: sale.payment)
+        try await book(sale.bookLines, as: sale.id)
     }
 
     /// Derives a gift's lines, and its item in a deposit, from the gift's record again.
@@ -66,7 +65,8 @@ final class Bookkeeper {
         guard let gift = new ?? old else { return }
         var payment = gift.payment
         if new == nil { payment.status = .removed }
-        let lines = gift.bookLines(of: try await updateDeposit(of: gift.id, from: old?.payment, to: payment))
+        try await updateDeposit(of: gift.id, from: old?.payment, to: payment)
+        let lines = gift.bookLines(of: payment)
         let derived = (old: old?.summedLines ?? [], new: new?.summedLines ?? [])
         let isClosed = lastClosed.map { min(gift.date, old?.date ?? gift.date) <= $0 } ?? false
         // A plain gift in an open month needs no booking, unless it already has one. An existing gift may have one from
@@ -77,28 +77,14 @@ final class Bookkeeper {
     }
 
     /// Updates the payment's deposit, if it has one, to agree with the payment.
-    ///
-    /// - Returns: The payment to book. Below feature level 6, a deposit's total cannot change, so a removed payment is
-    ///   booked as a bounce today.
-    private func updateDeposit(
-        of id: OfflineGiftID,
-        from old: OfflinePayment?,
-        to new: OfflinePayment
-    ) async throws -> OfflinePayment {
+    private func updateDeposit(of id: OfflineGiftID, from old: OfflinePayment?, to new: OfflinePayment) async throws {
         guard let old, old.method.account == .hand || new.method.account == .hand,
             old.isVoid || new.isVoid || old.inHand != new.inHand,
             let before = try await txn.deposit(holding: id, of: organization)
-        else { return new }
-        var payment = new
+        else { return }
         var deposit = before
-        if payment.status == .removed, txn.level < .paymentMovements {
-            let today = try await txn.bookZone(of: organization).date(at: txn.now())
-            payment.status = .bounced(on: max(before.date, today))
-            payment.refunds = []
-        }
-        deposit.follow(payment, of: id)
+        deposit.follow(new, of: id)
         if deposit != before { try await book(deposit, replacing: before) }
-        return payment
     }
 
     func stored(_ id: some Identifier) async throws -> Booking? {
@@ -116,9 +102,9 @@ final class Bookkeeper {
         var booking = old ?? Booking(id, of: organization, derived.old)
         booking.historyBefore = historyBefore
         booking.correct(to: wanted, closedThrough: lastClosed)
-        booking.isSummed = try await txn.maintains(.offlineSums)
+        booking.isSummed = true
         if let old, old.isSummed { sums.add(old, inPlaceOf: derived.old, sign: -1) }
-        if booking.isSummed { sums.add(booking, inPlaceOf: derived.new, sign: 1) }
+        sums.add(booking, inPlaceOf: derived.new, sign: 1)
         try await txn.save(booking, replacing: old)
     }
 

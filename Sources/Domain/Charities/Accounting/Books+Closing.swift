@@ -38,13 +38,6 @@ extension Books {
         guard lastDay < today || isEarly else {
             throw DomainError.invalid("/early", "month-not-over", "must be chosen to close a month that is not over")
         }
-        // The backfill records an order's parts at different times, so a closing could split the order between two
-        // months.
-        if try await snapshot.siteCharity() == organization, try await snapshot.state(of: .orderMovements) == .writeOnly
-        {
-            let detail = "Earlier orders are still being booked after an upgrade. Close the month later."
-            throw DomainError(DomainError.upgradeNotFinished.kind, DomainError.upgradeNotFinished.code, detail)
-        }
         let month = try await closing(through: lastDay, calendar, snapshot)
         let revision = try await snapshot.count(at: BookKeys.revision(of: organization))
         let key = BookKeys.closedMonth(lastDay, of: organization)
@@ -85,8 +78,8 @@ extension Books {
             zone: open.zone.name,
             codes: open.codes
         )
-        month.separatesRefunds = services.database.level >= .wholeBooks
-        month.separatesReversals = services.database.level >= .detailedBooks
+        month.separatesRefunds = true
+        month.separatesReversals = true
         var calendar = open
         calendar.closed.append(month)
         let firstDay = open.closed.last?.lastDay.adding(days: 1) ?? CalendarDate(daysSince1970: 0)

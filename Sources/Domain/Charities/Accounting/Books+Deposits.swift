@@ -80,7 +80,7 @@ extension Books {
     /// Records a deposit. If it has a gift from the year before the first day of the books, that gift enters the books
     /// too.
     ///
-    /// - Throws: `invalid`, `already-deposited` or `upgrade-not-finished`.
+    /// - Throws: `invalid` or `already-deposited`.
     package func record(
         _ draft: Deposit.Draft,
         offlineGifts: OfflineGifts,
@@ -110,11 +110,10 @@ extension Books {
     /// Replaces a deposit's day, reference and gifts. A cheque that has bounced since can stay in the deposit.
     /// Idempotent.
     ///
-    /// - Throws: `invalid`, `already-deposited`, `upgrade-not-finished`, or `illegal-transition` if it is cancelled.
+    /// - Throws: `invalid`, `already-deposited`, or `illegal-transition` if it is cancelled.
     package func correct(_ id: DepositID, to draft: Deposit.Draft, offlineGifts: OfflineGifts) async throws -> Deposit {
         try await services.database.transact { txn in
             try await authorizeChange(in: txn)
-            guard txn.level >= .paymentMovements else { throw DomainError.upgradeNotFinished }
             let old = try await deposit(id, in: txn)
             if old.isCancelled { throw DomainError(.conflict, "illegal-transition", "The deposit is cancelled.") }
             if draft.date < old.date, let firstDay = try await txn.firstDayOfBooks(of: organization),

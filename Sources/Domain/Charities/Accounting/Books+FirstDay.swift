@@ -15,7 +15,6 @@ extension Books {
         let job = Rebooking(organization: organization, subject: try await services.ids.mint(1)[0])
         _ = try await services.database.transact { txn in
             try await authorizeChange(in: txn)
-            guard txn.level >= .wholeBooks else { throw DomainError.upgradeNotFinished }
             let today = try await txn.bookZone(of: organization).date(at: txn.now())
             if let day, day.year < 1970 || day > today.adding(days: 1) {
                 throw DomainError.invalid("/firstDay", "out-of-range", "must be a day from 1970 to today")

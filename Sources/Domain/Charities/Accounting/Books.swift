@@ -64,7 +64,6 @@ package struct Books: Sendable {
 
     func authorizeChange(in txn: Transaction) async throws {
         try await services.require(.manager, in: organization, Actor(user: user, roles: []), txn)
-        guard txn.level >= .closedMonths else { throw DomainError.upgradeNotFinished }
         try await txn.recordAction(of: user, for: organization)
     }
 

@@ -20,7 +20,7 @@ extension CharitiesCapability: BankAccountKeeper {
         let days = query.since.daysSince1970...end.daysSince1970
         var bookings: [UInt64: [BookLine]] = [:]
         // Scan beyond the last day, because a late entry is booked after its own day.
-        try await OfflineLines(of: query.organization, events: [], in: snapshot).scan(
+        try await OfflineLines(of: query.organization, in: snapshot).scan(
             days.lowerBound...Int(Int32.max),
             []
         ) {

@@ -40,7 +40,7 @@ extension Books {
     /// - Parameter lastDay: The last day that the caller reads, if known. If that day is closed, nothing is booked.
     func currentSnapshot(through lastDay: CalendarDate?) async throws -> Snapshot {
         var snapshot = try await snapshot()
-        while services.database.level >= .orderMovements, try await snapshot.siteCharity() == organization {
+        while try await snapshot.siteCharity() == organization {
             let (batch, hasMore) = try await snapshot.unbookedOrderMovements()
             if batch.isEmpty { break }
             if let lastDay, let closed = try await snapshot.lastClosedDay(of: organization), lastDay <= closed { break }

@@ -1,11 +1,6 @@
 package import DomainCore
 import KVStore
 
-extension FeatureLevel {
-    /// Gift Aid by cause, and closed months that show bounces apart.
-    static let detailedBooks: FeatureLevel = 7
-}
-
 /// A *closing*, which closes all days after the previous closing up to the end of a month. The record never changes.
 ///
 /// It holds everything that the export of those days depends on, apart from the lines.

@@ -126,7 +126,7 @@ package struct Deposit: Record, Hashable {
 
     /// - Parameter payment: Nil if the item's gift is deleted.
     func agrees(_ item: Item, with payment: OfflinePayment?) -> Bool {
-        // Below feature level 6, a removed payment is booked as a bounce.
+        // Below feature level 6, a removed payment was booked as a bounce.
         guard let payment, payment.status != .removed else { return item.amount == 0 || item.returnedOn != nil }
         return item == derived(item, from: payment)
     }

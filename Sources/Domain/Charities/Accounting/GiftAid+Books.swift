@@ -13,7 +13,7 @@ extension GiftAid {
     ///   - day: The day of the payment, or nil to mark the claim as unpaid again.
     ///   - amount: The amount in pence, which is negative for a repayment to HMRC. Nil means the amount that is due.
     ///     Any difference from that amount, such as interest, is booked as Gift Aid.
-    /// - Throws: `invalid`, `claim-withdrawn` or `upgrade-not-finished`.
+    /// - Throws: `invalid` or `claim-withdrawn`.
     package func setPaid(_ id: GiftAidClaimID, on day: CalendarDate?, amount: Int64?) async throws -> GiftAidClaim {
         try await services.database.transact { try await setPaid(id, on: day, amount: amount, in: $0) }.value
     }
@@ -25,7 +25,6 @@ extension GiftAid {
         in txn: Transaction
     ) async throws -> GiftAidClaim {
         try await authorizeChange(in: txn)
-        guard txn.level >= .wholeBooks else { throw DomainError.upgradeNotFinished }
         let old = try await txn.giftAidSchedule(id, of: organization)
         if old.claim.isWithdrawn { throw DomainError(.conflict, "claim-withdrawn", "The claim is withdrawn.") }
         let zone = try await txn.bookZone(of: organization)
@@ -80,10 +79,6 @@ extension Transaction {
     func book(_ schedule: GiftAidSchedule) async throws {
         let claim = schedule.claim
         let organization = schedule.claim.organization
-        // A node learns of a new feature level late, so another node may already have booked the claim.
-        if level < .wholeBooks, try await get(BookKeys.booking(claim.id.rawValue, of: organization).bytes) == nil {
-            return
-        }
         let lines = schedule.bookLines(in: try await bookZone(of: organization))
         try await Bookkeeper(of: organization, in: self).book(lines, as: claim.id)
     }

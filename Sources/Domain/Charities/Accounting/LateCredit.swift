@@ -6,10 +6,6 @@ import DomainLedger
 import DomainTickets
 import KVStore
 
-extension FeatureLevel {
-    fileprivate static let lateCredits: FeatureLevel = 6
-}
-
 /// A card payment that the ledger may have credited on a later day than the gateway charged it.
 ///
 /// The payment's receipt states the day of the charge. A ledger entry cannot be backdated, so the books move the income
@@ -62,7 +58,7 @@ struct LateCredit {
 
     /// Returns the writes that book the candidates which were in fact credited on a later day. Idempotent.
     static func book(_ candidates: [Self], _ group: JobGroup) async throws -> JobChanges {
-        guard !candidates.isEmpty, group.database.level >= .lateCredits else { return { _ in } }
+        guard !candidates.isEmpty else { return { _ in } }
         let snapshot = group.snapshot.remembering()
         var planned: [(organization: OrganizationID, transfer: TransferID, lines: [BookLine])] = []
         for (credit, event) in zip(candidates, try await snapshot.requiredEvents(candidates.map(\.event))) {

@@ -213,7 +213,7 @@ struct LedgerHistory: Sendable {
 
     /// Stores the new segments, unless there is little to gain or another reader has stored its own since the snapshot.
     func store(in database: Database, timeout: Duration) async throws {
-        guard entriesRead >= Self.segmentEntries, database.level >= .storedSums else { return }
+        guard entriesRead >= Self.segmentEntries else { return }
         let key = Checkpoint.key(account)
         var rest = recent[...]
         var stored = checkpoint.through
@@ -234,16 +234,6 @@ struct LedgerHistory: Sendable {
             guard isStored else { return }
             stored = next.through
         } while !rest.isEmpty
-    }
-
-    /// A backfill that stores the segments, so that the first reader of a long history need not scan it.
-    static let scan = BackfillScan(.offlineSums, over: Event.table) { rows, _, database in
-        for row in rows {
-            let event = try Stored<Event>(row.entry, at: row.key).record
-            for history in try await all(event.ledgerAccounts, of: [event], in: database.snapshot()) {
-                try await history.store(in: database, timeout: .seconds(5))
-            }
-        }
     }
 
     /// Groups entries, which may arrive in any order, into slices of time. The slices are widened whenever there are

@@ -11,19 +11,13 @@ struct OfflineLines: Sendable {
     private typealias DailySum = (day: Int, key: BookTotals.Key, sum: BookTotals.Sum)
 
     private let organization: OrganizationID
-    private let events: [EventID]
     private let snapshot: Snapshot
-    /// The stored sums, or nil until their backfill is complete. Until then, totals are added up from the lines.
-    private let sums: [DailySum]?
+    private let sums: [DailySum]
 
-    init(of organization: OrganizationID, events: [EventID], in snapshot: Snapshot) async throws {
+    init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
         self.organization = organization
-        self.events = events
         self.snapshot = snapshot
-        guard let gifts = try await OfflineSums.stored(of: organization, in: snapshot) else {
-            sums = nil
-            return
-        }
+        let gifts = try await OfflineSums.stored(of: organization, in: snapshot)
         var all: [DailySum] = gifts.filter { !$0.isHistory }.map { sum in
             let key = BookTotals.Key(
                 kind: sum.isRefund ? .refund : .gift,
@@ -41,18 +35,14 @@ struct OfflineLines: Sendable {
         sums = all
     }
 
-    /// Returns the balance of an asset in all currencies together, or nil if the stored sums are not available yet.
-    func balance(of asset: BookAccount) -> Int128? {
-        sums?.reduce(0) { $0 + ($1.key.asset == asset ? $1.sum.amount : 0) }
+    /// Returns the balance of an asset in all currencies together.
+    func balance(of asset: BookAccount) -> Int128 {
+        sums.reduce(0) { $0 + ($1.key.asset == asset ? $1.sum.amount : 0) }
     }
 
-    func totals(of days: Range<Int>) async throws -> BookTotals {
+    func totals(of days: Range<Int>) -> BookTotals {
         var totals = BookTotals()
-        if let sums {
-            for each in sums where days.contains(each.day) { totals.add(each.sum, at: each.key) }
-        } else if !days.isEmpty {
-            try await scan(ClosedRange(days), events) { totals.add($0.line) }
-        }
+        for each in sums where days.contains(each.day) { totals.add(each.sum, at: each.key) }
         return totals
     }
 
@@ -67,7 +57,7 @@ struct OfflineLines: Sendable {
         apartFrom skipped: Int?,
         _ body: (BookPeriod.Entry) -> Void
     ) async throws {
-        guard let sums = sums?.filter({ days.contains($0.day) }) else { return try await scan(days, events, body) }
+        let sums = sums.filter { days.contains($0.day) }
         let counts = Dictionary(sums.map { ($0.day, $0.sum.count) }, uniquingKeysWith: +).filter { $0.value != 0 }
         guard let first = counts.keys.min() else { return }
         var last = first
@@ -96,13 +86,6 @@ struct OfflineLines: Sendable {
                 visit(gift.bookLines, of: gift.id.rawValue, on: days)
             }
         }
-        guard sums != nil else {
-            for try await stored in snapshot.all(Booking.byLastDay, under: BookKeys.bookingDays(of: organization)) {
-                guard let last = stored.record.lines.last, last.bookedOn.daysSince1970 >= days.lowerBound else { break }
-                visit(stored.record.lines, of: stored.record.subject, on: days)
-            }
-            return
-        }
         let list = Table.dailyBookings.rows(ownedBy: organization)
         let range = KeyRange(
             list.appending(UInt64(days.lowerBound)).bytes,
@@ -128,41 +111,5 @@ extension DailySums {
                 add(line.money, to: line.event, on: line.bookedOn, as: BookTotals.Key(line).category, sign: sign)
             }
         }
-    }
-}
-
-extension Booking {
-    /// Each booking costs two reads, a write, and perhaps two operations for each year of its lines.
-    private static let backfillBatch = 20
-
-    static let sumScan = BackfillScan(.offlineSums, over: table) { rows, _, database in
-        let bookings = try rows.map { try Stored<Booking>($0.entry, at: $0.key).record }.filter { !$0.isSummed }
-        for (organization, all) in Dictionary(grouping: bookings, by: \.organization).sorted(by: { $0.key < $1.key }) {
-            for start in stride(from: 0, to: all.count, by: backfillBatch) {
-                let subjects = all[start...].prefix(backfillBatch).map(\.subject)
-                _ = try await database.transact { try await addToSums(subjects, of: organization, in: $0) }
-            }
-        }
-    }
-
-    private static func addToSums(
-        _ subjects: [UInt64],
-        of organization: OrganizationID,
-        in txn: Transaction
-    ) async throws {
-        var sums = DailySums()
-        for subject in subjects {
-            let key = BookKeys.booking(subject, of: organization)
-            guard let old = try await txn.record(Booking.self, at: key)?.record, !old.isSummed else { continue }
-            let gift = try await txn.record(
-                OfflineGift.self,
-                at: OfflineGift.key(OfflineGiftID(subject), of: organization)
-            )
-            var booking = old
-            booking.isSummed = true
-            sums.add(booking, inPlaceOf: gift?.record.summedLines ?? [], sign: 1)
-            try await txn.save(booking, replacing: old)
-        }
-        try await sums.apply(to: .bookingSums, of: organization, in: txn)
     }
 }

@@ -54,9 +54,5 @@ extension OfflineGift {
 }
 
 extension OfflineSale {
-    var bookLines: [BookLine] { bookLines(of: payment) }
-
-    func bookLines(of payment: OfflinePayment) -> [BookLine] {
-        payment.movements.map { payment.line($0, as: .tickets, id.rawValue, event) }
-    }
+    var bookLines: [BookLine] { payment.movements.map { payment.line($0, as: .tickets, id.rawValue, event) } }
 }

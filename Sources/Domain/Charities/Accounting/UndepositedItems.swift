@@ -12,14 +12,13 @@ struct UndepositedItems {
 
     private let organization: OrganizationID
     private let snapshot: Snapshot
-    /// The undeposited amount, or nil until the stored sums are available. While it is nil, the search cannot end
-    /// early.
-    private let balance: Int128?
+    /// The undeposited amount.
+    private let balance: Int128
 
     init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
         self.organization = organization
         self.snapshot = snapshot
-        balance = try await OfflineLines(of: organization, events: [], in: snapshot).balance(of: .undeposited)
+        balance = try await OfflineLines(of: organization, in: snapshot).balance(of: .undeposited)
     }
 
     /// - Parameter examining: After this many gifts the page ends, even if it is short or empty.
@@ -86,8 +85,8 @@ struct UndepositedItems {
             }
             guard let next = part.next else { break }
             var found = part.items.map(amount)
-            if rest != nil, request.limit == Self.firstPage.limit { found += try await others() }
-            for each in found { rest? -= Int128(each) }
+            if request.limit == Self.firstPage.limit { found += try await others() }
+            for each in found { rest -= Int128(each) }
             request = PageRequest(limit: min(2 * request.limit, PageRequest.limits.upperBound), after: next)
         }
         return Page(items: items, places: places, next: nil)

@@ -16,7 +16,7 @@ struct DonorSeparated: Job {
     var unknownFields = UnknownFields()
 
     static func schedule(_ change: DonorBookChange, _ services: Services, in txn: Transaction) async throws {
-        guard txn.level >= .documentCorrections, !change.regroupedDonors.isEmpty else { return }
+        guard !change.regroupedDonors.isEmpty else { return }
         let before = try await change.snapshot.donors(change.regroupedDonors, of: change.organization)
         // The change is a separation if its donors were one donor before it. A merge needs no job.
         guard Set(before.map { $0?.id }).count == 1 else { return }

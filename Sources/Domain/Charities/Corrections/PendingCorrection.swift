@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// The holders of documents, pending corrections, installments on receipts, and statements as letters.
-    package static let documentCorrections: FeatureLevel = 6
-}
-
 extension Table {
     fileprivate static let documentCorrections = Table.extended(270)
 }
@@ -88,10 +83,8 @@ extension PendingCorrection {
 }
 
 extension Transaction {
-    /// Stores a ``PendingCorrection``. Does nothing below feature level 6, because that level's backfill finds such
-    /// documents.
+    /// Stores a ``PendingCorrection``.
     func list(_ number: DocumentNumber, of organization: OrganizationID, as status: PendingCorrection.Status) {
-        guard level >= .documentCorrections else { return }
         put(PendingCorrection(number: number, status: status), at: PendingCorrection.key(number, of: organization))
     }
 }

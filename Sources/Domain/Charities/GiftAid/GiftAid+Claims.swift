@@ -83,10 +83,8 @@ extension GiftAid {
                 throw DomainError(.conflict, "later-claim", "Another claim has just been made or withdrawn.")
             }
             if schedule.gifts.isEmpty { throw DomainError(.conflict, "nothing-to-claim", "No gift can be claimed.") }
-            var stored = schedule
-            for index in stored.gifts.indices where txn.level < .detailedBooks { stored.gifts[index].event = nil }
-            try await txn.save(stored, replacing: nil)
-            try await txn.book(stored)
+            try await txn.save(schedule, replacing: nil)
+            try await txn.book(schedule)
             try await log(.claimMade, schedule.claim.id.rawValue, in: txn)
             return answer(schedule.claim)
         }

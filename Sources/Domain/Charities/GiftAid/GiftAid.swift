@@ -47,7 +47,6 @@ package struct GiftAid: Sendable {
 
     func authorizeChange(in txn: Transaction) async throws {
         try await authorize(in: txn)
-        guard txn.level >= .giftAid else { throw DomainError.upgradeNotFinished }
         try await txn.recordAction(of: user, for: organization)
     }
 
@@ -96,11 +95,9 @@ package struct GiftAid: Sendable {
 }
 
 extension Snapshot {
-    /// Returns whether the pages offer Gift Aid for an organization. They do so only once donor records are maintained,
-    /// because the job that writes those records also stores online declarations.
+    /// Returns whether the pages offer Gift Aid for an organization.
     package func offersGiftAid(_ organization: OrganizationID) async throws -> Bool {
-        guard try await receiptSettings(of: organization)?.hasGiftAid == true else { return false }
-        return try await state(of: .donorRecords) != .disabled
+        try await receiptSettings(of: organization)?.hasGiftAid == true
     }
 
     /// - Throws: `not-found` for a personal organization.

@@ -136,7 +136,7 @@ package struct GiftAidLine: Record, Hashable {
     private(set) var balance: Int64
     /// Set for an adjustment.
     package private(set) var reason: Reason?
-    /// The gift's cause when it was claimed. Nil below ``FeatureLevel/detailedBooks``.
+    /// The gift's cause when it was claimed. Nil in a claim from below feature level 7.
     var event: EventID?
     package var unknownFields = UnknownFields()
 

@@ -15,7 +15,6 @@ extension GiftAidDeclaration {
     private static let maxUpdatedTogether = 200
 
     static func recordReassignments(of change: DonorBookChange, in txn: Transaction) async throws {
-        guard txn.level >= .documentCorrections else { return }
         for case (let old?, let new?) in change.offlineGifts where new.contact != old.contact {
             guard let contact = old.contact else { continue }
             try await record(takenFrom: contact, change, in: txn) { _ in [old.id.rawValue] }

@@ -2,11 +2,6 @@ package import DomainCore
 import DomainDonors
 import KVStore
 
-extension FeatureLevel {
-    /// Gift Aid declarations, claims and exclusions.
-    static let giftAid: FeatureLevel = 4
-}
-
 extension Table {
     static let giftAidDeclarations = Table.extended(195)
     static let donorDeclarations = Table.extended(196)

@@ -15,9 +15,8 @@ struct InvoiceMail: Job {
     var revision: UInt64 { number }
     var unknownFields = UnknownFields()
 
-    /// Schedules the job for now. Does nothing below feature level 6.
+    /// Schedules the job for now.
     func schedule(in txn: Transaction) async throws {
-        guard txn.level >= .documentCorrections else { return }
         let home = Home(of: organization)
         let due = try await txn.now()
         // The same job may be waiting already.

@@ -21,7 +21,7 @@ struct InvoiceReview: Job {
     var unknownFields = UnknownFields()
 
     static func schedule(for id: OrganizationID, event: EventID?, in txn: Transaction) async throws(TransactionError) {
-        guard txn.level >= .invoiceDetails, try await txn.newestInvoice(of: id) != nil else { return }
+        guard try await txn.newestInvoice(of: id) != nil else { return }
         let job = Self(organization: id, event: event, revision: try await txn.startTimestamp().rawValue, cursor: nil)
         try await txn.schedule(job, at: Home(of: id), due: txn.now().advanced(by: delay))
     }

@@ -46,11 +46,9 @@ struct InvoiceWriter: Sendable {
         }
         let settings = try await txn.receiptSettings(of: organization)
         let bankDetails = settings?.values[.bankDetails]
-        let hasDetails = txn.level >= .invoiceDetails
-        let note = hasDetails ? settings?.invoiceNote(for: billing) : nil
+        let note = settings?.invoiceNote(for: billing)
         // For an event without a date, the date of supply is the day of the first invoice.
-        let suppliedOn =
-            hasDetails ? event.details.starts.map(day) ?? last?.suppliedOn ?? day(last?.issuedAt ?? now) : nil
+        let suppliedOn = event.details.starts.map(day) ?? last?.suppliedOn ?? day(last?.issuedAt ?? now)
         // After a bounced cheque, more may be due than the invoice says.
         if let last, last.cancelledAt == nil, last.total == total, sale.due.amount <= last.due,
             last.billing.agrees(with: billing)
@@ -61,8 +59,7 @@ struct InvoiceWriter: Sendable {
                 // An invoice from below feature level 6 has neither a date of supply nor a note, and stays as it was
                 // issued.
                 case .amountsAndRequiredDetails:
-                    !hasDetails || last.suppliedOn == nil
-                        || last.suppliedOn == suppliedOn && settings?.completes(last) != true
+                    last.suppliedOn == nil || last.suppliedOn == suppliedOn && settings?.completes(last) != true
                 case .amountsAndIssuer:
                     (last.issuer, last.bankDetails, last.note, last.suppliedOn) == (
                         issuer, bankDetails, note, suppliedOn
@@ -73,9 +70,8 @@ struct InvoiceWriter: Sendable {
         var lines: [SaleInvoice.Line] = []
         for item in sale.items {
             let name = try await txn.ticketType(item.type, of: event.id)?.details.name ?? ""
-            let unitPrice = hasDetails ? item.price : nil
             lines.append(
-                .init(text: "\(item.quantity) × \(name)", amount: item.quantity * item.price, unitPrice: unitPrice)
+                .init(text: "\(item.quantity) × \(name)", amount: item.quantity * item.price, unitPrice: item.price)
             )
         }
         let invoice = SaleInvoice(

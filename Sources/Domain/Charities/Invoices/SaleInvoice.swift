@@ -1,12 +1,7 @@
 package import DomainCore
 package import DomainNotifications
 package import DomainTickets
-package import KVStore
-
-extension FeatureLevel {
-    /// An invoice's date of supply, unit prices and note.
-    package static let invoiceDetails: FeatureLevel = 6
-}
+import KVStore
 
 /// An invoice for tickets, with everything that it prints. Once issued, only its status changes.
 package struct SaleInvoice: Record, Hashable {
@@ -15,7 +10,7 @@ package struct SaleInvoice: Record, Hashable {
         package let text: String
         /// In minor units, before any discount.
         package let amount: Int64
-        /// Nil below feature level 6.
+        /// Nil if issued below feature level 6.
         package internal(set) var unitPrice: Int64?
         package var unknownFields = UnknownFields()
     }
@@ -41,7 +36,7 @@ package struct SaleInvoice: Record, Hashable {
     package let payBy: Instant?
     package let replaces: UInt64?
     /// The date of supply, which is the day on which the event starts or, for an event without a date, the day of the
-    /// sale's first invoice. It and ``note`` are nil below feature level 6.
+    /// sale's first invoice. It and ``note`` are nil if issued below feature level 6.
     package let suppliedOn: CalendarDate?
     package let note: String?
     /// Also set if the invoice was replaced.

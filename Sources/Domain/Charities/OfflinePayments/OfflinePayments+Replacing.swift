@@ -14,7 +14,6 @@ extension OfflinePayments {
         by user: UserID,
         in txn: Transaction
     ) async throws -> RecordedPayment {
-        guard txn.level >= .paymentMovements else { throw DomainError.upgradeNotFinished }
         guard !old.payment.isVoid, !payment.isVoid, payment.refunds.isEmpty else {
             throw PaymentChange.conflict(
                 "Only a received payment without refunds can move to or from an order. "

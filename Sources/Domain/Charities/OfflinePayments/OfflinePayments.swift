@@ -61,8 +61,8 @@ package struct OfflinePayments: Sendable {
     /// Applies a change in one transaction.
     ///
     /// - Parameter answer: Makes the response from the changed payment, or from its replacement.
-    /// - Throws: ``DomainError`` `not-found`, `invalid`, `illegal-transition`, `balance-limit`, `payment-in-progress`
-    ///   or `upgrade-not-finished`.
+    /// - Throws: ``DomainError`` `not-found`, `invalid`, `illegal-transition`, `balance-limit` or
+    ///   `payment-in-progress`.
     @discardableResult
     package func apply(
         _ change: PaymentChange,
@@ -132,13 +132,13 @@ package struct OfflinePayments: Sendable {
         let now = try await txn.now()
         let lastClosed = try await txn.lastClosedDay(of: organization)
         let today = try await txn.bookZone(of: organization).date(at: now)
-        let payment = try change.applied(to: old, today: today, now: now, level: txn.level)
+        let payment = try change.applied(to: old, today: today, now: now)
         let correction = change.correction ?? PaymentChange.Correction()
         let repairsBooks = old.lacksRefundsInBooks && change.correction != nil
         guard payment != old.payment || repairsBooks || correction.changesPurpose(of: old) else {
             return PaymentEffect(before: old, after: old, replacement: nil, lastClosed: lastClosed)
         }
-        try PaymentCheck(change: change, old: old, new: payment, now: now).run(at: txn.level)
+        try PaymentCheck(change: change, old: old, new: payment, now: now).run()
         var replacement: RecordedPayment?
         if correction.needsReplacement(of: old) {
             replacement = try await replace(old, with: payment, correction, by: user, in: txn)

@@ -63,14 +63,9 @@ package enum PaymentChange: Sendable {
     var correction: Correction? { if case .correct(let correction) = self { correction } else { nil } }
 
     /// Returns the payment after the change, which ``PaymentCheck`` has yet to validate.
-    func applied(
-        to old: RecordedPayment,
-        today: CalendarDate,
-        now: Instant,
-        level: FeatureLevel
-    ) throws -> OfflinePayment {
+    func applied(to old: RecordedPayment, today: CalendarDate, now: Instant) throws -> OfflinePayment {
         var payment = old.payment
-        func stored(_ refund: Refund) -> OfflineRefund { refund.stored(for: old, at: now, level) }
+        func stored(_ refund: Refund) -> OfflineRefund { refund.stored(for: old, at: now) }
         switch self {
         case .correct(let new):
             payment.money = Money(new.amount ?? payment.money.amount, payment.money.currency)
@@ -103,8 +98,8 @@ package enum PaymentChange: Sendable {
             if old.gift == nil, payment.net.amount == 0 {
                 throw DomainError.illegalTransition(from: "returned", possible: [])
             }
-            payment.void(at: level)
-            if let deposit = old.deposit, old.isDeposited, level >= .paymentMovements {
+            payment.void()
+            if let deposit = old.deposit, old.isDeposited {
                 payment.status = .bounced(on: max(deposit.date, today))
             }
         case .refundRest(let day):
@@ -141,12 +136,11 @@ extension PaymentChange.Refund {
             && (isDueAgain == nil || isDueAgain == refund.isDueAgain && !refund.isUnclassified)
     }
 
-    fileprivate func stored(for old: RecordedPayment, at now: Instant, _ level: FeatureLevel) -> OfflineRefund {
+    fileprivate func stored(for old: RecordedPayment, at now: Instant) -> OfflineRefund {
         var refund = OfflineRefund(date: date, amount: amount, recordedAt: now)
         refund.isByHand = true
         refund.isFromHand = isFromHand
         guard let order = old.order else { return refund }
-        if level < .paymentMovements, !isFromHand, isDueAgain != true { return .unclassified(amount, on: date) }
         // Returning an overpayment never lowers the order's price.
         refund.isDueAgain = amount <= order.overpaid || isDueAgain ?? order.isUnpaid
         return refund

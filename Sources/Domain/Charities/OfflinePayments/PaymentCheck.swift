@@ -13,9 +13,8 @@ struct PaymentCheck {
 
     private var depositedOn: CalendarDate? { new.inHand > 0 ? old.deposit?.date : nil }
 
-    /// - Throws: ``DomainError`` `invalid`, `illegal-transition` or `upgrade-not-finished`.
-    func run(at level: FeatureLevel) throws {
-        guard level >= requiredLevel else { throw DomainError.upgradeNotFinished }
+    /// - Throws: ``DomainError`` `invalid` or `illegal-transition`.
+    func run() throws {
         guard new.refunds.count <= max(OfflinePayments.maxRefunds, old.payment.refunds.count) else {
             throw PaymentChange.conflict(
                 "A payment can have \(OfflinePayments.maxRefunds) refunds. Correct the last one to the sum of both."
@@ -28,7 +27,7 @@ struct PaymentCheck {
         if change.correction != nil { checkReceipt(&errors) }
         try errors.finish()
         if new.postmarkedOn != old.payment.postmarkedOn {
-            try Postmark.check(new.postmarkedOn, receivedOn: new.date, at: level)
+            try Postmark.check(new.postmarkedOn, receivedOn: new.date)
         }
         checkRefunds(&errors)
         if let day = new.bouncedOn, day != old.payment.bouncedOn || day < new.date {
@@ -37,20 +36,6 @@ struct PaymentCheck {
             check(day, at: pointer, since: first, &errors)
         }
         try errors.finish()
-    }
-
-    /// The lowest feature level that can store the changed payment.
-    private var requiredLevel: FeatureLevel {
-        if case .void = change { return .realMoney }
-        var unchanged = old.payment
-        unchanged.refunds = new.refunds
-        if new.status == .removed, old.deposit == nil { unchanged.status = .removed }
-        let hasNewRefunds = new.refunds.contains {
-            $0.isFromHand || $0.isDueAgain || old.gift == nil && $0.amount != new.money.amount
-        }
-        let changesPrice = change.correction?.isFinal == !old.isFinal
-        if new != unchanged || old.payment.isVoid || hasNewRefunds || changesPrice { return .paymentMovements }
-        return old.gift == nil ? .dinners : .wholeBooks
     }
 
     /// Checks the amount, day, reference and status with which the money was received.

@@ -104,7 +104,7 @@ package struct RecordedPayment: Sendable {
                 .contains { $0.id.rawValue == id && $0.agreedPrice != nil }
         }
         deposit = try await view.deposit(holding: OfflineGiftID(id), of: organization)
-        // Below feature level 6, only the deposit has the day of a bounce.
+        // Only the deposit has the day of a bounce that was stored below feature level 6.
         if payment.status == .removed, let day = deposit?.items.first(where: { $0.gift.rawValue == id })?.returnedOn {
             payment.status = .bounced(on: day)
         }

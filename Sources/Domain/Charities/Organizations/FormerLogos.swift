@@ -24,7 +24,7 @@ extension OrganizationLogo {
     /// bounded.
     static func retire(_ version: LogoVersion, by user: UserID, _ quotas: Quotas, in txn: Transaction) async throws {
         let current = key(version.organization)
-        guard txn.level >= .letterheads, let logo = try await txn.record(Self.self, at: current)?.record else { return }
+        guard let logo = try await txn.record(Self.self, at: current)?.record else { return }
         try await txn.releaseStorage(at: current)
         try await quotas.charge(logo.png.count, at: formerKey(version), to: user, in: txn)
         txn.put(logo, at: formerKey(version))

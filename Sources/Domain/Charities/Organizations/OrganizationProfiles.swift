@@ -60,7 +60,7 @@ package struct OrganizationProfiles: Sendable {
 
     /// Replaces the profile. Saving it unchanged has no effect.
     ///
-    /// - Throws: `invalid`, `not-found`, `forbidden`, `upgrade-not-finished`, or a store error.
+    /// - Throws: `invalid`, `not-found`, `forbidden`, or a store error.
     package func save(_ draft: OrganizationProfileDraft, of id: OrganizationID, _ actor: Actor) async throws -> Details
     {
         let draft = try draft.validated()
@@ -74,8 +74,6 @@ package struct OrganizationProfiles: Sendable {
         in txn: Transaction
     ) async throws -> Details {
         try await services.requireOwner(of: id, actor, txn)
-        if draft.needsSitesLevel, txn.level < .sites { throw DomainError.upgradeNotFinished }
-        if draft.language != nil, txn.level < .donorLanguages { throw DomainError.upgradeNotFinished }
         let name = try await txn.organization(id)?.name ?? ""
         let old = try await txn.profile(of: id)
         let oldTexts = try await txn.record(OrganizationTexts.self, at: OrganizationTexts.key(id))?.record

@@ -65,7 +65,6 @@ package struct OrganizerAlerts: Sendable {
     package func choose(_ frequency: AlertFrequency, for id: OrganizationID, _ actor: Actor) async throws {
         _ = try await services.database.transact { txn in
             try await services.require(.manager, in: id, actor, txn)
-            try services.requireCurrentLevel()
             txn.put(AlertChoice(frequency, for: id), at: AlertChoice.key(of: actor.user, id))
             if frequency != .never { txn.put(OrganizerNews.Subscription(), at: OrganizerNews.Subscription.key(id)) }
         }

@@ -27,8 +27,6 @@ package struct OrganizationProfileDraft: Hashable, Sendable {
     package var currency: Currency?
     package var language: Language?
 
-    var needsSitesLevel: Bool { refundPolicy != nil || color != nil || country != nil || currency != nil }
-
     package static let textCharacters = 1...20_000
     private static let addressLines = 6
 

@@ -31,16 +31,10 @@ extension Services {
         return held
     }
 
-    /// Requires an owner of an organization that is not a personal one. An admin counts as an owner. Also requires
-    /// feature level 3.
+    /// Requires an owner of an organization that is not a personal one. An admin counts as an owner.
     func requireOwner(of organization: OrganizationID, _ actor: Actor, _ txn: Transaction) async throws {
         if organization == .personal(actor.user) { throw DomainError.notFound }
         try await require(.owner, in: organization, actor, txn)
-        try requireCurrentLevel()
         try await txn.recordAction(of: actor.user, for: organization)
-    }
-
-    @inline(never) func requireCurrentLevel() throws {
-        guard database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
     }
 }

@@ -18,7 +18,6 @@ struct DonorBookChanged: Job {
     var unknownFields = UnknownFields()
 
     static func schedule(_ change: DonorBookChange, _ services: Services, in txn: Transaction) async throws {
-        guard txn.level >= .receiptRegister else { return }
         // A gift that another platform may have certified gets a receipt only on request.
         var items: [(gift: OfflineGiftID?, donor: DonorID?)] = change.offlineGifts.compactMap { old, new in
             guard old?.differsForDonor(from: new) ?? (new?.mayBeCertifiedElsewhere == false && new?.contact != nil)

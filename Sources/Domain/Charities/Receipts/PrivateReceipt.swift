@@ -34,7 +34,6 @@ struct PrivateReceipt: Record {
         let last = try await txn.record(Self.self, at: key)?.record.receipt
         if let last, last.agrees(with: draft) || last.readAt > readAt.rawValue { return last }
         var receipt = last?.corrected(by: draft) ?? draft
-        receipt.issuer = receipt.issuer.storable(at: txn.level)
         receipt.number = .id(draft.subject, revision: (last?.issuedNumber.parts.revision ?? 0) + 1)
         receipt.replaces = last.map { [$0.issuedNumber] } ?? []
         receipt.issuedAt = try await txn.now()

@@ -52,7 +52,7 @@ struct ReceiptDrafter {
     static func usualReads(for donations: [Donation], of organization: OrganizationID) -> [DomainKey] {
         let issuer: [DomainKey] = [
             .organization(organization), OrganizationProfile.key(organization), ReceiptKeys.settings(of: organization),
-            Backfill.donorRecords.stateKey,
+            SeriesStart.key,
         ]
         return issuer + donations.flatMap { [IssuedReceipt.key(of: $0)] + $0.legs.map { EventKeys.event($0.event) } }
     }
@@ -233,20 +233,4 @@ extension ReceiptLine {
             isGiftAided: facts.declaration != nil
         )
     }
-}
-
-/// The time from which gifts get serial numbers. The receipt of an earlier gift may have been printed with the gift's
-/// id.
-///
-/// The time is that of the commit that completed the backfill of donor records, so all nodes agree on it.
-struct SeriesStart {
-    private let time: Instant?
-
-    init(_ snapshot: Snapshot) async throws {
-        let isReadable = try await snapshot.state(of: .donorRecords) == .readable
-        time = isReadable ? try await snapshot.get(Backfill.donorRecords.stateKey.bytes)?.version.instant : nil
-    }
-
-    /// Returns whether the series started after a gift was made, or has not started yet.
-    func follows(_ gift: Instant) -> Bool { time.map { gift < $0 } ?? true }
 }

@@ -33,7 +33,7 @@ package struct ReceiptLine: Record, Hashable {
     package internal(set) var isGiftAided = false
     /// On a statement, the company on whose behalf the donor paid this gift.
     package internal(set) var company: String?
-    /// The payments, oldest first. Empty for a single payment, and below feature level 6.
+    /// The payments, oldest first. Empty for a single payment, and if issued below feature level 6.
     package internal(set) var installments: [Installment] = []
     package var unknownFields = UnknownFields()
 

@@ -153,7 +153,6 @@ struct ReceiptMail: Job {
             } else {
                 try await snapshot.language(of: holder.donor, in: organization)
             }
-        let isListable = reason == .cancellation && group.database.level >= .documentCorrections
         let mail = AddressMail(
             to: address,
             notice: reason == .copy ? Notices.receiptCopy : Notices.receiptCancelled,
@@ -167,7 +166,7 @@ struct ReceiptMail: Job {
             language: language,
             isOptional: false,
             cause: cause,
-            tracking: isListable
+            tracking: reason == .cancellation
                 ? DocumentNumber.receipt(number).tracking(in: organization) : holder.donor?.mailTracking
         )
         let send = try await notifier.notify([mail], group)

@@ -15,11 +15,11 @@ package struct ReceiptSettings: Record, Hashable {
         case taxOffice = 6
         case exemptionNotice = 7
         case legalText = 8
-        /// Shown on invoices and in requests to pay. Requires feature level 5.
+        /// Shown on invoices and in requests to pay.
         case bankDetails = 9
-        /// A date such as `2024-05-03`. Requires feature level 5.
+        /// A date such as `2024-05-03`.
         case exemptionDate = 10
-        /// Printed on invoices. Requires feature level 6.
+        /// Printed on invoices.
         case invoiceNote = 12
 
         package var name: String { "\(self)" }

@@ -1,12 +1,7 @@
 import DomainAccounts
 package import DomainCore
 import DomainEvents
-package import KVStore
-
-extension FeatureLevel {
-    /// Signatures on receipts, and the date of an exemption notice.
-    package static let signatures: FeatureLevel = 5
-}
+import KVStore
 
 /// One picture of a signature. It never changes and is never deleted, because issued receipts name its version.
 struct ReceiptSignature: Record {
@@ -57,12 +52,11 @@ extension Receipts {
     /// Replaces or removes the signature of future receipts. Requires an owner. Idempotent.
     ///
     /// - Parameter png: A picture that the platform has encoded itself.
-    /// - Throws: `not-found`, `forbidden`, `storage-quota-exceeded`, `upgrade-not-finished`.
+    /// - Throws: `not-found`, `forbidden`, `storage-quota-exceeded`.
     package func setSignature(_ png: [UInt8]?, of id: OrganizationID, by user: UserID) async throws {
         _ = try await database.transact { txn in
             if png == nil { txn.allowDiskReserve() }
             try await services.requireOwner(of: id, Actor(user: user, roles: []), txn)
-            guard txn.level >= .signatures else { throw DomainError.upgradeNotFinished }
             var settings = try await txn.receiptSettings(of: id) ?? ReceiptSettings()
             guard try await txn.signature(settings.signature, of: id) != png else { return }
             settings.signature = nil

@@ -13,10 +13,10 @@ extension Receipts {
     ///
     /// - Parameter snapshot: The snapshot that the reservation was read from, or a later one.
     package func receipt(of reservation: Reservation, in snapshot: Snapshot) async throws -> Receipt? {
-        guard reservation.hasRegisterEntry(at: database.level) else { return nil }
+        guard reservation.isPricedSale else { return nil }
         let snapshot = snapshot.remembering()
         guard let current = try await snapshot.reservation(reservation.id, of: reservation.holder),
-            let (organization, targets) = try await snapshot.registerTargets(for: [current], at: database.level).first,
+            let (organization, targets) = try await snapshot.registerTargets(for: [current]).first,
             var draft = targets[0].draft
         else { return nil }
         if targets[0].isWithdrawn {
@@ -30,31 +30,20 @@ extension Receipts {
 extension Reservation {
     /// The ``ReceiptLine/gift`` of the reservation's receipt.
     var receiptID: UInt64 { sale?.rawValue ?? id.rawValue }
-
-    /// Returns whether the sale belongs in the register. A sale that was paid offline needs ``FeatureLevel/invoices``,
-    /// because earlier releases would print it as a card payment.
-    fileprivate func hasRegisterEntry(at level: FeatureLevel) -> Bool {
-        isPricedSale && (sale != nil || level >= .invoices)
-    }
 }
 
 extension Snapshot {
-    func registerUpdates(for sales: [Reservation], at level: FeatureLevel) async throws -> [RegisterUpdate] {
-        guard level >= .receiptRegister else { return [] }
+    func registerUpdates(for sales: [Reservation]) async throws -> [RegisterUpdate] {
         let cached = remembering()
         var updates: [RegisterUpdate] = []
-        let registered = sales.filter { $0.hasRegisterEntry(at: level) }
-        for (id, targets) in try await cached.registerTargets(for: registered, at: level) {
+        for (id, targets) in try await cached.registerTargets(for: sales.filter(\.isPricedSale)) {
             updates.append(try await RegisterUpdate(targets, of: id, cached))
         }
         return updates
     }
 
     /// Returns the targets by organization. The number of round trips does not depend on the number of sales.
-    func registerTargets(
-        for sales: [Reservation],
-        at level: FeatureLevel
-    ) async throws -> [(OrganizationID, [RegisterTarget])] {
+    func registerTargets(for sales: [Reservation]) async throws -> [(OrganizationID, [RegisterTarget])] {
         var found: [OrganizationID: [RegisterTarget]] = [:]
         for event in try await requiredEvents(Set(sales.map(\.event)).sorted()) {
             let id = event.organizationID
@@ -68,21 +57,11 @@ extension Snapshot {
             let drafter = try await ReceiptDrafter(of: id, self)
             for sale in try await self.sales(own, of: event) {
                 var target = try await drafter.target(of: sale, event)
-                // A node learns of a new feature level late. It must not replace a receipt that another node has issued
-                // with installments.
-                if sale.installments.count > 1,
-                    try await level >= .documentCorrections ? true : hasInstallments(at: target.keys[0], of: id)
-                {
-                    target.draft?.lines[0].installments = sale.installments
-                }
+                if sale.installments.count > 1 { target.draft?.lines[0].installments = sale.installments }
                 found[id, default: []].append(target)
             }
         }
         return found.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
-    }
-
-    private func hasInstallments(at key: DomainKey, of id: OrganizationID) async throws -> Bool {
-        try await latestReceipt(at: key, of: id)?.lines[0].installments.isEmpty == false
     }
 }
 

@@ -55,10 +55,9 @@ extension Receipts {
 
     /// Returns the latest receipt of a gift, by the id of its transaction or offline gift.
     ///
-    /// - Throws: `not-found`, also for an anonymous gift; `not-paid`, `upgrade-not-finished`.
+    /// - Throws: `not-found`, also for an anonymous gift; `not-paid`.
     package func receipt(ofGift gift: UInt64, of id: OrganizationID, for user: UserID) async throws -> Receipt {
         let reader = try await GiftReader(of: id, in: snapshot(of: id, for: user), details: [])
-        guard hasRegister else { throw DomainError.upgradeNotFinished }
         guard let gift = try await reader.gift(gift), !gift.isAnonymous else { throw DomainError.notFound }
         let found: Receipt? =
             if let donation = gift.donation, let payer = gift.payer {
@@ -149,7 +148,6 @@ extension Receipts {
         return try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             let old = try await validReceipt(number, of: id, for: user, txn)
             var draft = drafter.renewed(old, to: correction.recipient)
-            draft.issuer = draft.issuer.storable(at: txn.level)
             let isMerged = old.kind == .offlineGift && old.donor != donor
             if holder != donor || isMerged, draft.recipient != old.recipient { draft.addressee = donor }
             if correction.certifiesImport { draft.mayBeCertifiedElsewhere = false }
@@ -211,10 +209,6 @@ extension Receipts {
         let issuer = Letterhead(identity)
         return try await database.transact { txn in
             try await services.requireOwner(of: id, Actor(user: user, roles: []), txn)
-            guard hasRegister else { throw DomainError.upgradeNotFinished }
-            if new.values[.bankDetails] != nil, txn.level < .invoices { throw DomainError.upgradeNotFinished }
-            if new.values[.invoiceNote] != nil, txn.level < .invoiceDetails { throw DomainError.upgradeNotFinished }
-            if new.exemptionDate != nil, txn.level < .signatures { throw DomainError.upgradeNotFinished }
             var settings = new
             var errors = ValidationErrorCollector()
             let old = try await txn.receiptSettings(of: id)

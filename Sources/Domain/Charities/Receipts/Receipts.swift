@@ -35,14 +35,13 @@ package import KVStore
 /// the document: the job emails the holders, or leaves a ``PendingCorrection`` so that staff send a letter.
 ///
 /// The methods in this file check no permission. They return the latest document, and issue or replace it first if its
-/// job has not run yet. Below feature level 4, and for a gift without a donor's name, they return a draft.
+/// job has not run yet. For a gift without a donor's name, they return a draft.
 package struct Receipts: Sendable {
     let services: Services
     @Boxed var notifications: NotificationSettings
     @Boxed var quotas: Quotas
 
     var database: Database { services.database }
-    var hasRegister: Bool { database.level >= .receiptRegister }
 
     /// Returns one receipt for each organization that a settled donation went to.
     package func receipts(ofDonation id: DonationID, by donor: UserID) async throws -> [Receipt] {
@@ -59,7 +58,7 @@ package struct Receipts: Sendable {
         for event in try await snapshot.requiredEvents(stored.record.legs.map(\.event))
         where !receipts.contains(where: { $0.organization == event.organizationID }) {
             let draft = try await ReceiptDrafter(of: event.organizationID, snapshot).drafts(of: [stored])[0]
-            if stored.record.isAnonymous, hasRegister {
+            if stored.record.isAnonymous {
                 let committed = try await database.transact { txn in
                     try await PrivateReceipt.issue(draft, to: donor, readAt: snapshot.timestamp, in: txn)
                 }
@@ -94,21 +93,19 @@ package struct Receipts: Sendable {
         let snapshot = try await database.snapshot()
         guard let donor = try await snapshot.donor(id, of: organization) else { throw DomainError.notFound }
         let builder = try await StatementBuilder(of: organization, in: snapshot)
-        let (draft, _) = try await builder.draft(for: donor, year: year, at: database.level)
+        let (draft, _) = try await builder.draft(for: donor, year: year)
         let issued = try await register(RegisterTarget(draft, of: donor, year: year), of: organization, snapshot)
         return draft.lines.isEmpty ? draft : issued ?? draft
     }
 
     /// Returns whether an organization's forms ask for the postmark of a payment.
     package func asksPostmark(of id: OrganizationID) async throws -> Bool {
-        guard database.level >= .postmarks else { return false }
-        return try await database.snapshot().receiptSettings(of: id)?.country?.countsPostmark == true
+        try await database.snapshot().receiptSettings(of: id)?.country?.countsPostmark == true
     }
 
     /// Returns whether an organization has yet to enter the note that its country requires on invoices.
     package func lacksInvoiceNote(_ id: OrganizationID) async throws -> Bool {
-        guard database.level >= .invoiceDetails else { return false }
-        return try await database.snapshot().receiptSettings(of: id)?.lacksInvoiceNote == true
+        try await database.snapshot().receiptSettings(of: id)?.lacksInvoiceNote == true
     }
 
     /// Records that an offline gift's receipt is attached to an email, so that its holder learns of a cancellation.
@@ -124,9 +121,8 @@ package struct Receipts: Sendable {
     }
 
     /// Makes the register agree with a target, and returns the target's latest document, which may be cancelled.
-    /// Returns nil if there is none, and below feature level 4.
+    /// Returns nil if there is none.
     func register(_ target: RegisterTarget, of id: OrganizationID, _ snapshot: Snapshot) async throws -> Receipt? {
-        guard hasRegister else { return nil }
         let update = try await RegisterUpdate([target], of: id, snapshot)
         if let found = update.unchanged { return found[0] }
         return try await database.transact { try await update.apply(in: $0) }.value[0]

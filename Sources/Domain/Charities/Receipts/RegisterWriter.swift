@@ -4,11 +4,6 @@ import DomainNotifications
 import DomainPayments
 import KVStore
 
-extension FeatureLevel {
-    /// One email for all documents of a holder that one change has cancelled.
-    fileprivate static let jointCorrections: FeatureLevel = 7
-}
-
 /// Issues and cancels documents within one transaction. All writes to an organization's register go through this type.
 ///
 /// A document's *holders* are the donors to whom it was sent. To *recall* it is to tell them of its cancellation.
@@ -48,10 +43,7 @@ struct RegisterWriter {
         receipt.heldBy = []
         receipt.proxy = nil
         receipt.heldPredecessors = []
-        receipt.isLetter = draft.kind == .statement && tracksHolders
-        receipt.issuer = draft.issuer.storable(at: txn.level)
-        // Omit the Gift Aid mark, because a node of an older release would print the same document without it.
-        for index in receipt.lines.indices where txn.level < .taxFacts { receipt.lines[index].isGiftAided = false }
+        receipt.isLetter = draft.kind == .statement
         if draft.number == nil || !predecessors.isEmpty {
             series.lastNumber += 1
             receipt.number = .serial(series.lastNumber)
@@ -65,7 +57,7 @@ struct RegisterWriter {
             let isExtended = old.kind == .statement && author == nil && receipt.restates(old)
             let cancelled =
                 try await cancel(old, readAt: draft.readAt, for: receipt, notifies: notifies && !isExtended)
-            guard tracksHolders, !notifies || old.kind == .statement || old.hasSameHolder(as: receipt) else { continue }
+            guard !notifies || old.kind == .statement || old.hasSameHolder(as: receipt) else { continue }
             let own = cancelled.isDelivered && !cancelled.isRecalled ? [old.issuedNumber] : []
             receipt.heldPredecessors = (receipt.heldPredecessors + old.heldPredecessors + own).suffix(Self.maxHoldings)
         }
@@ -134,9 +126,9 @@ struct RegisterWriter {
         guard let old = try await txn.receipt(number, of: organization) else { return }
         var receipt = old
         if let delivery { receipt.delivery = delivery } else { receipt.isMailed = true }
-        if tracksHolders, let proxy {
+        if let proxy {
             receipt.proxy = proxy
-        } else if tracksHolders, let holder, !old.heldBy.contains(holder) {
+        } else if let holder, !old.heldBy.contains(holder) {
             receipt.heldBy = old.heldBy.suffix(Self.maxHoldings - 1) + [holder]
         }
         // A predecessor needs no letter of its own if this document cites it and reaches all of its holders. Any other
@@ -158,7 +150,6 @@ struct RegisterWriter {
     ///
     /// - Parameter old: The document as this transaction has read it.
     mutating func markRecalled(_ old: Receipt, with others: [ReceiptNumber] = []) async throws {
-        guard tracksHolders else { return }
         var receipt = old
         receipt.isRecalled = true
         receipt.recalledWith = others
@@ -174,13 +165,11 @@ struct RegisterWriter {
         txn.list(.receipt(old.issuedNumber), of: organization, as: .toPost)
     }
 
-    private var tracksHolders: Bool { txn.level >= .documentCorrections }
-
     /// Schedules the email about a cancellation. Each document gets a job, and the first of a holder's jobs to run
     /// covers that holder's other documents too.
     private mutating func recall(_ number: ReceiptNumber, from holder: DonorID?) async throws {
         var group = [number]
-        if let holder, txn.level >= .jointCorrections {
+        if let holder {
             group += recalled[holder, default: []].filter { $0 != number }
             recalled[holder] = group.count < Self.maxDocumentsPerMail ? group : nil
         }
@@ -192,7 +181,7 @@ struct RegisterWriter {
     }
 
     private func unlist(_ number: ReceiptNumber) {
-        if tracksHolders { txn.delete(PendingCorrection.key(.receipt(number), of: organization)) }
+        txn.delete(PendingCorrection.key(.receipt(number), of: organization))
     }
 
     private mutating func save(_ receipt: Receipt, replacing old: Receipt?) async throws {

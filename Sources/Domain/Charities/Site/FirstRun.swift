@@ -47,10 +47,9 @@ package struct FirstRun: Sendable {
 
     /// Returns a new link, which replaces any earlier one. Requires an admin.
     ///
-    /// - Throws: ``DomainError`` (`forbidden`, `site-already-set-up`, `upgrade-not-finished`), or ``TransactionError``.
+    /// - Throws: ``DomainError`` (`forbidden`, `site-already-set-up`), or ``TransactionError``.
     package func makeLink(_ actor: Actor) async throws -> Link {
         try actor.require(.admin)
-        guard services.database.level >= .sites else { throw DomainError.upgradeNotFinished }
         let token = TeamInvitation.hexadecimal(secrets.random(16))
         return try await services.database.transact { txn in
             guard try await txn.siteOwners().current == nil else {

@@ -9,7 +9,7 @@ extension OrganizationProfiles {
     /// Replaces all three values, so nil removes one.
     ///
     /// - Parameter cause: The cause that the Give button leads to. Nil means the oldest open, listed cause.
-    /// - Throws: `invalid`, `not-found`, `forbidden`, `upgrade-not-finished`, or a store error.
+    /// - Throws: `invalid`, `not-found`, `forbidden`, or a store error.
     package func setStartPage(
         headline: String?,
         text: String?,
@@ -95,7 +95,6 @@ extension OrganizationProfiles {
             var page = old
             try change(&page)
             guard page != old else { return }
-            guard txn.level >= .startPages else { throw DomainError.upgradeNotFinished }
             for name in old.files.subtracting(page.files).sorted() {
                 txn.delete(StartPageFile.key(name, of: id))
                 try await txn.releaseStorage(at: StartPageFile.key(name, of: id))

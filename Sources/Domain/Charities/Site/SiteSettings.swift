@@ -111,7 +111,6 @@ extension Services {
     /// Checks that the organization exists. Organizations are never deleted, so the check need not be part of the
     /// transaction.
     fileprivate func requireSiteOwner(_ id: OrganizationID?) async throws {
-        guard database.level >= .sites else { throw DomainError.upgradeNotFinished }
         guard let id, try await database.snapshot().organization(id) == nil else { return }
         throw DomainError.invalid("/value", "unknown-organization", "must be the id of an organization that exists")
     }

@@ -84,10 +84,6 @@ struct StartPageFile: Record {
     }
 }
 
-extension FeatureLevel {
-    package static let startPages: FeatureLevel = 5
-}
-
 extension RecordView {
     /// Returns an empty page if the organization has saved none.
     package func startPage(of organization: OrganizationID) async throws(TransactionError) -> StartPage {

@@ -20,7 +20,7 @@ struct DonorYear {
     ///
     /// - Throws: `too-many-gifts`.
     init?(of donor: Donor, year: Int, _ builder: StatementBuilder) async throws {
-        let (draft, gifts) = try await builder.draft(for: donor, year: year, at: .yearEnd)
+        let (draft, gifts) = try await builder.draft(for: donor, year: year)
         guard donor.name != nil, draft.lines.contains(where: { $0.net > 0 }) else { return nil }
         var statement = RegisterTarget(draft, of: donor, year: year)
         // A delivered statement stays valid when the donor's details change. An undelivered one is renewed, so that it
@@ -144,10 +144,9 @@ extension Receipts {
     /// Returns a donor's statement and tax receipts for a year. It first issues any of them that can now be issued. It
     /// checks no permission.
     ///
-    /// - Throws: `not-found`, `too-many-gifts`, `upgrade-not-finished`.
+    /// - Throws: `not-found`, `too-many-gifts`.
     package func documents(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> [Receipt]
     {
-        guard database.level >= .yearEnd else { throw DomainError.upgradeNotFinished }
         let builder = try await StatementBuilder(of: organization, in: database.snapshot())
         guard let donor = try await builder.snapshot.donor(id, of: organization),
             let issued = try await DonorYear(of: donor, year: year, builder)?.issue(in: database),

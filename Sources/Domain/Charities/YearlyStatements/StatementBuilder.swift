@@ -55,7 +55,7 @@ struct StatementBuilder {
     /// gifts.
     ///
     /// - Throws: `too-many-gifts`.
-    func draft(for donor: Donor, year: Int, at level: FeatureLevel) async throws -> (Receipt, [ReceivedGift]) {
+    func draft(for donor: Donor, year: Int) async throws -> (Receipt, [ReceivedGift]) {
         var filter = period(year).filter
         filter.donor = donor.id.rawValue
         var found: [(gift: ReceivedGift, line: ReceiptLine)] = []
@@ -64,11 +64,11 @@ struct StatementBuilder {
             guard found.count <= YearlyStatement.lineLimit else { throw DomainError.tooManyStatementLines }
         }
         let gifts = found.map(\.gift)
-        let aided = level >= .yearEnd ? try await snapshot.giftAided(among: gifts, from: donor, to: organization) : []
+        let aided = try await snapshot.giftAided(among: gifts, from: donor, to: organization)
         for index in found.indices { found[index].line.isGiftAided = aided.contains(gifts[index].id) }
         var draft = statement(year, of: donor.id.rawValue, to: ReceiptRecipient(donor), found.map(\.line))
         draft.donor = donor.id
-        if level >= .yearEnd { draft.language = try await snapshot.language(of: donor, in: organization) }
+        draft.language = try await snapshot.language(of: donor, in: organization)
         try draft.checkSize()
         return (draft, gifts)
     }

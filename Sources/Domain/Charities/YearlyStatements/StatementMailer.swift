@@ -84,9 +84,7 @@ struct StatementMailer {
         }
         return { txn in
             try await send(txn)
-            if txn.level >= .yearEnd {
-                try await txn.markDelivered(numbers, of: organization, by: .mail, to: donor.mailRecord)
-            }
+            try await txn.markDelivered(numbers, of: organization, by: .mail, to: donor.mailRecord)
         }
     }
 

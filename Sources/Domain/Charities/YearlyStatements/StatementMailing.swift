@@ -9,7 +9,7 @@ package import KVStore
 /// holding all donors in memory. The transaction that queues a donor's email deletes that donor's row, so each donor
 /// gets one statement even if a step fails.
 ///
-/// A mailing that began below feature level 4 collects all payers and then the contacts, as older nodes expect.
+/// A mailing that began below feature level 4 collects all payers and then the contacts.
 package struct StatementMailing: Record, Hashable {
     package let organization: OrganizationID
     package let year: Int
@@ -25,7 +25,8 @@ package struct StatementMailing: Record, Hashable {
     /// The cursor in the list that the phase reads.
     var cursor: [UInt8]?
     /// The manager whose quota and permission the mailing uses. Donors whose turn comes while that permission is
-    /// missing, or while the organization is hidden, are skipped. Nil for an admin, and below feature level 4.
+    /// missing, or while the organization is hidden, are skipped. Nil for an admin, and if the mailing began below
+    /// feature level 4.
     var author: UserID?
     /// Whether named donors get the statement of their donor record. False if the mailing began below feature level 4.
     var isByDonorRecord = false
@@ -39,7 +40,7 @@ package struct StatementMailing: Record, Hashable {
     enum Phase: UInt64, Hashable, Sendable {
         /// Collects the users who paid online. In a mailing by donor record, it collects only the anonymous ones.
         case onlineGifts = 1
-        /// Collects the donor records with an online or offline gift or, below feature level 4, the contacts.
+        /// Collects the donor records with an online or offline gift or, without ``isByDonorRecord``, the contacts.
         case offlineGifts = 2
         case sending = 3
         case finished = 4

@@ -1,11 +1,6 @@
 package import DomainCore
 package import DomainDonors
-package import KVStore
-
-extension FeatureLevel {
-    /// Year ends, and a document's language and delivery.
-    package static let yearEnd: FeatureLevel = 5
-}
+import KVStore
 
 /// The state of the *year end*: the work that gives each named donor a statement and all tax receipts for one tax year.
 ///

@@ -58,7 +58,7 @@ extension Receipts {
         let id = builder.organization
         let snapshot = builder.snapshot
         let own = part.document
-        guard hasRegister, !part.isAnonymous,
+        guard !part.isAnonymous,
             let listed = try await GiftReader(of: id, in: snapshot, details: .donor).gift(own.lines[0].gift)?.donor,
             let donor = try await snapshot.donor(DonorID(listed.id), of: id),
             donor.name?.searchWords == own.recipient.name?.searchWords
@@ -67,7 +67,7 @@ extension Receipts {
         // that way.
         let payers = try await [user] + snapshot.guestUsers(of: user)
         guard donor.records.allSatisfy({ $0.user.map(payers.contains) == true }) else { return nil }
-        let (draft, _) = try await builder.draft(for: donor, year: year, at: database.level)
+        let (draft, _) = try await builder.draft(for: donor, year: year)
         guard Set(draft.lines.map(\.gift)) == Set(own.lines.map(\.gift)) else { return nil }
         let target = RegisterTarget(draft, of: donor, year: year)
         // Issue a statement only for a year that is over. Otherwise a donor could add one to the register after each

@@ -63,7 +63,7 @@ extension YearlyStatements {
     /// `confirmPost`, have made no step for ten minutes.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-hidden`, `year-end-running`, `year-end-changed`,
-    ///   `upgrade-not-finished`, or a store error.
+    ///   or a store error.
     package func start(
         _ request: YearEnd.Request,
         of id: OrganizationID,
@@ -73,7 +73,6 @@ extension YearlyStatements {
     ) async throws -> IdempotentResult {
         try await Requests(services).run(key, .init(.organizationChange, id)) { txn in
             try await services.require(.manager, in: id, Actor(user: user, roles: []), txn)
-            guard txn.level >= .yearEnd else { throw DomainError.upgradeNotFinished }
             if request.task == .issue { try await txn.requireNotHidden(id) }
             try check(request.year, await txn.profile(of: id))
             let now = try await txn.now()

@@ -48,7 +48,7 @@ package struct YearlyStatements: Sendable {
     /// earlier mailing of the year must have finished, and have started at least a day ago.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-hidden`, `organization-not-approved`,
-    ///   `no-mail-server`, `mailed-recently`, `upgrade-not-finished`, or a store error.
+    ///   `no-mail-server`, `mailed-recently`, or a store error.
     package func mail(
         year: Int,
         of id: OrganizationID,
@@ -63,8 +63,8 @@ package struct YearlyStatements: Sendable {
             try check(year, profile)
             try requireMail(isApproved: await txn.isApproved(id))
             var mailing = StatementMailing(id, year: year, startedAt: try await txn.now())
-            if txn.level >= .quotas, !actor.roles.contains(.admin) { mailing.author = actor.user }
-            mailing.isByDonorRecord = txn.level >= .receiptRegister
+            if !actor.roles.contains(.admin) { mailing.author = actor.user }
+            mailing.isByDonorRecord = true
             if let last = try await txn.record(StatementMailing.self, at: mailing.key)?.record, !mailing.mayFollow(last)
             {
                 throw DomainError(.conflict, "mailed-recently", "The statements of a year can be mailed once a day.")
@@ -80,7 +80,6 @@ package struct YearlyStatements: Sendable {
     }
 
     @inline(never) func check(_ year: Int, _ profile: OrganizationProfile?) throws {
-        try services.requireCurrentLevel()
         guard YearlyStatement.years.contains(year), year <= currentYear(of: profile) else {
             throw DomainError.invalid("/year", "out-of-range", "must be a tax year that has begun")
         }

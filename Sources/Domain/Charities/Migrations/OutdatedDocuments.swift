@@ -3,15 +3,15 @@ import DomainDonors
 import DomainTickets
 import KVStore
 
-/// A backfill that lists the wrong documents that earlier releases have left. It cancels nothing and sends no email.
+/// A migration that lists the wrong documents that earlier releases have left. It cancels nothing and sends no email.
 enum OutdatedDocuments {
-    private static let backfill = Backfill("outdated-documents", since: .documentCorrections)
+    private static let backfill = Backfill("outdated-documents", since: 6)
 
     static let invoiceScan = BackfillScan(backfill, over: SaleInvoice.table) { rows, snapshot, database in
         guard let start = try await snapshot.get(backfill.stateKey.bytes)?.version else { return }
         for row in rows {
             let stored = try Stored<SaleInvoice>(row.entry, at: row.key)
-            // The buyer has already been notified of any cancellation after the start of the backfill.
+            // The buyer has already been notified of any cancellation after the start of the migration.
             guard stored.version < start,
                 try await wasCancelledSilently(stored.record, snapshot)
             else { continue }
@@ -78,27 +78,5 @@ enum OutdatedDocuments {
             else { return }
             txn.put(PendingCorrection(number: number, status: .outdated), at: PendingCorrection.key(number, of: id))
         }
-    }
-}
-
-extension Receipt {
-    /// Whether the document is of a kind that earlier releases could leave valid although it was wrong.
-    var mayBeOutdated: Bool {
-        kind == .offlineGift || kind == .tickets && (lines[0].isOffline || lines[0].returned > 0)
-    }
-}
-
-extension Snapshot {
-    /// Returns what the register should say in place of the receipt of an offline gift or a sale.
-    func target(for receipt: Receipt) async throws -> RegisterTarget? {
-        let id = receipt.organization
-        if receipt.kind == .tickets {
-            guard let sale = try await findReservation(ReservationID(receipt.subject)) else { return nil }
-            return try await registerTargets(for: [sale], at: .documentCorrections).first?.1.first
-        }
-        guard let gift = try await offlineGifts(withIDs: [OfflineGiftID(receipt.subject)], of: id)[0] else {
-            return nil
-        }
-        return try await ReceiptDrafter(of: id, self).targets(of: [gift]).first
     }
 }
