@@ -6,7 +6,7 @@ package enum BooksFeature: PageFeature {
         BookPages.self, BookPayoutPages.self, DepositPages.self, ClerkPages.self, CommitmentPages.self,
         OwnCommitmentPages.self, PDFPages.self, ContactPages.self, DonorListPages.self, DonorRecordPages.self,
         GiftImportPages.self, LineDecisionPages.self, OfflineGiftPages.self, OfflinePaymentPages.self,
-        LegacyGiftForms.self, BankPages.self, BankLayoutPages.self,
+        BankPages.self, BankLayoutPages.self,
         OrganizerMessagePages.self,
         DeclarationPages.self,
         GiftAidClaimPages.self, GiftAidExclusionPages.self, OwnDeclarationPages.self, ReceiptPages.self,

@@ -87,7 +87,7 @@ package struct BookRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 body: Self.closing,
                 reply: .value(Self.closedMonth),
-                problems: [Self.changed, .balanceLimit, .upgradeNotFinished]
+                problems: [Self.changed, .balanceLimit]
             ) { call in
                 try await platform.books(call).close(monthOf: call.body.month.firstDay, isEarly: call.body.isEarly)
             },
@@ -110,8 +110,7 @@ package struct BookRoutes: PlatformRouteGroup {
                 details: "The request rebooks up to 100 existing gifts, and a job rebooks the others.",
                 for: .users(foreign: 403),
                 body: Self.newStart,
-                reply: .value(Self.start),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.start)
             ) { call in
                 try await platform.books(call).setFirstDay(call.body.day, offlineGifts: platform.offlineGifts)
                 return call.body
@@ -134,8 +133,7 @@ package struct BookRoutes: PlatformRouteGroup {
                 "Replaces the account codes. Closed months keep theirs.",
                 for: .users(foreign: 403),
                 body: Self.newCodes,
-                reply: .value(Self.codes),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.codes)
             ) { call in
                 try await platform.books(call).setCodes(call.body)
                 return call.body

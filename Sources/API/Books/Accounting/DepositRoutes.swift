@@ -59,7 +59,7 @@ package struct DepositRoutes: PlatformRouteGroup {
                 key: .optional,
                 body: Self.draft,
                 reply: .recorded(Self.deposit),
-                problems: [Self.alreadyDeposited, .upgradeNotFinished]
+                problems: [Self.alreadyDeposited]
             ) { call in
                 try await platform.books(call)
                     .record(call.body, offlineGifts: platform.offlineGifts, once: call.key, answer: Self.created)
@@ -70,7 +70,7 @@ package struct DepositRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 body: Self.draft,
                 reply: .value(Self.deposit),
-                problems: [Self.alreadyDeposited, .illegalTransition, .upgradeNotFinished]
+                problems: [Self.alreadyDeposited, .illegalTransition]
             ) { call in
                 try await platform.books(call).correct(
                     call.id("deposit"),
@@ -82,8 +82,7 @@ package struct DepositRoutes: PlatformRouteGroup {
                 .post(Self.path + "/{deposit}/cancel"),
                 "Cancels a deposit, so that its gifts can be deposited again. Idempotent.",
                 for: .users(foreign: 403),
-                reply: .value(Self.deposit),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.deposit)
             ) { call in
                 try await platform.books(call).cancel(call.id("deposit"))
             },

@@ -36,7 +36,7 @@ struct DonorRecordRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 body: OfflineGiftSchemas.contactChanges.readChanges,
                 reply: .value(DonorSchemas.donorProfile),
-                problems: [Self.donorErased, OfflineGiftRoutes.contactExists, .upgradeNotFinished]
+                problems: [Self.donorErased, OfflineGiftRoutes.contactExists]
             ) { call in
                 try await directory.correct(call.id("donor"), of: call.id("id"), by: call.user(), call.body.apply)
                 return try await profile(call)
@@ -45,8 +45,7 @@ struct DonorRecordRoutes: SimpleRouteGroup {
                 .delete(Self.path + "/donors/{donor}/recurring-gifts/{gift}"),
                 "Stops the organization's share of a donor's recurring gift, and notifies the donor.",
                 for: .users(foreign: 404),
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await directory.stop(call.id("gift"), from: call.id("donor"), of: call.id("id"), by: call.user())
             },
@@ -67,7 +66,7 @@ struct DonorRecordRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 body: Self.donorID,
                 reply: .value(DonorSchemas.donorProfile),
-                problems: [Self.donorErased, Self.mergeLimit, .upgradeNotFinished]
+                problems: [Self.donorErased, Self.mergeLimit]
             ) { call in
                 try await directory.merge(call.body, into: call.id("donor"), of: call.id("id"), by: call.user())
                 return try await profile(call)
@@ -78,7 +77,7 @@ struct DonorRecordRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 body: Self.donorID,
                 reply: .value(DonorSchemas.donorProfile),
-                problems: [Self.donorErased, .upgradeNotFinished]
+                problems: [Self.donorErased]
             ) { call in
                 try await directory.separate(call.body, from: call.id("donor"), of: call.id("id"), by: call.user())
                 return try await profile(call)
@@ -89,7 +88,7 @@ struct DonorRecordRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 body: Self.donorID,
                 reply: .nothing,
-                problems: [Self.donorErased, .upgradeNotFinished]
+                problems: [Self.donorErased]
             ) { call in
                 let gift = try call.id("gift", as: TransferID.self).rawValue
                 try await directory.move(gift, to: call.body, of: call.id("id"), by: call.user())

@@ -42,7 +42,6 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
                 reply: .recorded(OfflineGiftSchemas.gift),
                 problems: [
                     .eventClosed, .balanceLimit, .dailyLimitReached, .noMailServer, .organizationHidden,
-                    .upgradeNotFinished,
                 ]
             ) { call in
                 try await gifts.record(
@@ -71,7 +70,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(OfflineGiftSchemas.gift, statuses: [200]),
-                problems: [.illegalTransition, .upgradeNotFinished]
+                problems: [.illegalTransition]
             ) { call in
                 try await apply(.void, to: call.id("gift"), of: call.id("id"), by: call.user(), once: call.key)
             },
@@ -82,7 +81,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
                 for: .users(foreign: 404),
                 body: TaxTerms.read(_:),
                 reply: .value(OfflineGiftSchemas.gift),
-                problems: [.notPaid, .upgradeNotFinished]
+                problems: [.notPaid]
             ) { call in
                 try await gifts.setTerms(call.body, of: call.id("gift"), in: call.id("id"), by: call.user())
             },
@@ -99,7 +98,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
                 key: .optional,
                 body: body,
                 reply: .recorded(OfflineGiftSchemas.gift, statuses: [200]),
-                problems: [.illegalTransition, .upgradeNotFinished]
+                problems: [.illegalTransition]
                     + (endpoint.path == Endpoint.moveOfflineGift.path ? [.eventClosed, .balanceLimit] : [])
             ) { call in
                 try await apply(call.body, to: call.id("gift"), of: call.id("id"), by: call.user(), once: call.key)
@@ -162,7 +161,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
                 key: .optional,
                 body: OfflineGiftSchemas.details,
                 reply: .recorded(OfflineGiftSchemas.contact),
-                problems: [Self.contactExists, .upgradeNotFinished]
+                problems: [Self.contactExists]
             ) { call in
                 let organization: OrganizationID = try call.id("id")
                 return try await contacts.create(call.body, in: organization, by: call.user(), once: call.key) {
@@ -184,7 +183,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
                 hasVersion: true,
                 body: OfflineGiftSchemas.contactChanges.readChanges,
                 reply: .stored(OfflineGiftSchemas.contact.stored),
-                problems: [Self.contactExists, .upgradeNotFinished]
+                problems: [Self.contactExists]
             ) { call in
                 try await contacts.change(
                     call.id("contact"),

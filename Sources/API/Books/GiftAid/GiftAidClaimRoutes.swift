@@ -83,7 +83,7 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
                 key: .optional,
                 body: Self.selection,
                 reply: .recorded(GiftAidSchemas.claim),
-                problems: [Self.nothingToClaim, Self.laterClaim, .upgradeNotFinished]
+                problems: [Self.nothingToClaim, Self.laterClaim]
             ) { call in
                 try await platform.giftAid(call).claim(call.body, once: call.key, answer: GiftAidSchemas.claimed)
             },
@@ -93,7 +93,7 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
                 details: "Use it only if HMRC has not accepted the claim: the next claim has its lines again.",
                 for: .users(foreign: 403),
                 reply: .value(GiftAidSchemas.claim),
-                problems: [Self.laterClaim, .illegalTransition, .upgradeNotFinished]
+                problems: [Self.laterClaim, .illegalTransition]
             ) { call in
                 try await platform.giftAid(call).withdraw(call.id("claim"))
             },
@@ -103,7 +103,7 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 body: Self.payment,
                 reply: .value(GiftAidSchemas.claim),
-                problems: [Self.withdrawn, .upgradeNotFinished]
+                problems: [Self.withdrawn]
             ) { call in
                 try await platform.giftAid(call).setPaid(call.id("claim"), on: call.body.day, amount: call.body.amount)
             },
@@ -124,8 +124,7 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
                 .put(Self.path + "/exclusions/{gift}"),
                 "Excludes a gift. If it was claimed, the next claim repays it.",
                 for: .users(foreign: 403),
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await platform.giftAid(call).setExcluded(true, gift: call.id("gift", as: TransferID.self).rawValue)
             },
@@ -133,8 +132,7 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
                 .delete(Self.path + "/exclusions/{gift}"),
                 "Lets an excluded gift be claimed again.",
                 for: .users(foreign: 403),
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await platform.giftAid(call).setExcluded(false, gift: call.id("gift", as: TransferID.self).rawValue)
             },

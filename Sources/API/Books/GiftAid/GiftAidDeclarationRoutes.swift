@@ -55,8 +55,7 @@ package struct GiftAidDeclarationRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 key: .optional,
                 body: GiftAidSchemas.draft,
-                reply: .recorded(GiftAidSchemas.declaration),
-                problems: [.upgradeNotFinished]
+                reply: .recorded(GiftAidSchemas.declaration)
             ) { call in
                 try await platform.giftAid(call).record(call.body, once: call.key, answer: GiftAidSchemas.declared)
             },
@@ -66,7 +65,7 @@ package struct GiftAidDeclarationRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 body: TaxDetails.read,
                 reply: .value(GiftAidSchemas.declaration),
-                problems: [Self.correctionLimit, .upgradeNotFinished]
+                problems: [Self.correctionLimit]
             ) { call in
                 try await platform.giftAid(call).correct(call.id("declaration"), to: call.body)
             },
@@ -75,8 +74,7 @@ package struct GiftAidDeclarationRoutes: PlatformRouteGroup {
                 "Ends a declaration and all others of its donor. Idempotent.",
                 for: .users(foreign: 403),
                 body: Self.firstDay,
-                reply: .value(GiftAidSchemas.declaration),
-                problems: [.upgradeNotFinished]
+                reply: .value(GiftAidSchemas.declaration)
             ) { call in
                 try await platform.giftAid(call).cancel(call.id("declaration"), from: call.body)
             },
@@ -84,8 +82,7 @@ package struct GiftAidDeclarationRoutes: PlatformRouteGroup {
                 .post(Self.path + "/{declaration}/void"),
                 "Marks a declaration as one that was never valid. Idempotent.",
                 for: .users(foreign: 403),
-                reply: .value(GiftAidSchemas.declaration),
-                problems: [.upgradeNotFinished]
+                reply: .value(GiftAidSchemas.declaration)
             ) { call in
                 try await platform.giftAid(call).void(call.id("declaration"))
             },

@@ -127,7 +127,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         let database = platform.services.database
         var promised: Money?
         if let gift = effect.before.gift, var own = try await database.snapshot().commitments(paidBy: gift) {
-            own.follow(gift, to: effect.after.gift, at: database.level)
+            own.follow(gift, to: effect.after.gift)
             promised = own.due
         }
         let view = PaymentEffectView(effect, promised: promised, kind, call.form, try await DonorsVisit(call, platform))

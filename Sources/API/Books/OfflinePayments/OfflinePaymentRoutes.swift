@@ -77,7 +77,7 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
             key: .optional,
             body: body,
             reply: .recorded(Self.payment, statuses: [200]),
-            problems: [.illegalTransition, .upgradeNotFinished] + problems
+            problems: [.illegalTransition] + problems
         ) { call in
             let target = try OfflinePayments.Target(call.id("payment", as: OfflineGiftID.self), of: call.id("id"))
             return try await payments.apply(call.body, to: target, by: call.user(), once: call.key, answer: Self.answer)

@@ -62,7 +62,7 @@ package struct ReceiptRoutes: PlatformRouteGroup {
                 "Returns the latest receipt of a gift that is not anonymous, and issues it if necessary.",
                 for: .users(foreign: 403),
                 reply: .value(ReceiptSchemas.receipt),
-                problems: [.notPaid, .upgradeNotFinished]
+                problems: [.notPaid]
             ) { call in
                 let gift = try call.id("gift", as: TransferID.self).rawValue
                 return try await receipts.receipt(ofGift: gift, of: call.id("id"), for: call.user())
@@ -179,7 +179,7 @@ package struct ReceiptRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 body: ReceiptSchemas.newSettings,
                 reply: .value(ReceiptSchemas.settings),
-                problems: [.waitingPeriod, .upgradeNotFinished]
+                problems: [.waitingPeriod]
             ) { call in
                 try await receipts.save(call.body, of: call.id("id"), by: call.user())
             },
@@ -210,7 +210,7 @@ package struct ReceiptRoutes: PlatformRouteGroup {
                 largeBody: body,
                 bytesLimit: Self.pictureBytesLimit,
                 reply: .nothing,
-                problems: [.storageQuotaExceeded, .upgradeNotFinished]
+                problems: [.storageQuotaExceeded]
             ) { call in
                 try await platform.profiles.requireOwner(of: call.id("id"), Actor(user: call.user(), roles: []))
                 let png = try await PictureConverter.shared.logo(bytes: call.body.bytes[...]).content
@@ -220,8 +220,7 @@ package struct ReceiptRoutes: PlatformRouteGroup {
                 .delete(Endpoint.receiptSignature.path),
                 "Removes the signature from future receipts. For owners.",
                 for: .users(foreign: 403),
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await receipts.setSignature(nil, of: call.id("id"), by: call.user())
             },

@@ -97,9 +97,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
                     : form.optional(field.name, field.label, field.rule)
             }
             // Only invoices need the note, and an organization that sends invoices has bank details.
-            if settings.lacksInvoiceNote, settings.values[.bankDetails] != nil,
-                platform.services.database.level >= .invoiceDetails
-            {
+            if settings.lacksInvoiceNote, settings.values[.bankDetails] != nil {
                 form.refuse("invoiceNote", "Invoice note", "In this country, an invoice must say why it has no VAT.")
             }
             return settings

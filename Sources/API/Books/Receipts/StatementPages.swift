@@ -73,7 +73,7 @@ struct StatementPages: OrganizerPageGroup {
         let isYearRunning: Bool
         let isApproved: Bool
         let hasMail: Bool
-        /// False for an admin who is not a manager, and until the cluster has the feature level `yearEnd`.
+        /// False for an admin who is not a manager.
         let offersYearEnd: Bool
         /// The donor whose statements are offered for printing.
         let contact: String?
@@ -107,7 +107,7 @@ struct StatementPages: OrganizerPageGroup {
             isYearRunning: year == current,
             isApproved: try await snapshot.isApproved(visit.id),
             hasMail: platform.notifications.hasMail,
-            offersYearEnd: isManager && platform.services.database.level >= .yearEnd,
+            offersYearEnd: isManager,
             contact: call.query["contact"].flatMap { DonorID($0) }?.description
         )
         if view.contact != nil {

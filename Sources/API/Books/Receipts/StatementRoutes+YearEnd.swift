@@ -36,7 +36,7 @@ extension StatementRoutes {
                 key: .optional,
                 body: YearEndSchemas.request,
                 reply: .recorded(YearEndSchemas.state, statuses: [202]),
-                problems: [Self.yearEndRunning, Self.yearEndChanged, .organizationHidden, .upgradeNotFinished]
+                problems: [Self.yearEndRunning, Self.yearEndChanged, .organizationHidden]
             ) { call in
                 try await platform.statements
                     .start(

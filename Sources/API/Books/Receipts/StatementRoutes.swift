@@ -73,7 +73,7 @@ package struct StatementRoutes: PlatformRouteGroup {
                 for: .users(foreign: 403),
                 query: [Self.year, Self.receipts, PDFRoutes.size],
                 reply: .paper,
-                problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts, .upgradeNotFinished]
+                problems: [PDFRoutes.tooManyGifts, PDFRoutes.noFonts]
             ) { call in
                 let id: OrganizationID = try call.id("id")
                 let donor: DonorID = try call.id("contact")
@@ -102,7 +102,6 @@ package struct StatementRoutes: PlatformRouteGroup {
                 reply: .recorded(Self.mailing, statuses: [202]),
                 problems: [
                     .organizationNotApproved, .organizationHidden, Self.mailedRecently, ProblemKind.noMailServer,
-                    .upgradeNotFinished,
                 ]
             ) { call in
                 try await platform.statements

@@ -29,7 +29,6 @@ struct OrganizerMessageRoutes: SimpleRouteGroup {
                 reply: .recorded(OrganizerMessageSchemas.message),
                 problems: [
                     .organizationNotApproved, .organizationHidden, .noMailServer, .dailyLimitReached,
-                    .upgradeNotFinished,
                 ]
             ) { call in
                 try await messages.send(
