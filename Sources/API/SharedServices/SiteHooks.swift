@@ -11,8 +11,4 @@ package protocol SiteHooks: Sendable {
 
     /// Checks the site's set-up or, if it is off, that the node can do without it.
     func setupChecks(hasSite: Bool) async -> [SetupCheck]
-
-    /// Called on the node that has served a successful request to finalize an upgrade, even if the level was already
-    /// the newest.
-    func upgradeWasFinalized() async
 }

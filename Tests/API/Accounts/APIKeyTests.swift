@@ -93,7 +93,7 @@ import Testing
         }
     }
 
-    @Test func aUseIsRecordedOnceAnHourAndOnlyAtLevelSix() async throws {
+    @Test func aUseIsRecordedOnceAnHour() async throws {
         try await withShop { server, client, key async throws in
             func lastUse(after seconds: Int64) async throws -> Instant? {
                 server.advance(seconds: seconds)
@@ -101,9 +101,6 @@ import Testing
                 try await server.users.keyUsage.flush()
                 return try await server.platform.apiKeys.key(certified: require(APIKeyID(key.id)))?.lastUsedAt
             }
-            server.backend.level = 5
-            try await expectNil(lastUse(after: 0))
-            server.backend.level = .newest
             let first = try require(try await lastUse(after: 300))
             try await expectEqual(client.send(.get, "/v1/api-keys/\(key.id)").json["lastUsedAt"].string, "\(first)")
             try await expectEqual(lastUse(after: 3_000), first)
@@ -169,9 +166,6 @@ import Testing
             ] {
                 try await expectEqual(scene.post("/v1/api-keys", scene.keyBody(invalid)).status, 422, "\(invalid)")
             }
-            scene.server.backend.level = 4
-            try await expectEqual(scene.post("/v1/api-keys", body).code, "upgrade-not-finished")
-            scene.server.backend.level = .newest
         }
     }
 

@@ -8,6 +8,7 @@ import Testing
 @testable import API
 @testable import APIRequestHandling
 @testable import APITestSupport
+@testable import DomainAccounts
 
 private let me = "/v1/users/me"
 private let day: Int64 = 86_400
@@ -201,11 +202,15 @@ extension TestServer.Client {
         policy.unconfirmedPerDay = 2
         let site = try await MailScene(policy)
         try await site.test { client async throws in
-            site.server.backend.level = 2
             let old = try await client.user("old")
+            // An address that was stored below feature level 3 has no status.
+            _ = try await site.server.platform.services.database.transact { txn in
+                let stored = try await Accounts.user(require(UserID(old.id)), txn)
+                var user = stored
+                user.emailStatus = nil
+                try await txn.save(user, replacing: stored)
+            }
             try await expectEqual(site.token("welcome", to: "old@example.org"), "")
-            try await expectEqual(client.send(.post, me + "/email/confirmation", as: old).code, "upgrade-not-finished")
-            site.server.backend.level = .realMoney
             let event = try await Self.freeEvent(client)
             let ada = try await client.user("ada")
             try await client.confirm(site.token("welcome", to: "ada@example.org"), as: ada)
@@ -423,25 +428,15 @@ extension TestServer.Client {
     @Test func aResetByAddressFindsEveryAccountAlsoOfEarlierReleases() async throws {
         let site = try await MailScene()
         try await site.test { client async throws in
-            site.server.backend.level = 2
-            _ = try await client.signedUp("old", email: "home@example.org")
-            // More than one page of the index's backfill.
-            for number in 0..<120 {
-                let profile = Profile(name: "A", email: "user\(number)@example.org")
-                let username = try require(Username("user\(number)"))
-                _ = try await site.server.users.accounts.signUp(
-                    .init(username: username, passwordHash: "x", profile: profile)
-                )
-            }
-            site.server.backend.level = .realMoney
-            _ = try await client.signedUp("new", email: "home@example.org")
+            try await site.server.migrate("agent-and-donor-of-level-1")
+            _ = try await client.signedUp("new", email: "ada@example.org")
             try await client.askForReset("email", "nobody@example.org")
-            try await client.askForReset("email", "Home@example.org")
-            let mails = try await site.mails(to: "home@example.org", "password-reset")
+            try await client.askForReset("email", "Ada@example.org")
+            let mails = try await site.mails(to: "ada@example.org", "password-reset")
             expectEqual(mails.count, 2)
             for mail in mails { try await expectEqual(client.completeReset(mail.token), 204) }
             try await expectEqual(
-                [client.login("old", "a new one, too").status, client.login("new", "a new one, too").status],
+                [client.login("ada", "a new one, too").status, client.login("new", "a new one, too").status],
                 [201, 201]
             )
         }

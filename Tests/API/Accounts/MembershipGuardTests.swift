@@ -11,6 +11,7 @@ import Testing
 @testable import API
 @testable import APIRequestHandling
 @testable import APITestSupport
+@testable import DomainAccounts
 
 /// Consent to a membership, and the end of access with a membership or a session.
 @Suite(.timeLimit(.minutes(5))) struct MembershipGuardTests {
@@ -33,10 +34,18 @@ import Testing
         try await SiteScene.run { site async throws in
             let client = site.client
             let dora = site.dora
-            if action == "earlier release" { site.server.backend.level = .jobs }
             let path = try await Self.organization(site, doraAs: "owner")
-            site.server.backend.level = .newest
             switch action {
+            case "earlier release":
+                // Below feature level 3, a membership did not store who had added it.
+                let id = try require(OrganizationID(String(path.split(separator: "/")[2])))
+                let user = try require(UserID(dora.id))
+                _ = try await site.server.platform.services.database.transact { txn in
+                    let added = try require(try await txn.membership(of: user, in: id))
+                    var member = added
+                    member.addedBy = nil
+                    try await txn.save(member, replacing: added)
+                }
             case "reads": try await expectEqual(client.send(.get, path + "/webhooks", as: dora).status, 200)
             case "event":
                 let id = path.split(separator: "/")[2]

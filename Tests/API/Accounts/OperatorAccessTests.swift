@@ -46,9 +46,6 @@ import Testing
                 create(#"["metrics"], "organizationId": "\#(scene.organization)""#, as: scene.owner),
                 422
             )
-            scene.server.backend.level = 5
-            try await expectEqual(create(#"["metrics"]"#, as: admin), 409)
-            scene.server.backend.level = .newest
         }
     }
 

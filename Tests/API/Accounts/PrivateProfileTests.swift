@@ -38,8 +38,6 @@ import Testing
             expectEqual(refused.json["errors"].array?.first?["pointer"].string, "/lifeEvents/1/date")
             _ = try await client.send(.put, Self.path, as: ada, body: "{}")
             try await expectEqual(client.send(.get, Self.path, as: ada).json["lifeEvents"], .array([]))
-            server.backend.level = .realMoney
-            try await expectEqual(client.send(.put, Self.path, as: ada, body: Self.body).code, "upgrade-not-finished")
         }
     }
 

@@ -264,19 +264,4 @@ import Testing
             try await expectEqual(site.mails(to: "ada@example.org", "second-factor-removed").count, 1)
         }
     }
-
-    @Test func belowLevelThreeItIsNeitherOfferedNorRequired() async throws {
-        var policy = SecurityPolicy()
-        policy.requiresAdminSecondFactor = true
-        let site = try await MailScene(policy)
-        site.server.backend.level = 2
-        try await site.test { client async throws in
-            let ada = try await client.user("ada")
-            try await expectEqual(
-                client.post(Self.path, strings: ["password": ada.password], as: ada).code,
-                "upgrade-not-finished"
-            )
-            expect(!site.server.users.accounts.requiresAdminSecondFactor)
-        }
-    }
 }

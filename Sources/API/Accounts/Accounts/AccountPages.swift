@@ -250,7 +250,7 @@ struct AccountPages: PlatformPageGroup {
             profile.name = settings.name
             profile.email = settings.email
             profile.location = settings.location
-            // A form from a node of an earlier release lacks the field.
+            // Only an empty field removes the date, and a missing one does not.
             if !call.form.names(like: "dateOfBirth").isEmpty { profile.dateOfBirth = settings.dateOfBirth }
         }
         return .redirect("/me/settings?saved")

@@ -37,8 +37,7 @@ struct AddressRoutes: PlatformRouteGroup {
                 .post("/v1/users/me/email/confirmation"),
                 "Sends another confirmation link, at most five per hour, unless the address is confirmed.",
                 for: .sessions,
-                reply: Self.accepted,
-                problems: [.upgradeNotFinished]
+                reply: Self.accepted
             ) { call in
                 try await users.accounts.requestConfirmation(of: call.user())
             },
@@ -99,7 +98,7 @@ struct AddressRoutes: PlatformRouteGroup {
                 "Sends another code, at most five per day, unless the number is confirmed.",
                 for: .sessions,
                 reply: Self.accepted,
-                problems: [Self.noPhone, .upgradeNotFinished]
+                problems: [Self.noPhone]
             ) { call in
                 try await notifications.phones.requestCode(for: call.user())
             },

@@ -32,7 +32,7 @@ package struct ConsentRoutes: PlatformRouteGroup {
                 for: .users,
                 body: Self.choice,
                 reply: .nothing,
-                problems: [.notFound, .upgradeNotFinished]
+                problems: [.notFound]
             ) { call in
                 try await invitations.source(of: call.body.kind).accept(call.body.subject, call.actor())
             },

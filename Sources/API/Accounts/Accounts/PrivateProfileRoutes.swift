@@ -30,8 +30,7 @@ struct PrivateProfileRoutes: PlatformRouteGroup {
                 for: .sessions,
                 bodyBytesLimit: 128 << 10,
                 body: Self.read,
-                reply: .value(Self.profile),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.profile)
             ) { call in
                 try await profiles.replace(with: call.body, by: call.actor())
             },

@@ -40,7 +40,7 @@ struct SecondFactorRoutes: RouteGroup {
                 for: .sessions,
                 body: Self.password,
                 reply: .value(Self.setup, status: .created),
-                problems: [.wrongPassword, Self.exists, .upgradeNotFinished]
+                problems: [.wrongPassword, Self.exists]
             ) { call in
                 let (user, session) = try call.session()
                 let secret = try await users.accounts.beginSecondFactor(verified(call), in: session)
@@ -129,10 +129,8 @@ struct SecondFactorRoutes: RouteGroup {
         let (power, limit) =
             hasSite ? ("approves payouts", " and cannot approve payouts") : ("opens all namespaces", "")
         let (status, detail): (SetupCheck.Status, String) =
-            if users.accounts.requiresAdminSecondFactor {
+            if users.accounts.policy.requiresAdminSecondFactor {
                 (.ok, "admins need a second factor; operator accounts have none\(limit)")
-            } else if users.accounts.policy.requiresAdminSecondFactor {
-                (.warning, "security.secondFactor has no effect yet: run galactl upgrade finalize")
             } else {
                 (.warning, "an admin's password alone \(power): set security.secondFactor to admins")
             }

@@ -44,10 +44,8 @@ struct SecurityLogRoutes: RouteGroup {
 
     func setupChecks() async -> [SetupCheck] {
         let (status, detail): (SetupCheck.Status, String) =
-            if accounts.hasStrictStaffLogins {
+            if accounts.policy.hasStrictStaffLogins {
                 (.ok, "sensitive actions need a recent login, and sessions of staff end after a day")
-            } else if accounts.policy.hasStrictStaffLogins {
-                (.warning, "security.staffLogins is not in full effect yet: run galactl upgrade finalize")
             } else {
                 (.warning, "a stolen session can grant rights and export data: set security.staffLogins to strict")
             }

@@ -31,9 +31,8 @@ struct SecurityView: Sendable {
     ) async throws {
         async let factor = accounts.secondFactor(of: user.id, in: nil)
         async let former = accounts.resetEntry(of: user.id)
-        let isUpgraded = (try? accounts.requireRealMoney()) != nil
-        let hasMail = isUpgraded && platform.notifications.hasMail
-        let hasSMS = isUpgraded && platform.notifications.phones.isAvailable
+        let hasMail = platform.notifications.hasMail
+        let hasSMS = platform.notifications.phones.isAvailable
         email = hasMail ? Address(text: user.profile.email, isConfirmed: user.isEmailConfirmed) : nil
         phone = hasSMS ? chosen.phone.map { Address(text: $0, isConfirmed: chosen.isPhoneConfirmed) } : nil
         hasStoppedTexts = phone != nil && chosen.hasStoppedTexts

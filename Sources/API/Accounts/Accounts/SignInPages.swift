@@ -247,7 +247,7 @@ struct SignInPages: PageGroup {
         try checkResetRate(call)
         // An invalid user name gets the same response as an unknown one.
         let accounts = signUps.accounts
-        if Profile.isAddress(typed), (try? accounts.requireRealMoney()) != nil {
+        if Profile.isAddress(typed) {
             try await accounts.askForReset(byAddress: FoldedAddress(typed), or: Username(typed))
         } else if let username = Username(typed) {
             try await accounts.askForReset(of: username)

@@ -48,7 +48,7 @@ package struct GuestRoutes: PlatformRouteGroup {
                 rate: .addresses(rate),
                 body: Self.details,
                 reply: .value(Self.visit, status: .created),
-                problems: [.userBlocked, .upgradeNotFinished]
+                problems: [.userBlocked]
             ) { call in
                 tokens.token(for: try await guests.begin(call.body))
             },
@@ -62,8 +62,7 @@ package struct GuestRoutes: PlatformRouteGroup {
                 for: .nobody,
                 rate: .addresses(rate),
                 body: Self.signIn,
-                reply: .value(ResponseSchema<Void>("Nothing", []), status: .accepted),
-                problems: [.upgradeNotFinished]
+                reply: .value(ResponseSchema<Void>("Nothing", []), status: .accepted)
             ) { call in
                 try await guests.requestSignIn(for: call.body.email, in: call.body.language?.rawValue)
             },

@@ -70,7 +70,7 @@ struct DeliveryPages: SimplePageGroup {
         if let name = Username(text), let user = try await snapshot.userID(named: name) { users.insert(user) }
         guard Profile.isAddress(text) else { return users }
         let address = FoldedAddress(text)
-        users.formUnion(try await AddressIndex.users(with: address, snapshot) ?? [])
+        users.formUnion(try await AddressIndex.users(with: address, snapshot))
         if let guest = try await snapshot.record(GuestEntry.self, at: GuestEntry.key(of: address)) {
             users.insert(guest.record.user)
         }

@@ -83,7 +83,7 @@ package enum NotificationSchemas {
                 .id("id") { $0.id },
                 .text("url") { $0.url },
                 .member("events", .list(of: .text), .orAbsent, "The subscribed event types. Absent for the defaults.") {
-                    $0.eventTypes?.map(\.name)
+                    $0.events?.map(\.name)
                 },
                 .choice("status", Webhook.Status.allCases.map(\.name)) { $0.status.name },
                 .time("pausedAt", .orAbsent, "Present if it was disabled because its author stopped being a manager.") {
@@ -96,27 +96,27 @@ package enum NotificationSchemas {
 
     struct WebhookDraft: Sendable {
         let url: String
-        let events: [WebhookEventType]?
+        let events: [WebhookEvent]?
     }
 
     private static let defaultTypes =
         "The subscribed types. If null, all except "
-        + WebhookEventType.optIn.map { "`\($0.name)`" }.joined(separator: ", ") + "."
+        + WebhookEvent.optIn.map { "`\($0.name)`" }.joined(separator: ", ") + "."
 
     @Sendable static func webhookDraft(_ body: inout Body) -> WebhookDraft {
         WebhookDraft(
             url: body.required("url", .text(1...2_000), "The endpoint: `https://…`"),
-            events: body.optional("events", .list(of: .choice(WebhookEventType.self), 1...50), defaultTypes)
+            events: body.optional("events", .list(of: .choice(WebhookEvent.self), 1...50), defaultTypes)
         )
     }
 
     @Sendable static func webhookChange(_ body: inout Body) -> Webhooks.Change {
         var change = Webhooks.Change()
         change.url = body.change("url", .text(1...2_000))
-        switch body.removableChange("events", .list(of: .choice(WebhookEventType.self), 1...50), defaultTypes) {
+        switch body.removableChange("events", .list(of: .choice(WebhookEvent.self), 1...50), defaultTypes) {
         case .keep: break
-        case .remove: change.eventTypes = .some(nil)
-        case .set(let events): change.eventTypes = events
+        case .remove: change.events = .some(nil)
+        case .set(let events): change.events = events
         }
         change.status = body.change("status", .choice(Webhook.Status.self))
         return change
@@ -190,7 +190,7 @@ package enum NotificationSchemas {
     }
 }
 
-extension WebhookEventType: NamedCase {}
+extension WebhookEvent: NamedCase {}
 extension Webhook.Status: NamedCase {}
 extension Delivery.Status: NamedCase {}
 extension Channel: NamedCase {}

@@ -53,8 +53,7 @@ struct PasswordResetRoutes: RouteGroup {
                 for: .nobody,
                 rate: .addresses(rate),
                 body: Self.account,
-                reply: .value(ResponseSchema<Void>("Nothing", []), status: .accepted),
-                problems: [.upgradeNotFinished]
+                reply: .value(ResponseSchema<Void>("Nothing", []), status: .accepted)
             ) { call in
                 switch call.body {
                 case .email(let email): try await accounts.askForReset(byAddress: FoldedAddress(email))

@@ -30,7 +30,7 @@ package struct PushSubscriptionRoutes: PlatformRouteGroup {
                 "Returns the key for `PushManager.subscribe`. It is the same on all nodes, and never changes.",
                 for: .users,
                 reply: .value(Self.key),
-                problems: [Self.unavailable, .upgradeNotFinished]
+                problems: [Self.unavailable]
             ) { _ in
                 try await subscriptions.publicKey()
             },
@@ -53,7 +53,7 @@ package struct PushSubscriptionRoutes: PlatformRouteGroup {
                 key: .optional,
                 body: Self.address,
                 reply: .recorded(Self.subscription),
-                problems: [Self.unavailable, .upgradeNotFinished]
+                problems: [Self.unavailable]
             ) { call in
                 let (user, session) = try call.session()
                 return try await subscriptions.subscribe(

@@ -42,25 +42,25 @@ struct WebhookPages: SimplePageGroup {
 
         /// Shows the defaults as ticked if nothing is, so that ticking an opt-in type adds to them.
         static func all(in form: Form) -> [TypeChoice] {
-            let ticked = WebhookPages.tickedTypes(in: form) ?? WebhookEventType.defaults
-            return WebhookEventType.allCases.map { TypeChoice(name: $0.name, isTicked: ticked.contains($0)) }
+            let ticked = WebhookPages.tickedTypes(in: form) ?? WebhookEvent.defaults
+            return WebhookEvent.allCases.map { TypeChoice(name: $0.name, isTicked: ticked.contains($0)) }
         }
     }
 
     /// Returns the ticked event types, or nil if none or exactly the defaults are ticked.
-    private static func tickedTypes(in form: Form) -> [WebhookEventType]? {
-        let types = WebhookEventType.allCases.filter { form.isTicked($0.name) }
-        return types.isEmpty || types == WebhookEventType.defaults ? nil : types
+    private static func tickedTypes(in form: Form) -> [WebhookEvent]? {
+        let types = WebhookEvent.allCases.filter { form.isTicked($0.name) }
+        return types.isEmpty || types == WebhookEvent.defaults ? nil : types
     }
 
-    private static func read(_ form: inout Form) -> (url: String, types: [WebhookEventType]?) {
+    private static func read(_ form: inout Form) -> (url: String, types: [WebhookEvent]?) {
         (form.required("url", "URL", .text(1...2_000)), tickedTypes(in: form))
     }
 
     private static func suggest(_ webhook: Webhook, in form: inout Form) {
         form.suggest(webhook.url, for: "url")
         form.describe("url", label: "URL")
-        for type in webhook.eventTypes ?? WebhookEventType.defaults { form.suggest("on", for: type.name) }
+        for type in webhook.events ?? WebhookEvent.defaults { form.suggest("on", for: type.name) }
     }
 
     // MARK: Listing and adding
@@ -90,7 +90,7 @@ struct WebhookPages: SimplePageGroup {
             throw call.form.rejecting("url", "URL", detail, status: 409)
         }
         return secret(
-            of: try await webhooks.make(url: url, types: types, for: call.id("organization"), by: call.user())
+            of: try await webhooks.make(url: url, events: types, for: call.id("organization"), by: call.user())
         )
     }
 
@@ -155,7 +155,7 @@ struct WebhookPages: SimplePageGroup {
         let (url, types) = try call.merging { Self.suggest(stored.record, in: &$0) }.read(Self.read)
         var change = Webhooks.Change()
         change.url = url
-        change.eventTypes = .some(types)
+        change.events = .some(types)
         _ = try await webhooks.change(stored.record.id, change, ifVersion: stored.version, by: call.user())
         return .redirect(stored.record.pagePath + "?saved=1")
     }

@@ -45,11 +45,11 @@ struct WebhookRoutes: SimpleRouteGroup {
                 for: .users(foreign: 403),
                 body: NotificationSchemas.webhookDraft,
                 reply: .made(NotificationSchemas.webhookWithSecret) { "/v1/webhooks/\($0.id)" },
-                problems: [Self.tooMany, .upgradeNotFinished]
+                problems: [Self.tooMany]
             ) { call in
                 try await webhooks.make(
                     url: call.body.url,
-                    types: call.body.events,
+                    events: call.body.events,
                     for: call.id("id"),
                     by: call.user()
                 )
@@ -74,8 +74,7 @@ struct WebhookRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 hasVersion: true,
                 body: NotificationSchemas.webhookChange,
-                reply: .stored(NotificationSchemas.webhook.stored),
-                problems: [.upgradeNotFinished]
+                reply: .stored(NotificationSchemas.webhook.stored)
             ) { call in
                 try await webhooks.change(call.id("webhook"), call.body, ifVersion: call.version, by: call.user())
             },

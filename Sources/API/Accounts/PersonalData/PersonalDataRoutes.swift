@@ -17,7 +17,7 @@ struct PersonalDataRoutes: RouteGroup {
     private static let debtRemains = ProblemKind("debt-remains", 409, "The account has a debt.")
     private static let openPayment = ProblemKind("open-payment", 409, "A payment of the account has not finished.")
     private static let unfulfilledSales = ProblemKind("unfulfilled-sales", 409, "An event with sold tickets is ahead.")
-    private static let obstacles = problems + [OrganizationRoutes.lastOwner, .openOrders, .upgradeNotFinished]
+    private static let obstacles = problems + [OrganizationRoutes.lastOwner, .openOrders]
 
     private let requests: PersonalDataRequests
     private let accounts: Accounts

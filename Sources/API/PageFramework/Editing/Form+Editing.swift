@@ -55,7 +55,7 @@ extension Form {
         return editing(stored: stored)
     }
 
-    /// Also sends the record's version. A node of feature level 6 requires it, and may get the form during an upgrade.
+    /// Also sends the record's version, for the actions of a page that do not merge, such as a deletion.
     package func editing(version: Timestamp, _ fill: (inout Form) -> Void) -> Form {
         var form = editing(fill)
         form.put("\(version.rawValue)", for: "version")
@@ -110,7 +110,7 @@ extension Form {
     private func conflicts(with stored: Form) -> [String] {
         let differing = mergedNames(stored).filter { text($0) != stored.text($0) }
         guard let baseline else {
-            // A page of an earlier release relies on its `version` to protect other people's changes.
+            // Without a baseline, a form with a `version` must not overwrite other people's changes.
             return stored.mergeRules.requiresBaseline || text("version") != nil ? differing : []
         }
         let changed = differing.filter(isChanged)

@@ -94,7 +94,6 @@ package struct GuestAdmission: Sendable {
     func isGuestForm(_ route: PageRoute, _ call: PageCall) -> Bool {
         route.admitsGuests && call.visitor.caller == nil && call.visitor.sessionError == nil
             && call.form.text(Self.nonceField) != nil && !call.form.isTicked("sign-in")
-            && guests.services.database.level >= .realMoney
     }
 
     /// Runs a form's handler as the guest whose name and address it holds.

@@ -56,11 +56,6 @@ extension ProblemKind {
         409,
         "The file does not fit into the account's quota."
     )
-    package static let upgradeNotFinished = ProblemKind(
-        "upgrade-not-finished",
-        409,
-        "The cluster's upgrade is not finished."
-    )
     package static let wrongPassword = ProblemKind("wrong-password", 403, "The current password is wrong.")
     package static let usernameTaken = ProblemKind("username-taken", 409, "The user name is taken.")
 
@@ -74,9 +69,8 @@ extension ProblemKind {
     static let shared = [
         badSignature, balanceLimit, capacityBelowSold, eventClosed, illegalTransition, insufficientFunds, notPaid,
         ownRole, paymentDeclined, refundTooLarge, storageQuotaExceeded, tooManyUnsettled, unknownUser,
-        upgradeNotFinished, usernameTaken,
-        wrongPassword, keyReused, inFlight, organizationNotApproved, organizationHidden, recentLoginNeeded,
-        secondFactorNeeded, waitingPeriod,
+        usernameTaken, wrongPassword, keyReused, inFlight, organizationNotApproved, organizationHidden,
+        recentLoginNeeded, secondFactorNeeded, waitingPeriod,
     ]
 }
 

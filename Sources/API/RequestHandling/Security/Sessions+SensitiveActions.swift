@@ -5,7 +5,7 @@ package import Hummingbird
 
 extension Sessions {
     /// Whether the strict rules of `security.staffLogins` are in force. See `SecurityPolicy.hasStrictStaffLogins`.
-    var isStrict: Bool { users?.accounts.hasStrictStaffLogins == true }
+    var isStrict: Bool { users?.accounts.policy.hasStrictStaffLogins == true }
 
     /// Runs a page or a route with the caller's ``ActingLogin``, and then reports its sensitive actions.
     package func acting(

@@ -11,7 +11,7 @@ extension Sessions {
     ///
     /// - Throws: 403 `second-factor-needed`, or a store error.
     package func requireSecondFactor(_ actor: Actor) async throws {
-        guard let accounts = users?.accounts, accounts.requiresAdminSecondFactor else { return }
+        guard let accounts = users?.accounts, accounts.policy.requiresAdminSecondFactor else { return }
         if let session = actor.session, try await accounts.hasPassedSecondFactor(session, of: actor.user) { return }
         throw Problem.secondFactorNeeded
     }

@@ -130,15 +130,6 @@ import Testing
             try await expectEqual(site.received(), [])
         }
     }
-
-    @Test func nobodySubscribesUntilTheUpgradeIsFinished() async throws {
-        try await SiteScene.run { site async throws in
-            site.server.backend.level = 4
-            let body = #"{"url": "https://example.org/a", "events": ["payout.paid"]}"#
-            let refused = try await site.post("/v1/organizations/\(site.olga.id)/webhooks", body, as: site.olga)
-            expectEqual(refused.code, "upgrade-not-finished")
-        }
-    }
 }
 
 private struct StatusChange: Equatable {
@@ -161,7 +152,7 @@ extension SiteScene {
     }
 
     fileprivate func subscribe(_ user: TestUser, at name: String) async throws {
-        let body = #"{"url": "https://example.org/\#(name)", "events": \#(WebhookEventType.optIn.map(\.name))}"#
+        let body = #"{"url": "https://example.org/\#(name)", "events": \#(WebhookEvent.optIn.map(\.name))}"#
         _ = try await make("/v1/organizations/\(user.id)/webhooks", body, as: user)
     }
 

@@ -197,11 +197,8 @@ import Testing
         }
     }
 
-    @Test func theConsoleHidesAPersonalOrganizationOnceTheUpgradeIsFinished() async throws {
+    @Test func theConsoleHidesAPersonalOrganization() async throws {
         try await SiteScene.run { site async throws in
-            site.server.backend.level = .realMoney
-            try await expectEqual(site.admin("/v1/organizations/\(site.olga.id)/hide"), 409)
-            site.server.backend.level = .newest
             try await expectEqual(site.admin("/v1/organizations/5/hide"), 404)
             let admin = try await site.browser("admin", "secret")
             let page = try await admin.open("/console/moderation/organizations?q=\(site.olga.id)")

@@ -82,17 +82,11 @@ import Testing
         }
     }
 
-    @Test func acceptingATicketNeedsLevelFourAndDoesNotBindItsNextHolder() async throws {
+    @Test func acceptingATicketDoesNotBindItsNextHolder() async throws {
         try await ConsentScene.run { scene in
             try await scene.invite(.ticket)
             let api = scene.api
             let choice = ["kind": "ticket", "id": scene["ticket"]]
-            api.server.backend.level = .realMoney
-            try await expectEqual(
-                api.client.post(Self.accept, strings: choice, as: scene.zelda).code,
-                "upgrade-not-finished"
-            )
-            api.server.backend.level = .consent
             try await expectEqual(api.client.post(Self.accept, strings: choice, as: scene.zelda).status, 204)
             try await expectEqual(Self.guestNames(scene), [ConsentScene.name])
             try await scene.pass(scene["ticket"], from: scene.zelda, to: "alan")

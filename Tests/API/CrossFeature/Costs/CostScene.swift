@@ -62,7 +62,6 @@ struct CostScene {
             outside: outside,
             secrets: outside
         )
-        try await server.backfill()
         return try await server.test { client async throws in
             let tess = try await client.user("tess")
             let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)

@@ -19,7 +19,6 @@ import Testing
 @Suite(.timeLimit(.minutes(30))) struct GrowthTests {
     @Test func noPageReadsMoreRowsWithTenTimesTheHistory() async throws {
         let server = try await TestServer(.unthrottled, sandbox: SandboxWorld(), hasMail: true)
-        try await server.backfill()
         try await server.test { client async throws in
             var site = try await GrowthScene(server, client)
             let script = site.script

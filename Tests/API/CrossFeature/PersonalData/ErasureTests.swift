@@ -179,9 +179,6 @@ import Testing
             try await expectRefusal("open-payment")
             try await scene.runJobs(after: .seconds(120))
 
-            scene.server.backend.level = 2
-            try await expectRefusal("upgrade-not-finished")
-            scene.server.backend.level = .realMoney
             try await expectEqual(scene.deleteAccount().status, 204)
             try await expectEqual(client.send(.delete, "/v1/users/\(scene.organizer.id)").code, "last-owner")
         }

@@ -49,12 +49,11 @@ import Testing
 
     @Test func aReceiptOfAnEarlierReleaseKeepsTheNamesAtErasure() async throws {
         try await PersonalDataScene.run { scene in
-            scene.server.backend.level = 2
             try await scene.topUp(500)
             let donation = try await scene.give(500)
             try await scene.runJobs()
+            try await scene.server.migrate("donation-of-level-2")
             expectNotContains(scene.markedTables, PersonalDataScene.receiptsTable)
-            scene.server.backend.level = .realMoney
 
             try await Self.renameEverything(scene)
             try await expectEqual(scene.deleteAccount().status, 204)

@@ -295,20 +295,6 @@ import Testing
         }
     }
 
-    @Test func belowItsFeatureLevelNothingNewIsStoredOrRequired() async throws {
-        try await StaffScene.run { scene in
-            scene.site.server.backend.level = 5
-            let (olga, path) = try await Self.charity(scene)
-            try await scene.must(#"PUT \#(path)/bank-account {"bankAccount": "Ours"}"#, as: olga)
-            _ = try await scene.client.login("olga", "wrong")
-            try await expectEqual(
-                scene.send(#"PUT \#(path)/second-factor {"required": true}"#).code,
-                "upgrade-not-finished"
-            )
-            expect(try await (scene.log() + scene.log("list=refusals")).isEmpty)
-        }
-    }
-
     @Test func oneIPv6NetworkSharesItsFailures() {
         var backoff = LoginBackoff()
         for host in 1...5 { backoff.attemptBegins(.init(username: "ada", address: "2001:db8::\(host)"), now: 0) }

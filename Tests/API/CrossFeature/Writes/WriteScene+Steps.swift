@@ -30,7 +30,7 @@ extension WriteScene {
         case "app-code": result = .string(try await site.code(target))
         case "dispute": result = .string(sandbox.dispute(sandbox.charges(at: now).last?.id ?? "", at: now) ?? "")
         case "stray-charge": result = .string(try await chargeWithoutPayment(at: now))
-        case "built-in-top-up": try await topUpAsEarlierRelease(try require(UserID(target)))
+        case "built-in-top-up": try await topUpWithBuiltInGateway(try require(UserID(target)))
         default: result = try await send(step, to: "/v1" + target, body)
         }
         for (name, path) in step.captures {
@@ -100,9 +100,7 @@ extension WriteScene {
         return sandbox.chargeForeign(Money(1_250, usd), payment: PaymentID(5), ledger: ledger, at: now)
     }
 
-    private func topUpAsEarlierRelease(_ user: UserID) async throws {
-        backend.level = 2
-        defer { backend.level = .newest }
+    private func topUpWithBuiltInGateway(_ user: UserID) async throws {
         let key = RequestKey(caller: user, route: "POST /v1/wallet/top-ups", key: "earlier", fingerprint: [])
         let topUps = TopUps(site.server.platform.services, gateway: SandboxGateway())
         _ = try await topUps.take(Money(1_250, require(Currency("USD"))), from: "tok_ok", once: key) { _ in

@@ -43,7 +43,6 @@ struct WriteScene: Sendable {
         let site = try await MailScene(policy, options: .unthrottled, sandbox: sandbox)
         try await site.server.test { client async throws in
             let scene = WriteScene(site: site, client: client, sandbox: sandbox, writes: WriteOperations(site.server))
-            try await Backfills(scene.database, capabilities: Capabilities.all).complete()
             try await site.advance(seconds: 1)
             try await script(scene)
         }

@@ -29,7 +29,6 @@ struct SupportScene: ServerScene, Sendable {
     ) async throws {
         let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(.unthrottled, hasMail: true, outside: outside)
-        try await server.backfill([SupportCapability.self])
         try await server.test(setup) { client async throws in
             let scene = SupportScene(
                 server: server,

@@ -136,9 +136,17 @@ final class TestServer: Sendable {
     /// Polls the revocation log once, as a running node does periodically.
     func readRevocations() async throws { try await users.revocations.read() }
 
+    /// Replaces the store's contents with ``FrozenRows``.
+    func load(_ name: String) throws {
+        try FrozenRows(name).load(into: backend, platform.services)
+        // The rows hold the idempotency keys that their test has used.
+        keyCount.withLockedValue { $0 += 1_000_000 }
+    }
+
     /// Replaces the store's contents with ``FrozenRows``, and migrates them as a starting node does.
     func migrate(_ name: String) async throws {
-        try await FrozenRows(name).migrate(in: backend, platform.services)
+        try load(name)
+        try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()
     }
 
     /// Expects that the store breaches no rule.

@@ -26,8 +26,6 @@ extension RouteAccess.Part {
             "POST /v1/orders/:order/cash": #"{"received": true}"#,
         ]
     ) { user, client, ids in
-        let platform = try require(client.platform)
-        try await Backfills(platform.services.database, capabilities: [DispatchCapability.self]).complete()
         // The service is free, so the order closes with its invoice.
         let order: String = try require(ids["orders"])
         let stopped = try await client.send(.post, "/v1/orders/\(order)/stop", as: user)

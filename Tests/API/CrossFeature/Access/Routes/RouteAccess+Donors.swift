@@ -50,7 +50,6 @@ extension RouteAccess.Part {
     ) { user, client, ids in
         let organization = try require(ids["organizations"])
         let platform = try require(client.platform)
-        try await Backfills(platform.services.database, capabilities: [DonorsCapability.self]).complete()
         let root = "/v1/organizations/\(organization)"
         let cause = #"{"name": "A", "currency": "USD", "organizationId": "\#(organization)"}"#
         let event = try require(try await client.send(.post, "/v1/events", as: user, body: cause).json["id"].string)
