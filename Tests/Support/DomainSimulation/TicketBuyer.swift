@@ -127,7 +127,7 @@ struct TicketBuyer: Sendable {
         let amount = cluster.draw(3) == 0 ? 2 * TicketWorkload.price : 5
         _ = try await client.call("the gift with \(id)") { node in
             let gifts = node.registry[AddedGifts.self]
-            // The hold may have ended, or the upgrade may be unfinished.
+            // The hold may have ended.
             do { try await gifts.set(amount, inSamePayment: true, for: id, by: user) } catch is DomainError {}
         }
     }

@@ -12,7 +12,6 @@ final class TicketCards: Sendable {
     let sandbox: SandboxWorld
     private let generator: NIOLockedValueBox<SeededGenerator>
     private let isFaultPhase = NIOLockedValueBox(false)
-    private let neededLevel = NIOLockedValueBox<FeatureLevel>(1)
 
     init(seed: UInt64) {
         sandbox = SandboxWorld(name: "t\(seed)x")
@@ -42,10 +41,6 @@ final class TicketCards: Sendable {
 
     func stopFaults() { isFaultPhase.withLockedValue { $0 = false } }
 
-    /// Keeps callbacks from nodes that do not know yet that the cluster has reached a level. They would leave a
-    /// dashboard refund to reconciliation, which this workload does not run.
-    func require(_ level: FeatureLevel) { neededLevel.withLockedValue { $0 = level } }
-
     /// Delivers callbacks until the fault phase ends.
     func callBack(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         while cluster.isFaultPhase {
@@ -58,8 +53,7 @@ final class TicketCards: Sendable {
     func deliver(_ cluster: SimulatedCluster<PaymentNode>) async throws {
         for event in sandbox.with({ book in Array(book.events.prefix(20)) }) where cluster.draw(3) != 0 {
             let isTaken = try? await cluster.call(cluster.anyNode, timeout: .seconds(8)) { node in
-                guard node.database.level >= self.neededLevel.withLockedValue({ $0 }) else { return false }
-                return (try? await node.take(event)) != nil
+                (try? await node.take(event)) != nil
             }
             guard isTaken == true, cluster.draw(5) != 0 else { continue }
             cluster.count("callbacks")

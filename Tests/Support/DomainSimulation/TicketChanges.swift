@@ -18,7 +18,6 @@ struct TicketChanges: Sendable {
     let client: TicketClient
     let dinner: TicketSale
     let cards: TicketCards
-    let upgrade: LateUpgrade
 
     private var cluster: SimulatedCluster<PaymentNode> { client.cluster }
     private var organizer: UserID { TicketWorkload.organizer }
@@ -29,14 +28,6 @@ struct TicketChanges: Sendable {
         while cluster.isFaultPhase || number < Self.minSteps {
             try await cluster.sleep(.milliseconds(Int64(20 + cluster.draw(200))))
             number += 1
-            guard try await client.call("the feature level", { $0.database.level >= .twoPartCharges }) == true else {
-                continue
-            }
-            cards.require(.twoPartCharges)
-            if upgrade.isPending, !cards.sandbox.openDisputes.isEmpty, cluster.draw(12) == 0 {
-                upgrade.finalize()
-                cluster.count("upgrades during a dispute")
-            }
             if let id = pick(client.journal.purchases.suffix(3)), cluster.draw(7) != 0 {
                 try await change(id, "change-\(number)")
             } else {
@@ -52,21 +43,11 @@ struct TicketChanges: Sendable {
             try await node.tickets.reservations.reservation(id, for: organizer)
         }
         guard let shown = read else { return }
-        if upgrade.isPending { expectReleasedRule(for: shown) }
         switch cluster.draw(16) {
         case 0: try await move(shown.reservation.event)
         case 1..<7: try await refund(shown, name)
         case 7..<11: if let dispute = pick(cards.sandbox.openDisputes) { decide(dispute) }
         default: if let payment = shown.payment { actAtGateway(on: payment) }
-        }
-    }
-
-    /// A node of the last release relies on a disputed sale having no valid ticket.
-    private func expectReleasedRule(for shown: VisibleReservation) {
-        guard let payment = shown.payment, payment.disputed > 0 else { return }
-        cluster.count("disputed sales below level 8")
-        if (shown.tickets ?? []).contains(where: { [.valid, .used].contains($0.ticket.status) }) {
-            cluster.fail("reservation \(shown.reservation.id) is disputed below level 8, and has a valid ticket")
         }
     }
 
@@ -97,7 +78,6 @@ struct TicketChanges: Sendable {
     }
 
     private func decide(_ dispute: SandboxDispute) {
-        if upgrade.isPending { client.journal.decidedBeforeUpgrade(dispute.intent.id) }
         switch cluster.draw(4) {
         case 0: cards.sandbox.win(dispute: dispute.id)
         case 1: cards.sandbox.lose(dispute: dispute.id, returning: Int64(cluster.draw(Int(dispute.amount))))
@@ -111,13 +91,12 @@ struct TicketChanges: Sendable {
     private func refund(_ shown: VisibleReservation, _ name: String) async throws {
         guard let ticket = pick(shown.reservation.tickets) else { return }
         let price = TicketWorkload.price
-        let takesBoth = try await client.call("the feature level") { $0.database.level >= .ticketsWithAmount } == true
         let isByBuyer = cluster.draw(4) == 0
         let (draft, counter) =
             switch cluster.draw(4) {
             case _ where isByBuyer: (RefundDraft(tickets: [ticket]), "single tickets returned")
             case 0: (RefundDraft(amount: price, reason: Self.decision), "refunds of money only")
-            case 1 where takesBoth:
+            case 1:
                 (
                     RefundDraft(tickets: [ticket], amount: pick([0, 3, price]), reason: Self.decision),
                     "tickets ended with a stated amount"
@@ -127,8 +106,7 @@ struct TicketChanges: Sendable {
         let id = shown.reservation.id
         let caller = isByBuyer ? shown.reservation.holder : organizer
         let key = RequestKey(caller: caller, route: "POST /refunds/\(id)", key: name, fingerprint: [6])
-        let level: FeatureLevel = takesBoth ? .ticketsWithAmount : .twoPartCharges
-        let result = try await client.sendUntilKnown(name, atLevel: level) { node in
+        let result = try await client.sendUntilKnown(name) { node in
             try await node.tickets.reservations.refund(id, draft, once: key) { _ in
                 RecordedResponse(status: 201, content: [])
             }.conclusion

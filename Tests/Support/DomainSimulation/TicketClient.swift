@@ -16,7 +16,6 @@ struct TicketClient: Sendable {
     /// - Returns: Nil if no result arrives in time, which fails the run.
     func sendUntilKnown(
         _ key: String,
-        atLevel level: FeatureLevel = 2,
         _ request: @escaping @Sendable (PaymentNode) async throws -> RequestResult
     ) async throws -> RequestResult? {
         let began = cluster.elapsed
@@ -24,8 +23,6 @@ struct TicketClient: Sendable {
         while true {
             let outcome = try? await cluster.call(cluster.anyNode, timeout: timeout()) { node in
                 await RequestSender.observe {
-                    // A node sells nothing until it learns that the upgrade is finished.
-                    guard node.database.level >= level else { return nil }
                     do { return try await request(node) } catch let error as DomainError where error.kind == .gone {
                         // Expiry is final.
                         return .refused(error)

@@ -14,8 +14,6 @@ final class TicketJournal: Sendable {
         var codes: [String] = []
         /// Reservations that buyers have paid for.
         var purchases: [ReservationID] = []
-        /// The intents with a dispute that the bank decided below feature level 8.
-        var decidedBeforeUpgrade: Set<String> = []
         var wrong: String?
     }
 
@@ -37,12 +35,6 @@ final class TicketJournal: Sendable {
     func sold(_ codes: [String]) { state.withLockedValue { $0.codes += codes } }
 
     func paid(_ reservation: ReservationID) { state.withLockedValue { $0.purchases.append(reservation) } }
-
-    func decidedBeforeUpgrade(_ intent: String) { state.withLockedValue { _ = $0.decidedBeforeUpgrade.insert(intent) } }
-
-    func wasDecidedBeforeUpgrade(_ intent: String) -> Bool {
-        state.withLockedValue { $0.decidedBeforeUpgrade.contains(intent) }
-    }
 
     func gaveBack(_ codes: [String], at moment: Duration) {
         state.withLockedValue { state in

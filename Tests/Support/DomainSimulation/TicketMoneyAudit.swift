@@ -7,7 +7,6 @@ import PaymentSandbox
 /// records and the wallet's entries, and not from the reservation.
 struct TicketMoneyAudit: Sendable {
     let sandbox: SandboxWorld
-    let journal: TicketJournal
     let node: PaymentNode
 
     /// Returns the first violation, or nil. Every dispute must have been decided.
@@ -46,9 +45,7 @@ struct TicketMoneyAudit: Sendable {
         let reservation = shown.reservation
         let gift = reservation.addedGift ?? 0
         if received > reservation.total.amount + gift { return "the buyer has got more than they paid" }
-        // Below level 8, a lost dispute of any amount ends all tickets.
-        let bankDecides = shown.payment?.intent.map(journal.wasDecidedBeforeUpgrade) ?? false
-        let decisions = reservation.refunds.filter { $0.reason == TicketChanges.decision || $0.isByBank && bankDecides }
+        let decisions = reservation.refunds.filter { $0.reason == TicketChanges.decision }
         let decided = decisions.flatMap(\.tickets)
         let lost = (shown.tickets ?? []).map(\.ticket).count { !$0.isLive && !decided.contains($0.id) }
         let keptGift = try await node.database.snapshot().keptGift(of: reservation)?.amount ?? 0

@@ -26,9 +26,7 @@ struct TicketStaff: Sendable {
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(50 + cluster.draw(600))))
             number += 1
-            guard try await client.call("the feature level", { $0.database.level >= .invoices }) == true,
-                var order = try await add("order-\(number)")
-            else { continue }
+            guard var order = try await add("order-\(number)") else { continue }
             for step in 0..<cluster.draw(5) { try await change(&order, "order-\(number)-\(step)") }
             // The buyers need the places too.
             if orders.count > 0 || cluster.draw(2) == 0 { try await cancel(order, "order-\(number)") }
@@ -155,7 +153,7 @@ struct TicketStaff: Sendable {
         _ request: @escaping @Sendable (PaymentNode, RequestKey) async throws -> IdempotentResult
     ) async throws -> String? {
         let key = RequestKey(caller: user, route: "POST /orders", key: name, fingerprint: [5])
-        let result = try await client.sendUntilKnown(name, atLevel: .invoices) { try await request($0, key).conclusion }
+        let result = try await client.sendUntilKnown(name) { try await request($0, key).conclusion }
         guard case .answered(let answer) = result else { return nil }
         cluster.count(counter)
         return String(decoding: answer.content, as: UTF8.self)

@@ -10,7 +10,7 @@ package import Simulation
 /// - Opening: funds every wallet, and creates a small event and a dinner without a limit, each with two ticket types.
 /// - Faults: users reserve, pay by wallet or card, let holds expire, return tickets and join the waitlist. Doors scan.
 ///   Staff add unpaid orders and collect their money. ``TicketChanges`` adds disputes, refunds and moves of the event.
-///   A verifier checks current and historical snapshots. A third of the runs begin at the last release's level.
+///   A verifier checks current and historical snapshots.
 /// - Closing: sells a last place, and cancels the events in half of the runs. Then no hold outlives its deadline, each
 ///   wallet matches its tickets, the gateway matches the ledger, and ``TicketMoneyAudit`` and all invariants hold.
 package final class TicketWorkload: ServiceWorkload {
@@ -31,7 +31,6 @@ package final class TicketWorkload: ServiceWorkload {
     private let capacity: Int64
     private let leaseLength: Duration
     private let isCancelled: Bool
-    private let upgrade: LateUpgrade
 
     package let settlingTime = Duration.seconds(900)
 
@@ -43,7 +42,6 @@ package final class TicketWorkload: ServiceWorkload {
         capacity = Int64(4 + draw(20))
         leaseLength = [.seconds(1), .seconds(3), .seconds(60)][draw(3)]
         isCancelled = draw(2) == 0
-        upgrade = LateUpgrade(isPending: draw(3) == 0)
     }
 
     package func start(on node: SimulatedNode) -> PaymentNode {
@@ -51,7 +49,7 @@ package final class TicketWorkload: ServiceWorkload {
         let source = SnowflakeSource(Database(node), leaseLength: leaseLength, dependencies)
         node.begin { await source.keepLease() }
         let platform = PaymentNode(
-            upgrade.backend(of: node),
+            node,
             RecordingIDs(source: source, minted: minted),
             gateway: cards.client(of: node),
             tickets: Self.settings,
@@ -70,7 +68,7 @@ package final class TicketWorkload: ServiceWorkload {
         cluster.opened()
         cards.startFaults()
         let staff = TicketStaff(client: client, sale: sale)
-        let changes = TicketChanges(client: client, dinner: dinner, cards: cards, upgrade: upgrade)
+        let changes = TicketChanges(client: client, dinner: dinner, cards: cards)
         let orders = try await withThrowingTaskGroup(of: Void.self) { group in
             for user in users {
                 let buyer = TicketBuyer(user: user, client: client, sale: sale)
@@ -97,9 +95,8 @@ package final class TicketWorkload: ServiceWorkload {
 
     // MARK: Opening
 
-    /// Funds the wallets. A cluster of the first release must be upgraded first, which happens during the fault phase.
+    /// Funds the wallets.
     private func fund(_ client: TicketClient) async throws -> Bool {
-        try await waitForLevel(client)
         for user in users + [lastUser] {
             var funded = try await topUp(user, key: "opening", client)
             // A jump of the calendar can make a payment too old to charge. That is final, so the user pays anew.
@@ -147,17 +144,6 @@ package final class TicketWorkload: ServiceWorkload {
             types.append(TicketTypeID(type))
         }
         return TicketSale(event: event, types: types)
-    }
-
-    private func waitForLevel(_ client: TicketClient) async throws {
-        let began = client.cluster.elapsed
-        while true {
-            let level = try await client.call("the feature level") { node in node.database.level }
-            guard let level, level < 2 else { return }
-            // A new cluster has its level immediately, and creates the sale before the faults.
-            if client.cluster.elapsed - began > .seconds(2) { client.cluster.opened() }
-            try await client.cluster.sleep(.milliseconds(200))
-        }
     }
 
     /// Creates a resource idempotently, and returns its id.
@@ -286,7 +272,7 @@ package final class TicketWorkload: ServiceWorkload {
                 let report = try await Verification(node.database).run()
                 var money = report.counts.holds == 0 ? try await self.cards.audit(node) : "money is held"
                 if money.isEmpty {
-                    let audit = TicketMoneyAudit(sandbox: self.cards.sandbox, journal: self.journal, node: node)
+                    let audit = TicketMoneyAudit(sandbox: self.cards.sandbox, node: node)
                     money = try await audit.violation(among: users) ?? ""
                 }
                 return "\(places.held) held, \(places.returned) returned, \(paid) paid"
