@@ -83,7 +83,7 @@ final class MailAccessTokens: Sendable {
     }
 
     private func renew(_ state: inout State, _ time: CallDeadline) -> Result<Token, MailConnection.Lost> {
-        guard let shared, shared.isAvailable else { return fetch(&state.refreshToken, time) }
+        guard let shared else { return fetch(&state.refreshToken, time) }
         do throws(MailConnection.Lost) {
             let (grant, stored) = try shared.lease(time)
             if stored != state.sharedToken {

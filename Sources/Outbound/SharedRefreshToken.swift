@@ -21,8 +21,6 @@ struct SharedRefreshToken: Sendable {
         self.database = database
     }
 
-    var isAvailable: Bool { database.level >= .mailGrants }
-
     private var key: SymmetricKey { derived("key") }
 
     private var id: UInt64 { derived("id").withUnsafeBytes { $0.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } } }

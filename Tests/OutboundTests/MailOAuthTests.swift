@@ -108,13 +108,6 @@ import Testing
         try await expectEqual(presented(by: "new", next: "new3", database), "new2")
     }
 
-    @Test func noTokenIsStoredDuringAnUpgrade() async throws {
-        let model = ModelBackend()
-        model.level = 4
-        try await expectEqual(presented(by: "first", next: "second", Database(model)), "first")
-        expect(try await Database(model).snapshot().scan(DomainKey.everything, limit: 10).entries.isEmpty)
-    }
-
     @Test func aRefusedCachedTokenIsReplacedOnceAndNeverShown() async throws {
         let (last, mail, oauth) = try await send(Self.refusing, isTraced: true)
         expectEqual(mail.connections, 3)

@@ -43,7 +43,10 @@ import Testing
     @Test func aChargeIsCreatedAndConfirmedAndReportsItsFee() async throws {
         try await test { gateway, journal in
             let timeout = Self.timeout
-            guard case .done(let made) = await gateway.create(Self.charge("tok_ok"), attempt: 1, patience: timeout)
+            guard
+                case .done(let made) = await GatewayResult(
+                    gateway.createIntent(Self.charge("tok_ok"), attempt: 1, timeout: timeout)
+                )
             else {
                 Issue.record("no charge")
                 return
@@ -52,7 +55,15 @@ import Testing
             expectEqual(made.payment, PaymentID(7))
             expectEqual(made.money?.amount, 1_000)
             for attempt in 2...3 as ClosedRange<UInt64> {
-                let response = await gateway.confirm(made.id, returnURL: nil, attempt: attempt, patience: timeout)
+                let response = await GatewayResult(
+                    gateway.confirmIntent(
+                        made.id,
+                        returnURL: nil,
+                        isUnattended: false,
+                        attempt: attempt,
+                        timeout: timeout
+                    )
+                )
                 if attempt == 2 {
                     guard case .done(let paid) = response else {
                         Issue.record("not paid: \(response)")
@@ -65,7 +76,8 @@ import Testing
                     Issue.record("confirmed twice: \(response)")
                 }
             }
-            guard case .refused = await gateway.cancel(made.id, attempt: 4, patience: timeout) else {
+            guard case .refused = await GatewayResult(gateway.cancelIntent(made.id, attempt: 4, timeout: timeout))
+            else {
                 Issue.record("a paid charge was cancelled")
                 return
             }
@@ -74,7 +86,9 @@ import Testing
             expected.intent = made.id
             expected.money = order.money
             for isRepeated in [false, false, true] {
-                let response = await gateway.refund(order, isRepeated: isRepeated, patience: timeout)
+                let response = await GatewayResult(
+                    gateway.createRefund(order, isRepeated: isRepeated, timeout: timeout)
+                )
                 expected.id = try await journal.read { book, now in book.refunds(of: made.id, at: now).last?.id }
                 expectEqual(response, .done(expected))
             }
@@ -100,22 +114,31 @@ import Testing
     @Test func rejectionsAndTimeoutsAreDistinguished() async throws {
         try await test { gateway, journal in
             let timeout = Self.timeout
-            guard case .refused = await gateway.create(Self.charge("tok_none"), attempt: 1, patience: timeout),
-                case .done(let declined) = await gateway.create(
-                    Self.charge("tok_declined"),
-                    attempt: 2,
-                    patience: timeout
+            guard
+                case .refused = await GatewayResult(
+                    gateway.createIntent(Self.charge("tok_none"), attempt: 1, timeout: timeout)
                 ),
-                case .done(let silent) = await gateway.create(
-                    Self.charge("tok_timeout"),
-                    attempt: 3,
-                    patience: timeout
+                case .done(let declined) = await GatewayResult(
+                    gateway.createIntent(
+                        Self.charge("tok_declined"),
+                        attempt: 2,
+                        timeout: timeout
+                    )
+                ),
+                case .done(let silent) = await GatewayResult(
+                    gateway.createIntent(
+                        Self.charge("tok_timeout"),
+                        attempt: 3,
+                        timeout: timeout
+                    )
                 )
             else {
                 Issue.record("unexpected response from the sandbox")
                 return
             }
-            let response = await gateway.confirm(declined.id, returnURL: nil, attempt: 4, patience: timeout)
+            let response = await GatewayResult(
+                gateway.confirmIntent(declined.id, returnURL: nil, isUnattended: false, attempt: 4, timeout: timeout)
+            )
             guard case .done(let intent) = response else {
                 Issue.record("a declined card comes to \(response)")
                 return
@@ -124,25 +147,33 @@ import Testing
             expectEqual(intent.reason, "Your card was declined.")
             // The call may time out before the sandbox handles it. It is then retried as the same request.
             repeat {
-                let nothing = await gateway.confirm(silent.id, returnURL: nil, attempt: 5, patience: .milliseconds(300))
+                let nothing = await GatewayResult(
+                    gateway.confirmIntent(
+                        silent.id,
+                        returnURL: nil,
+                        isUnattended: false,
+                        attempt: 5,
+                        timeout: .milliseconds(300)
+                    )
+                )
                 guard case .unknown = nothing else {
                     Issue.record("silence comes to \(nothing)")
                     return
                 }
             } while try await journal.read { book, now in book.intent(silent.id, at: now)?.status } != .succeeded
-            guard case .done(let paid) = await gateway.intent(silent.id, patience: timeout) else {
+            guard case .done(let paid) = await GatewayResult(gateway.fetchIntent(silent.id, timeout: timeout)) else {
                 Issue.record("it cannot be read")
                 return
             }
             expectEqual(paid.status, .succeeded)
-            guard case .refused = await gateway.intent("pi_unknown", patience: timeout),
-                case .refused = await gateway.intent("../balance", patience: timeout)
+            guard case .refused = await GatewayResult(gateway.fetchIntent("pi_unknown", timeout: timeout)),
+                case .refused = await GatewayResult(gateway.fetchIntent("../balance", timeout: timeout))
             else {
                 Issue.record("something was found")
                 return
             }
             let stranger = StripeGateway(url: "http://127.0.0.1:9", apiKey: "sk_x")
-            guard case .unknown = await stranger.intent("pi_1", patience: .seconds(1)) else {
+            guard case .unknown = await GatewayResult(stranger.fetchIntent("pi_1", timeout: .seconds(1))) else {
                 Issue.record("expected an unknown outcome")
                 return
             }
@@ -156,9 +187,11 @@ import Testing
             let timeout = Self.timeout
             var first = Self.charge("tok_ok")
             first.keepsCard = true
-            guard case .done(let made) = await gateway.create(first, attempt: 1, patience: timeout),
+            guard case .done(let made) = await GatewayResult(gateway.createIntent(first, attempt: 1, timeout: timeout)),
                 let card = made.keptCard,
-                case .done = await gateway.confirm(made.id, returnURL: nil, attempt: 2, patience: timeout)
+                case .done = await GatewayResult(
+                    gateway.confirmIntent(made.id, returnURL: nil, isUnattended: false, attempt: 2, timeout: timeout)
+                )
             else {
                 Issue.record("the card was not kept")
                 return
@@ -167,13 +200,15 @@ import Testing
             expectPrefix(card.method, "pm_")
             var again = Self.charge(card.method, payment: 8)
             again.keptCard = card
-            guard case .done(let next) = await gateway.create(again, attempt: 3, patience: timeout),
-                case .done(let paid) = await gateway.confirm(
-                    next.id,
-                    returnURL: nil,
-                    isUnattended: true,
-                    attempt: 4,
-                    patience: timeout
+            guard case .done(let next) = await GatewayResult(gateway.createIntent(again, attempt: 3, timeout: timeout)),
+                case .done(let paid) = await GatewayResult(
+                    gateway.confirmIntent(
+                        next.id,
+                        returnURL: nil,
+                        isUnattended: true,
+                        attempt: 4,
+                        timeout: timeout
+                    )
                 )
             else {
                 Issue.record("the card was not charged")
@@ -181,9 +216,9 @@ import Testing
             }
             expectEqual(paid.status, .succeeded)
             expectEqual(paid.keptCard, card)
-            await expectEqual(gateway.forget(card, patience: timeout), .done(card))
-            guard case .refused = await gateway.forget(card, patience: timeout),
-                case .refused = await gateway.create(again, attempt: 5, patience: timeout)
+            await expectEqual(GatewayResult(gateway.detachCard(card, timeout: timeout)), .done(card))
+            guard case .refused = await GatewayResult(gateway.detachCard(card, timeout: timeout)),
+                case .refused = await GatewayResult(gateway.createIntent(again, attempt: 5, timeout: timeout))
             else {
                 Issue.record("the card is still there")
                 return
@@ -217,14 +252,18 @@ import Testing
         try await test { gateway, _ in
             let timeout = Self.timeout
             let charge = CardCharge(payment: PaymentID(7), money: Money(10_000, ariary), source: "tok_ok")
-            guard case .done(let made) = await gateway.create(charge, attempt: 1, patience: timeout),
-                case .done = await gateway.confirm(made.id, returnURL: nil, attempt: 2, patience: timeout)
+            guard
+                case .done(let made) = await GatewayResult(gateway.createIntent(charge, attempt: 1, timeout: timeout)),
+                case .done = await GatewayResult(
+                    gateway.confirmIntent(made.id, returnURL: nil, isUnattended: false, attempt: 2, timeout: timeout)
+                )
             else {
                 Issue.record("not paid")
                 return
             }
             let order = CardRefund(refund: RefundID(9), intent: made.id, money: Money(1_250, ariary))
-            guard case .refused = await gateway.refund(order, isRepeated: false, patience: timeout) else {
+            guard case .refused = await GatewayResult(gateway.createRefund(order, isRepeated: false, timeout: timeout))
+            else {
                 Issue.record("refunded")
                 return
             }

@@ -12,13 +12,7 @@ extension Services {
     /// newest of their histories.
     ///
     /// Call this right before the transaction that posts the transfer, and again before each retry.
-    ///
-    /// - Returns: Nil while older nodes could mistake the entry id for the transfer's id. The entries then keep the
-    ///   position at which the transfer began.
-    package func mintEntry() async throws -> EntryID? {
-        guard database.allowsLevel2Formats else { return nil }
-        return try await ids.mint(EntryID.self)
-    }
+    package func mintEntry() async throws -> EntryID { try await ids.mint(EntryID.self) }
 
     /// Returns distinct entry ids for transfers that are posted together, since they may share an account.
     package func mintEntries(_ count: Int) async throws -> [EntryID] { try await ids.mint(count).map { EntryID($0) } }

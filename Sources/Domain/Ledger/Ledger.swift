@@ -49,7 +49,7 @@ package enum Ledger {
     /// The outcome of a pending transfer.
     package enum Resolution {
         /// The transfer is posted under the given entry id. See ``Services/mintEntry()``.
-        case posted(EntryID?)
+        case posted(EntryID)
         /// The transfer is cancelled and the amount is released.
         case voided
     }

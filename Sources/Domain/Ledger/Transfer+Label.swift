@@ -1,5 +1,5 @@
 extension Transfer {
-    /// A more specific reason than ``Kind``, which is public and cannot gain cases. Labels require feature level 3.
+    /// A more specific reason than ``Kind``.
     package enum Label: UInt64, Hashable, Sendable, CaseIterable {
         /// dispute-loss → a debtor: the platform bears a debt.
         case writeOff = 1

@@ -31,7 +31,7 @@ public struct Transfer: Record, Hashable {
     package let causeHome: Home?
     package var label: Label?
     /// Whether the debit may take a wallet or an event below zero, because the money has already left or is owed in any
-    /// case. Requires feature level 3.
+    /// case.
     package var mayOverdraw = false
     public var unknownFields = UnknownFields()
 
@@ -135,8 +135,8 @@ public struct Transfer: Record, Hashable {
 
     /// Marks a pending transfer as posted.
     ///
-    /// - Parameter entry: The transfer's position in the histories, or nil to keep the position at which it began.
-    package mutating func settle(as entry: EntryID?) {
+    /// - Parameter entry: The transfer's position in the histories.
+    package mutating func settle(as entry: EntryID) {
         precondition(state == .pending, "a transfer is settled once")
         state = .posted
         settledAs = entry

@@ -117,7 +117,7 @@ extension PaymentsCapability: PersonalDataProvider {
                 if payout.status.isUndone {
                     let event = try await context.snapshot.event(payout.event)
                     if payout.associate != nil || event?.isPersonal == true { payout.bankAccount = erasedBankAccount }
-                } else if context.registry.services.database.level >= .payoutRisks {
+                } else {
                     payout.erasedRequester = payout.erasedRequester ?? context.erasure.username
                 }
                 if payout != stored.record { context.replace(stored, with: payout) }

@@ -14,7 +14,7 @@ extension StripeGateway {
         if case .failure(let error) = account, !error.lacksPermission { return .failure(error) }
         let currency = currencies?.min() ?? (try? account.get())?.balances.first?.currency ?? Currency("USD")
         async let denied = missingPermissions(end - .now)
-        var probe = GatewayProbe(mode: mode ?? .test)
+        var probe = GatewayProbe(mode: mode)
         if let currency, let error = await tryCheckout(in: currency, ledger, &probe, until: end) {
             return .failure(error)
         }

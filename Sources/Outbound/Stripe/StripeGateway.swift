@@ -1,5 +1,5 @@
-public import DomainCore
-public import DomainPayments
+package import DomainCore
+package import DomainPayments
 import FoundationEssentials
 import NIOConcurrencyHelpers
 
@@ -11,7 +11,7 @@ import NIOConcurrencyHelpers
 ///     400, 402, 404   rejected, with no effect
 ///     401, 403, 429   not processed: a refused key or a rate limit
 ///     all others      unknown
-public final class StripeGateway: PaymentGateway, ExtendedGateway {
+package final class StripeGateway: PaymentGateway {
     static let apiVersion = "2024-06-20"
 
     private let calls: StripeCalls
@@ -28,7 +28,7 @@ public final class StripeGateway: PaymentGateway, ExtendedGateway {
     ///   - url: The base URL without a trailing slash, such as `https://api.stripe.com`.
     ///   - apiKey: A restricted key, `rk_…`, or a secret key, `sk_…`.
     ///   - currencies: The accepted currencies; nil for all.
-    public convenience init(url: String, apiKey: String, currencies: Set<Currency>? = nil) {
+    package convenience init(url: String, apiKey: String, currencies: Set<Currency>? = nil) {
         self.init(url: url, apiKey: apiKey, currencies: currencies, methods: [.card])
     }
 
@@ -53,10 +53,10 @@ public final class StripeGateway: PaymentGateway, ExtendedGateway {
     }
 
     /// Stops all requests. The outcomes of their payments are reconciled later.
-    public func shutDown() async { await calls.shutDown() }
+    package func shutDown() async { await calls.shutDown() }
 
     /// Validates an amount against Stripe's rules and the account's currencies.
-    public func fault(in money: Money) -> (code: String, detail: String)? {
+    package func fault(in money: Money) -> (code: String, detail: String)? {
         if let currencies, !currencies.contains(money.currency) {
             let names = currencies.sorted().map(\.code).joined(separator: ", ")
             return ("unsupported-currency", "must be one that cards can pay here: \(names)")
@@ -64,8 +64,7 @@ public final class StripeGateway: PaymentGateway, ExtendedGateway {
         return StripeAmount.fault(in: money) ?? (hasAmountLimits ? limits(for: money.currency).fault(in: money) : nil)
     }
 
-    package var isFullFeatured: Bool { true }
-    package var mode: GatewayMode? { isLive ? .live : .test }
+    package var mode: GatewayMode { isLive ? .live : .test }
 
     package func limits(for currency: Currency) -> AmountLimits { StripeAmount.limits(for: currency) }
 
@@ -132,54 +131,4 @@ public final class StripeGateway: PaymentGateway, ExtendedGateway {
 
     /// Clusters that share an account can mint the same attempt number, so the key includes the ledger id.
     static func key(_ attempt: UInt64, _ scope: String?) -> String { "gala-\(scope.map { "\($0)-" } ?? "")\(attempt)" }
-
-    // MARK: PaymentGateway
-
-    public func create(_ charge: CardCharge, attempt: UInt64, patience: Duration) async -> GatewayResult<PaymentIntent>
-    {
-        GatewayResult(await createIntent(charge, attempt: attempt, timeout: patience))
-    }
-
-    public func confirm(
-        _ intent: String,
-        returnURL: String?,
-        isUnattended: Bool = false,
-        attempt: UInt64,
-        patience: Duration
-    ) async -> GatewayResult<PaymentIntent> {
-        GatewayResult(
-            await confirmIntent(
-                intent,
-                returnURL: returnURL,
-                isUnattended: isUnattended,
-                attempt: attempt,
-                timeout: patience
-            )
-        )
-    }
-
-    public func cancel(_ intent: String, attempt: UInt64, patience: Duration) async -> GatewayResult<PaymentIntent> {
-        GatewayResult(await cancelIntent(intent, attempt: attempt, timeout: patience))
-    }
-
-    public func intent(_ id: String, patience: Duration) async -> GatewayResult<PaymentIntent> {
-        GatewayResult(await fetchIntent(id, timeout: patience))
-    }
-
-    public func forget(_ card: KeptCard, patience: Duration) async -> GatewayResult<KeptCard> {
-        GatewayResult(await detachCard(card, timeout: patience))
-    }
-
-    public func refund(_ refund: CardRefund, isRepeated: Bool, patience: Duration) async -> GatewayResult<GatewayRefund>
-    {
-        GatewayResult(await createRefund(refund, isRepeated: isRepeated, timeout: patience))
-    }
-
-    public func refund(_ id: String, patience: Duration) async -> GatewayResult<GatewayRefund> {
-        GatewayResult(await fetchRefund(id, timeout: patience))
-    }
-
-    public func dispute(_ id: String, patience: Duration) async -> GatewayResult<GatewayDispute> {
-        GatewayResult(await fetchDispute(id, timeout: patience))
-    }
 }

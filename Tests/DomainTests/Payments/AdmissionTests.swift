@@ -14,12 +14,8 @@ extension CardFixture {
     ///
     /// - Parameter world: The account behind a live gateway, or nil for the built-in gateway.
     init(_ money: TestDomain, live world: SandboxWorld?, policy: SecurityPolicy = SecurityPolicy()) {
-        self.init(
-            money,
-            world: world ?? SandboxWorld(),
-            policy: policy,
-            gateway: { world == nil ? nil : LiveGateway(base: $0) }
-        )
+        world?.mode = .live
+        self.init(money, world: world ?? SandboxWorld(), policy: policy, gateway: { world == nil ? nil : $0 })
     }
 
     @discardableResult
@@ -43,22 +39,12 @@ extension CardFixture {
         let b = CardFixture(money, live: world).payments.ledger
         async let first = a.id()
         async let second = b.id()
-        let id = try require(try await first)
+        let id = try await first
         try await expectEqual(second, id)
         expect(try await CardFixture(money, live: nil).payments.ledger.owns(id))
         expect(try await !a.owns("another"))
         expect(try await !a.owns(nil))
         try await expectNil(a.storedMode())
-    }
-
-    @Test func nothingIsStoredBeforeTheUpgrade() async throws {
-        money.model.level = 2
-        let node = CardFixture(money, live: world)
-        try await node.topUp("tok_declined", key: "a")
-        try await CardFixture(money, live: nil).topUp(key: "b")
-        try await expectNil(node.payments.ledger.id())
-        try await expectNil(node.payments.ledger.adoptEarlierData())
-        try await expectNil(money.services.database.snapshot().get(LedgerIdentity.key.bytes))
     }
 
     @Test func theBuiltInGatewayCannotCreateMoneyOnALiveCluster() async throws {
@@ -85,9 +71,7 @@ extension CardFixture {
     @Test func earlierDataTakesTheGatewaysModeOnlyIfItHasMoney() async throws {
         let live = CardFixture(money, live: world).payments.ledger
         try await expectNil(live.adoptEarlierData())
-        money.model.level = 2
-        try await CardFixture(money, live: nil).topUp(key: "a")
-        money.model.level = .realMoney
+        try await FrozenRows("built-in-top-ups").migrate(in: money.model, money.services)
         try await expectEqual(live.adoptEarlierData(), .live)
         try await expectEqual(CardFixture(money, live: nil).payments.ledger.adoptEarlierData(), .live)
     }

@@ -66,7 +66,7 @@ extension BooksFixture {
     /// The newest payment's refunds at the gateway, oldest first.
     func gatewayRefunds() async throws -> [GatewayRefund] {
         let intent = try require(try await lastPayment().intent)
-        return try await require(payments.gateway).extended.refunds(ofIntent: intent, timeout: .seconds(1)).get()
+        return try await require(payments.gateway).refunds(ofIntent: intent, timeout: .seconds(1)).get()
     }
 
     // MARK: Balances

@@ -152,9 +152,6 @@ import Testing
 
     @Test func invalidCardDonationsAreRefused() async throws {
         let cause = try await platform.money.cause()
-        platform.model.level = 1
-        await expectThrows(DomainError.self) { try await platform.give([(cause, 5)], key: "a") }
-        platform.model.level = 2
         await expectThrows(DomainError.self) {
             try await platform.give([(cause, Money.greatestAmount), (EventID(5), 1)], key: "a")
         }

@@ -106,7 +106,7 @@ import Testing
     /// A charge of this cluster has no record in the store, as after a restore.
     @Test func anUnmatchedChargeIsBookedOnce() async throws {
         let now = Int64(platform.model.estimatedNow.milliseconds)
-        let ledger = try require(try await platform.payments.ledger.id())
+        let ledger = try await platform.payments.ledger.id()
         let made = platform.world.with { book in
             let metadata = ["payment": "4711", "ledger": ledger]
             let source = SandboxCommand.create(amount: 700, currency: "USD", source: "tok_ok", metadata: metadata)

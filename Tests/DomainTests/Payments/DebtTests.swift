@@ -61,18 +61,9 @@ import Testing
         try await expectEqual(platform.money.breaches(), [])
     }
 
-    /// Writes what the release before debts stored for a dispute: its movements are booked, but with other amounts.
-    private func bookAsEarlierRelease(_ id: String, amounts: [Int64], disputed: Int64) async throws {
-        platform.model.level = 2
-        var found = try await require(platform.payments.gateway).extended.fetchDispute(id, timeout: .seconds(1)).get()
-        for index in amounts.indices { found.movements[index].amount = amounts[index] }
-        try await platform.disputes.book(found, of: platform.lastPayment())
-        var payment = try await platform.lastPayment()
-        payment.disputed = disputed
-        _ = try await platform.services.database.transact {
-            $0.put(payment.encoded, at: PaymentKeys.payment(payment.id, of: payment.payer).bytes)
-        }
-        platform.model.level = .realMoney
+    /// Replaces the store with one in which level 2 has booked the same dispute, but with other amounts.
+    private func loadEarlierBooking(_ name: String) async throws {
+        try await FrozenRows(name).migrate(in: platform.model, platform.services)
     }
 
     @Test func aPartialReturnThatAnEarlierReleaseBookedInFullIsCorrectedOnce() async throws {
@@ -81,7 +72,7 @@ import Testing
         try await platform.refund(given.ids[0], [(cause, 3_000)], key: "r")
         let dispute = try await platform.dispute(10_000)
         platform.world.lose(dispute: dispute, returning: 3_000)
-        try await bookAsEarlierRelease(dispute, amounts: [-10_000, 10_000], disputed: 7_000)
+        try await loadEarlierBooking("dispute-returned-in-full")
         try await expectEqual(platform.funds(of: cause), 7_000)
         try await expectComparison(platform.money.breaches(), !=, [])
         try await platform.hear(dispute)
@@ -98,7 +89,7 @@ import Testing
         try await platform.give([(cause, 10_000)], key: "g")
         let dispute = try await platform.dispute()
         platform.world.lose(dispute: dispute)
-        try await bookAsEarlierRelease(dispute, amounts: [-booked], disputed: booked)
+        try await loadEarlierBooking("chargeback-of-\(booked)")
         try await platform.hear(dispute)
         try await expectEqual(
             [platform.funds(of: cause), platform.wallet(), platform.balance(of: .disputeLoss)],
@@ -111,7 +102,7 @@ import Testing
         let cause = try await platform.money.cause()
         try await platform.give([(cause, 1_000)], key: "g")
         let id = try await platform.chargeBack()
-        let open = try await require(platform.payments.gateway).extended.fetchDispute(id, timeout: .seconds(1)).get()
+        let open = try await require(platform.payments.gateway).fetchDispute(id, timeout: .seconds(1)).get()
         platform.world.win(dispute: id)
         try await platform.hear(id)
         try await platform.disputes.book(open, of: platform.lastPayment())

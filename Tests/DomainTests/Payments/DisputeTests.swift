@@ -41,21 +41,6 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    /// Debts belong to feature level 3.
-    @Test(arguments: ["tok_dispute_won", "tok_dispute_lost"])
-    func thePlatformBearsShortfallsBeforeTheUpgrade(source: String) async throws {
-        platform.model.level = 2
-        let cause = try await platform.money.cause()
-        try await platform.take(1_000, from: source, key: "t")
-        try await platform.money.give([(cause, 1)], key: "g")
-        for _ in 0..<2 {
-            platform.model.advance(by: .seconds(3))
-            try await callBack()
-            try await expectEqual(platform.money.available(), 999)
-            try await expectEqual(platform.breaches(), [])
-        }
-    }
-
     @Test func aDisputedTopUpDebitsTheWallet() async throws {
         try await platform.take(1_000, from: "tok_dispute_lost", key: "t")
         platform.model.advance(by: .seconds(3))

@@ -179,19 +179,6 @@ import Testing
         try await expectSettled(cause, at: 0)
     }
 
-    @Test func beforeTheUpgradeARefusedRefundWaits() async throws {
-        platform.model.level = 2
-        let (cause, donation) = try await gift()
-        let id = try await platform.refundInDashboard()
-        try await platform.hear(id)
-        try await expectEqual(platform.refund(donation, key: "r").status, 202)
-        try await expectEqual(platform.wallet(), 0)
-        platform.model.level = .realMoney
-        try await platform.hear(id)
-        try await platform.runJobsEachSecond(for: 10)
-        try await expectSettled(cause, at: 0)
-    }
-
     @Test(arguments: [true, false])
     func repeatingAFailedPartialRefundPaysOnce(isFailureHeardFirst: Bool) async throws {
         let (cause, _) = try await gift()

@@ -93,14 +93,6 @@ import Testing
         try await expectEqual(platform.balance(of: .gatewayFees), -100)
     }
 
-    @Test func belowLevelFourThePlatformBearsAllFees() async throws {
-        platform.model.level = .realMoney
-        let event = try await platform.event()
-        try await platform.give([(event, 10_000)])
-        try await expectNil(platform.lastPayment().fees)
-        try await expectEqual(platform.payable(of: event), 10_000)
-    }
-
     @Test func moneyWaitsForItsFeeWhichIsConvertedAtThePaymentsRate() async throws {
         let event = try await platform.event()
         try convert()
@@ -135,14 +127,6 @@ import Testing
         try await platform.payOut(10_000, of: event)
         try await expectEqual(platform.breaches(), [])
         try await expectEqual(platform.listedDebts(), [.event(event): 100])
-    }
-
-    @Test func aGatewayThatReportsNoFeesHoldsNothingBack() async throws {
-        let platform = PaymentFixture.withFees { PlainGatewayAdapter(base: $0) }
-        let event = try await platform.event()
-        platform.world.convert(TestDomain.usd, to: try require(Currency("EUR")), rate: 1.25)
-        try await platform.give([(event, 10_000)])
-        try await expectEqual(platform.payable(of: event), 10_000)
     }
 
     @Test func aDebtOfFeesBlocksNoRefundAndFlagsNoWallet() async throws {

@@ -247,12 +247,6 @@ import Testing
         expectEqual(world.sessions().count, 2)
     }
 
-    @Test func noTurnIsStoredBeforeTheUpgrade() async throws {
-        node.model.level = .realMoney
-        world.callInterval = .seconds(1)
-        for user: UInt64 in 100..<103 { expect(try await checkout(user).nextAction != nil) }
-    }
-
     @Test(arguments: [0, 8]) func aHallThatPaysMayHaveMoreDeclines(paid: UInt64) async throws {
         var policy = SecurityPolicy()
         policy.declinesPerAddress = 3

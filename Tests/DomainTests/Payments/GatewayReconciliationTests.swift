@@ -60,6 +60,24 @@ extension CardFixture {
         )
     }
 
+    /// Makes the charge of a payment from frozen rows as level 2 did, without a ledger id. Returns its intent.
+    @discardableResult
+    private func repeatCharge(of id: PaymentID?, at gateway: SandboxClient) async throws -> String {
+        let payment = try require(try await platform.payments.find(require(id)))
+        let charge = CardCharge(payment: payment.id, money: payment.money, source: payment.source)
+        let attempts = try await platform.services.ids.mint(2)
+        let intent = try await gateway.createIntent(charge, attempt: attempts[0], timeout: .seconds(1)).get().id
+        try require(intent == payment.intent)
+        _ = try await gateway.confirmIntent(
+            intent,
+            returnURL: nil,
+            isUnattended: false,
+            attempt: attempts[1],
+            timeout: .seconds(1)
+        ).get()
+        return intent
+    }
+
     @Test func aDashboardRefundLeavesNothingToPayOut() async throws {
         let event = try await gift().event
         world.refundInDashboard(platform.lastIntent, at: platform.now)
@@ -161,24 +179,28 @@ extension CardFixture {
     }
 
     @Test func theFirstRunOnEarlierDataBooksNothingTwice() async throws {
-        platform.model.level = 2
-        let refunded = try await gift()
-        try await platform.refund(refunded.id, [(refunded.event, 4_000)], key: "r")
-        let disputed = try await gift(from: "tok_dispute_won")
-        let stray = world.chargeForeign(Money(5_000, usd), payment: PaymentID(987_654), at: platform.now)
-        for _ in 0..<6 {
-            try await platform.runJobsEachSecond(for: 1)
-            try await platform.callBack()
-        }
-        await expectThrows(DomainError.upgradeNotFinished) { try await platform.reconciliation.run() }
+        let start = platform.now
+        let gateway = SandboxClient(world, now: { start })
+        try await FrozenRows("card-gifts-before-reconciliation").migrate(in: platform.model, platform.services)
+        let gifts = try await platform.donations.history(of: TestDomain.donor, PageRequest()).items.map(\.record)
+        let refunded = try require(gifts.last)
+        let disputed = try require(gifts.first)
+        // The gateway has seen a gift, its refund, a gift whose dispute is won, and a charge without a payment.
+        let intent = try await repeatCharge(of: refunded.payment, at: gateway)
+        let refund = try require(
+            try await platform.services.database.snapshot().refunds(to: TestDomain.donor).collect().first
+        ).record
+        let order = CardRefund(refund: refund.id, intent: intent, money: refund.money)
+        _ = try await gateway.createRefund(order, isRepeated: false, timeout: .seconds(1)).get()
+        try await repeatCharge(of: disputed.payment, at: gateway)
+        let stray = world.chargeForeign(Money(5_000, usd), payment: PaymentID(987_654), at: start)
         let before = try await LedgerBooks(platform.services).balances().balances
-        platform.model.level = .realMoney
         let report = try await platform.reconcile()
         expectEqual(report.differences.map(\.id), [stray])
         expectEqual(report.totals.foreignCount, 0)
         try await expectEqual(LedgerBooks(platform.services).balances().balances, before)
         try await expectEqual(
-            [platform.raised(by: refunded.event), platform.raised(by: disputed.event)],
+            [platform.raised(by: refunded.legs[0].event), platform.raised(by: disputed.legs[0].event)],
             [6_000, 10_000]
         )
     }
@@ -381,7 +403,7 @@ extension CardFixture {
         try await gift()
         world.payOut(usd, at: platform.now)
         try await platform.reconcile()
-        let page = try await require(platform.payments.gateway).extended.balanceTransactions(
+        let page = try await require(platform.payments.gateway).balanceTransactions(
             after: nil,
             timeout: .seconds(1)
         )
@@ -403,11 +425,9 @@ extension CardFixture {
     func earlierBuiltInTopUpsAreListedUntilAnAdminDecides(decision: EarlierTestMoney.Decision) async throws {
         world.mode = .live
         let live = CardFixture(platform.money, world: world)
-        live.model.level = 2
-        for user: UInt64 in 1...5 { try await live.money.take(1_000, by: UserID(user), key: "t") }
-        try await live.money.take(9, from: "tok_declined", key: "d")
-        try await live.take(3_000, key: "card")
-        live.model.level = .realMoney
+        let gateway = SandboxClient(world, now: { [start = live.now] in start })
+        try await FrozenRows("built-in-top-ups").migrate(in: live.model, live.services)
+        try await repeatCharge(of: live.lastPayment().id, at: gateway)
         try await expectEqual(live.reconcile().differences, [])
         let ledger = live.payments.ledger
         try await expectEqual(ledger.unreviewedTestMoney(), [Money(5_000, usd)])

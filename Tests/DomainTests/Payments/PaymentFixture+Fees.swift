@@ -8,8 +8,8 @@ import Testing
 
 extension PaymentFixture {
     /// Returns a fixture without mail, whose events bear the gateway's fees: 1 % of a charge, and 1,500 for a dispute.
-    static func withFees(_ wrap: (SandboxClient) -> any PaymentGateway = { $0 }) -> PaymentFixture {
-        let fixture = PaymentFixture(hasMail: false, wrap: wrap)
+    static func withFees() -> PaymentFixture {
+        let fixture = PaymentFixture(hasMail: false)
         fixture.setBearer("recipient")
         return fixture
     }

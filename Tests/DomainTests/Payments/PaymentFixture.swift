@@ -28,21 +28,18 @@ final class PaymentFixture: BooksFixture {
     var gifts: RecurringGifts { node.registry[RecurringGifts.self] }
     var now: Int64 { Int64(model.estimatedNow.milliseconds) }
 
-    /// - Parameters:
-    ///   - hasMail: Whether the node has real organizations and sends mail to `outside`.
-    ///   - wrap: Wraps the sandbox's client.
+    /// - Parameter hasMail: Whether the node has real organizations and sends mail to `outside`.
     init(
         _ model: ModelBackend = ModelBackend(),
         _ world: SandboxWorld = SandboxWorld(),
         _ outside: SimulatedOutbound = SimulatedOutbound(seed: 1),
         _ ids: any IdentifierSource = CountingIDs(),
-        hasMail: Bool = true,
-        wrap: (SandboxClient) -> any PaymentGateway = { $0 }
+        hasMail: Bool = true
     ) {
         self.model = model
         self.world = world
         self.outside = outside
-        let gateway = wrap(behaviors.client(of: world, model))
+        let gateway = behaviors.client(of: world, model)
         node = PaymentNode(model, ids, gateway: gateway, outside: hasMail ? outside : nil, limits: .usual) { _ in }
     }
 

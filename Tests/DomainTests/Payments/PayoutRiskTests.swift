@@ -92,9 +92,7 @@ import Testing
 
     // MARK: Uncovered refunds
 
-    @Test(arguments: [3, 4] as [FeatureLevel])
-    func oneTopUpIsPaidOutOnlyOnceWithoutAnOverride(level: FeatureLevel) async throws {
-        platform.model.level = level
+    @Test func oneTopUpIsPaidOutOnlyOnceWithoutAnOverride() async throws {
         try await overdraw(platform.event())
         let second = try await platform.event()
         try await sell(second)
@@ -102,8 +100,8 @@ import Testing
         let requested = try await platform.requestPayout(999, of: second, .sales, key: "p")
         try await expectEqual(platform.decide(requested, .approve), "override-needed")
         try await expectEqual(platform.decide(requested, .approve, overrides: true), "approved")
-        try await expectEqual(platform.payout(requested).acceptedRisks.count, level == 4 ? 2 : 0)
-        try await expectEqual(platform.decide(requested, .pay), level == 4 ? "paid" : "override-needed")
+        try await expectEqual(platform.payout(requested).acceptedRisks.count, 2)
+        try await expectEqual(platform.decide(requested, .pay), "paid")
         try await expectEqual(platform.decide(requested, .pay, overrides: true), "paid")
         try await expectEqual(platform.breaches(), [])
     }

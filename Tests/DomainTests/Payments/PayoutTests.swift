@@ -87,15 +87,6 @@ import Testing
         try await expectEqual(ask(1, of: cause, key: "d").status, 201)
     }
 
-    /// The refusal is not recorded as the request's result.
-    @Test func payoutsRequireAFinishedUpgrade() async throws {
-        let cause = try await cause(with: 10)
-        platform.model.level = 1
-        await expectThrows(DomainError.upgradeNotFinished) { try await ask(10, of: cause, key: "a") }
-        platform.model.level = 2
-        try await expectEqual(ask(10, of: cause, key: "a").status, 201)
-    }
-
     /// Both compete for the same money, and the later one is refused.
     @Test func oneOfARefundAndAPayoutGetsTheMoney() async throws {
         let cards = CardFixture(platform)

@@ -57,17 +57,6 @@ import Testing
         try await expectArrival()
     }
 
-    @Test func anUnfundedRefundIsNotRepeatedDuringAnUpgrade() async throws {
-        platform.model.level = .realMoney
-        try await refund(while: .lacksFunds(true))
-        world.perform(.expireRefunds)
-        world.perform(.set(.lacksFunds(false)))
-        try await passAnHour()
-        try await expectEqual(platform.gatewayRefunds().map(\.isUnfunded), [true])
-        platform.model.level = 4
-        try await expectArrival()
-    }
-
     @Test func anUnfundedDashboardRefundIsSentToTheCardAgain() async throws {
         try await platform.give([(platform.money.cause(), 10_000)], key: "g")
         world.perform(.set(.lacksFunds(true)))

@@ -8,6 +8,7 @@ import Testing
 
 @testable import DomainCore
 @testable import DomainPayments
+@testable import DomainRecurringGifts
 
 /// Recurring gifts in a cluster that has gone back to an earlier state.
 @Suite struct LostRenewalTests {
@@ -68,11 +69,29 @@ import Testing
         try await expectEqual(new.reconcile(), [])
     }
 
+    /// Charges the gift's card as level 3 did: the intent names a payment and the ledger, but no date.
+    private func renewWithoutMemo() async throws {
+        let card = try require(try await old.gifts.gift(gift, for: TestDomain.donor).record.card)
+        let gateway = try require(old.payments.gateway)
+        let ids = try await old.services.ids.mint(3)
+        var charge = CardCharge(payment: PaymentID(ids[0]), money: Money(1_000, TestDomain.usd), source: card.method)
+        charge.keptCard = card
+        charge.ledger = try await old.payments.ledger.id()
+        let intent = try await gateway.createIntent(charge, attempt: ids[1], timeout: .seconds(1)).get()
+        _ = try await gateway.confirmIntent(
+            intent.id,
+            returnURL: nil,
+            isUnattended: true,
+            attempt: ids[2],
+            timeout: .seconds(1)
+        ).get()
+    }
+
     @Test func aChargeOfAnEarlierReleaseCountsAsTheRenewal() async throws {
-        old.model.level = .realMoney
         try await old.runJobs(after: .seconds(7 * Self.day - 60))
         let image = try await old.backUp()
-        try await old.runJobs(after: .seconds(120))
+        old.model.advance(by: .seconds(120))
+        try await renewWithoutMemo()
         try require(old.world.charges().last?.metadata["gala_memo_0"] == nil)
         let new = old.boot(image)
         try await new.runJobs(after: .seconds(20))

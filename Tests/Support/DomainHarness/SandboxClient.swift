@@ -2,7 +2,7 @@ package import Domain
 package import PaymentSandbox
 
 /// One node's client of the sandbox gateway.
-package struct SandboxClient: ExtendedGateway {
+package struct SandboxClient: PaymentGateway {
     /// The fault, if any, to inject into a request.
     package enum Behavior: Sendable {
         case healthy
@@ -52,8 +52,7 @@ package struct SandboxClient: ExtendedGateway {
 
     // MARK: Account
 
-    package var isFullFeatured: Bool { true }
-    package var mode: GatewayMode? { world.mode }
+    package var mode: GatewayMode { world.mode }
     package var callInterval: Duration { world.callInterval }
 
     package func limits(for currency: Currency) -> AmountLimits {

@@ -122,7 +122,7 @@ extension Payments {
     /// - Parameter known: The payment's intent, if a callback has caused it to be fetched. Such an intent is not
     ///   confirmed here.
     func advanceCharge(of payment: Payment, _ known: PaymentIntent? = nil, timeout: Duration) async -> ChargeReport {
-        let gateway: any ExtendedGateway
+        let gateway: any PaymentGateway
         do { gateway = try await matchingGateway() } catch {
             return ChargeReport(payment.intent, .unknown(reason: error.reason))
         }
@@ -155,7 +155,7 @@ extension Payments {
 
     private func createIntent(
         for payment: Payment,
-        at gateway: any ExtendedGateway,
+        at gateway: any PaymentGateway,
         timeout: Duration
     ) async -> GatewayResponse<PaymentIntent> {
         var charge = CardCharge(payment: payment.id, money: payment.money, source: payment.source)
@@ -184,7 +184,7 @@ extension Payments {
         _ start: PaymentIntent,
         of payment: Payment,
         _ right: Confirming,
-        at gateway: any ExtendedGateway,
+        at gateway: any PaymentGateway,
         until end: Instant
     ) async -> ChargeReport {
         var intent = start
@@ -243,23 +243,13 @@ extension Payments {
     private func cancel(
         _ decline: ChargeReport,
         _ intent: String,
-        at gateway: any ExtendedGateway,
+        at gateway: any PaymentGateway,
         timeout: Duration
     ) async -> ChargeReport {
         switch await send({ await gateway.cancelIntent(intent, attempt: $0, timeout: timeout) }) {
         case .success(let ended): ended.status == .canceled ? decline : ChargeReport(intent, .wait)
         case .failure(let error): ChargeReport(intent, failed: error)
         }
-    }
-
-    /// Sends a gateway request with a fresh attempt number.
-    package func attempt<Value>(
-        _ request: (UInt64) async -> GatewayResult<Value>
-    ) async -> GatewayResult<Value> {
-        guard let number = try? await services.ids.mint(1)[0] else {
-            return .unknown(reason: "No ids are currently available.")
-        }
-        return await request(number)
     }
 
     /// Attaches an intent to a payment and claims its first confirmation. A payment never gets a second intent.
@@ -275,7 +265,7 @@ extension Payments {
                 if payment.intent != nil { return payment.intent == intent.id }
                 payment.intent = intent.id
                 if payment.keepsCard { payment.keptCard = intent.keptCard }
-                if services.database.level >= .realMoney { payment.confirmation = .init(1, at: try await txn.now()) }
+                payment.confirmation = .init(1, at: try await txn.now())
                 try await txn.save(payment, replacing: old)
                 return true
             }

@@ -36,12 +36,11 @@ extension Payment {
 }
 
 extension Payments {
-    /// Claims a further confirmation. Below feature level 3, no claim is stored and the result is always true.
+    /// Claims a further confirmation.
     ///
     /// - Returns: False if another confirmation may be in flight, if the payment may no longer be confirmed, or if the
     ///   claim's outcome is unknown.
     func claimConfirmation(of known: Payment) async -> Bool {
-        guard services.database.level >= .realMoney else { return true }
         let key = PaymentKeys.payment(known.id, of: known.payer)
         let claimed = try? await services.database.transact { txn in
             let now = try await txn.now()

@@ -1,11 +1,4 @@
 package import DomainCore
-package import KVStore
-
-extension FeatureLevel {
-    /// The level that stores the time of a charge, companies as online donors, the tax details of a gift with tickets,
-    /// and the tax terms of offline gifts.
-    package static let taxFacts: FeatureLevel = 5
-}
 
 extension Payment {
     /// The offset of every time zone is a multiple of this duration.

@@ -104,7 +104,7 @@ public struct CardOrder: Hashable, Sendable {
     package var deadline: Instant?
     /// The name for the card statement, if the caller has already read it.
     package var statementName: String?
-    /// The part of the amount that is a gift. Requires ``FeatureLevel/twoPartCharges``.
+    /// The part of the amount that is a gift.
     package var giftPart: GiftPart?
     /// One of the ``UsedSlices`` in the payer's partition, if the payer's home is split.
     package var slice: Home?

@@ -18,7 +18,7 @@ extension Payments {
 
     private func screen(_ payer: UserID, _ guest: GuestMark?) async throws -> Screening? {
         try await ledger.requireMatchingMode()
-        guard let id = try await ledger.id(), var screening = cardTesting.screening(ledger: id) else { return nil }
+        guard var screening = cardTesting.screening(ledger: try await ledger.id()) else { return nil }
         screening.visit = guest?.visit
         try await cardTesting.check(payer, screening)
         return screening

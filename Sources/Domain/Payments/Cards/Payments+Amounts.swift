@@ -3,7 +3,7 @@ package import DomainCore
 /// Checks whether a card can pay an amount.
 extension Payments {
     /// Returns the number of minor units of which a card payment must be a multiple: 10 for KWD at Stripe.
-    package func step(of currency: Currency) -> Int64 { max(1, gateway?.extended.limits(for: currency).step ?? 1) }
+    package func step(of currency: Currency) -> Int64 { max(1, gateway?.limits(for: currency).step ?? 1) }
 
     /// Returns why a card cannot pay `money`, or nil if it can.
     ///
@@ -11,7 +11,7 @@ extension Payments {
     ///   if test tokens are exempt from them.
     package func fault(in money: Money, onHostedPage: Bool) -> (code: String, detail: String)? {
         gateway?.fault(in: money)
-            ?? (onHostedPage ? gateway?.extended.limits(for: money.currency).fault(in: money) : nil)
+            ?? (onHostedPage ? gateway?.limits(for: money.currency).fault(in: money) : nil)
     }
 
     /// Adds a validation error if `money` cannot be paid from `card`. The other parameters are JSON pointers.
@@ -24,7 +24,7 @@ extension Payments {
         _ faults: inout ValidationErrorCollector
     ) throws(DomainError) {
         guard card.isCheckout else { return check(money, source: source, amount: amount, currency: currency, &faults) }
-        try requireCheckout()
+        guard hasGateway else { throw .invalid("/source/type", "unsupported-source", Self.missingGateway) }
         guard let fault = fault(in: money, onHostedPage: true) else { return }
         add(fault, at: (source, amount, currency), to: &faults)
     }

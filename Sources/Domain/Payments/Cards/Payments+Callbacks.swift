@@ -25,7 +25,7 @@ extension Payments {
             if known.checkout?.session != nil, known.status == .processing || known.intent == id { return }
         }
         let intent: PaymentIntent
-        switch await gateway.intent(id, patience: .seconds(5)) {
+        switch await GatewayResult(gateway.fetchIntent(id, timeout: .seconds(5))) {
         case .done(let found): intent = found
         case .refused: return
         case .unknown(let reason): throw GatewayUnavailable(reason: reason)
@@ -62,7 +62,6 @@ extension Payments {
     ///   - payment: The stored payment with the id in its metadata, if there is one.
     func owns(intent: String, ledger owner: String?, naming payment: Payment?) async throws -> Bool {
         if owner != nil { return try await ledger.owns(owner) }
-        guard services.database.level >= .realMoney else { return true }
         if let payment, payment.intent == intent || payment.intent == nil && payment.status == .processing {
             return true
         }
@@ -85,7 +84,7 @@ extension Payments {
         _ = try await services.database.transact { txn in
             let key = PaymentKeys.unmatched(intent.id)
             guard try await txn.get(key.bytes) == nil else { return }
-            if txn.level >= .dataGaps, try await txn.rebuiltCharge(intent.id) != nil { return }
+            if try await txn.rebuiltCharge(intent.id) != nil { return }
             var unmatched = UnmatchedIntent(payment, ids[0])
             unmatched.reason = obstacle?.reason
             unmatched.event = obstacle?.event
@@ -154,8 +153,7 @@ struct UnmatchedIntent: Record {
     let payment: PaymentID
     /// The transfer to the `suspense` account.
     let transfer: TransferID
-    /// Why the payment could not be rebuilt; see ``RebuildObstacle``. This and the following properties require feature
-    /// level 4.
+    /// Why the payment could not be rebuilt; see ``RebuildObstacle``.
     var reason: String?
     var event: EventID?
     /// Whether an administrator has ordered a refund of the charge.

@@ -16,27 +16,11 @@ extension Payments {
     /// The age at which Gala expires a session, in case the gateway has not done so.
     private static let maxSessionAge = Duration.minutes(40)
 
-    /// Whether payers can use the gateway's hosted page.
-    package var acceptsCheckout: Bool {
-        gateway?.extended.isFullFeatured == true && services.database.level >= .realMoney
-    }
-
-    /// Throws unless payers can use the gateway's hosted page.
-    ///
-    /// - Throws: ``DomainError`` `invalid` or `upgrade-not-finished`.
-    func requireCheckout() throws(DomainError) {
-        guard let gateway else { throw .invalid("/source/type", "unsupported-source", Self.missingGateway) }
-        guard gateway.extended.isFullFeatured else {
-            throw .invalid("/source/type", "unsupported-source", "must not be checkout: the gateway has no hosted page")
-        }
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
-    }
-
     /// Creates, reads or expires the session of a processing payment.
     func advanceCheckout(
         of payment: Payment,
         _ checkout: Checkout,
-        at gateway: any ExtendedGateway,
+        at gateway: any PaymentGateway,
         timeout: Duration
     ) async -> ChargeReport {
         guard let id = checkout.session else { return await openSession(for: payment, checkout, timeout: timeout) }
@@ -119,7 +103,7 @@ extension Payments {
         contact known: PayerContact? = nil,
         timeout: Duration
     ) async -> GatewayResponse<(id: String, url: String)> {
-        guard let gateway = gateway?.extended else { return .failure(GatewayError(.unsupported, Self.missingGateway)) }
+        guard let gateway else { return .failure(GatewayError(.unsupported, Self.missingGateway)) }
         var request = draft
         request.cancelURL = request.successURL
         do {

@@ -11,14 +11,13 @@ extension Payments {
     ///
     /// - Throws: ``GatewayUnavailable`` if the node has no gateway, if the ledger's mode cannot be read, or if the two
     ///   modes differ.
-    package func matchingGateway() async throws(GatewayUnavailable) -> any ExtendedGateway {
+    package func matchingGateway() async throws(GatewayUnavailable) -> any PaymentGateway {
         guard let gateway else { throw GatewayUnavailable(reason: "No payment gateway is configured.") }
-        guard services.database.level >= .realMoney else { return gateway.extended }
         let mode: GatewayMode?
         do { mode = try await ledger.storedMode() } catch {
             throw GatewayUnavailable(reason: "The store cannot be read now.")
         }
-        guard let mode, mode != ledger.gatewayMode else { return gateway.extended }
+        guard let mode, mode != ledger.gatewayMode else { return gateway }
         throw GatewayUnavailable(reason: "The ledger is in \(mode.rawValue) mode, and this node's gateway is not.")
     }
 }

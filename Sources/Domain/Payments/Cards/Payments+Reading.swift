@@ -30,7 +30,7 @@ extension Payments {
         // The request that began the payment creates the charge. A concurrent reader must not race with it.
         guard payment.intent != nil || services.now >= payment.claimableFrom else { return payment }
         // Skip the budget for polls: claims already limit these calls, and a payer must not lose their turn to polls.
-        if payment.checkout != nil, storesTurns { return try await refresh(payment) }
+        if payment.checkout != nil { return try await refresh(payment) }
         return await monitor.admitPoll(by: .client, at: services.now) ? try await refresh(payment) : payment
     }
 

@@ -1,11 +1,6 @@
 package import DomainCore
 import KVStore
 
-extension FeatureLevel {
-    /// The level that stores a checkout's turn, claim and last poll.
-    static let checkoutTurns: FeatureLevel = 4
-}
-
 /// Decides which caller creates a checkout's session, and when. A *turn* is the time from which the gateway's rate
 /// limit allows the creation.
 ///
@@ -21,10 +16,8 @@ extension Payments {
     /// Repeated claims therefore back off.
     private static let claimMargins = Duration.seconds(5)...Duration.seconds(30)
 
-    var storesTurns: Bool { services.database.level >= .checkoutTurns }
-
     /// The time between this node's calls to the gateway, or zero if there is no limit.
-    var callInterval: Duration { gateway?.extended.callInterval ?? .zero }
+    var callInterval: Duration { gateway?.callInterval ?? .zero }
 
     /// Makes the first gateway calls for a payment that this request has just committed, or gives the payment a turn.
     func start(_ payment: Payment, _ order: CardOrder, _ contact: PayerContact?) async -> ChargeReport {
@@ -33,7 +26,7 @@ extension Payments {
                 await advanceCharge(of: payment, timeout: answerTime)
             }
         }
-        if storesTurns, let turn = await monitor.takeTurn(callInterval: callInterval, at: services.now) {
+        if let turn = await monitor.takeTurn(callInterval: callInterval, at: services.now) {
             var report = ChargeReport(nil, .wait)
             report.turn = turn
             report.firstPoll = turn.advanced(by: Self.turnGrace)
@@ -56,12 +49,10 @@ extension Payments {
         }
     }
 
-    /// Claims one attempt to create the session. Below feature level 4, no claim is stored and the result is always
-    /// true.
+    /// Claims one attempt to create the session.
     ///
     /// - Returns: False if the payment has changed since it was read, or the claim's outcome is unknown.
     func claimSession(of known: Payment, timeout: Duration) async -> Bool {
-        guard storesTurns else { return true }
         let key = PaymentKeys.payment(known.id, of: known.payer)
         let claimed = try? await services.database.transact { txn in
             guard let old = try await txn.record(Payment.self, at: key)?.record, old.awaitsCheckout else {

@@ -58,7 +58,7 @@ public struct Payments: Sendable {
     /// How long a request waits for the gateway.
     @Adjustable package var answerTime: Duration
     /// See ``PaymentSettings/recipientsBearFees``.
-    @Adjustable var recipientsBearFees = false
+    @Adjustable package var recipientsBearFees = false
     package var monitor: GatewayMonitor { storage.monitor }
     var reads: SessionReads { storage.reads }
     var creations: SessionCreations { storage.creations }
@@ -70,7 +70,7 @@ public struct Payments: Sendable {
     ///   - gateway: The payment gateway, or nil to refuse cards.
     ///   - purposes: The supported purposes, at most one per kind.
     ///   - answerTime: How long a request waits for the gateway's decision before it reports the payment as processing.
-    public init(
+    package init(
         _ services: Services,
         gateway: (any PaymentGateway)?,
         purposes: [any PaymentPurpose],
@@ -105,13 +105,6 @@ public struct Payments: Sendable {
     ) {
         guard let gateway else {
             return faults.add(source, "unsupported-source", Self.missingGateway)
-        }
-        guard services.database.level >= .jobs else {
-            return faults.add(
-                source,
-                "unsupported-source",
-                "must not be a card yet: an upgrade is under way (galactl upgrade finalize)"
-            )
         }
         guard let fault = gateway.fault(in: money) else { return }
         add(fault, at: (source, amount, currency), to: &faults)
@@ -178,8 +171,8 @@ public struct Payments: Sendable {
         let pollTime = isAwaited ? now.advanced(by: max(Self.minPollDelay, answerTime + .seconds(2))) : now
         var payment = Payment(id: id, order, begun: order.begun ?? now, firstPoll: pollTime)
         payment.fees = fees(for: order)
-        if services.database.level >= .dataGaps { payment.memo = ChargeMemo(order, begun: payment.begun) }
-        if storesTurns, let last = order.deadline?.advanced(by: .zero - Self.lastPollLead), last > now {
+        payment.memo = ChargeMemo(order, begun: payment.begun)
+        if let last = order.deadline?.advanced(by: .zero - Self.lastPollLead), last > now {
             payment.checkout?.lastPoll = last
         }
         // Top-ups update the unsettled counter themselves, as they do with the built-in gateway.

@@ -15,8 +15,6 @@ struct Settlement {
     private let now: Instant
     /// Whether to notify the payer of a decline. False if the response to their request reports it.
     private let isNotified: Bool
-    private let storesCause: Bool
-    private let method: GatewayMethod?
 
     /// The purpose's writes.
     private enum Change {
@@ -37,17 +35,13 @@ struct Settlement {
         self.report = report
         self.purpose = purpose
         self.isNotified = isNotified
-        storesCause = services.database.level >= .realMoney
-        method = services.database.level >= .gatewayMethods ? report.method : nil
         now = services.now
         switch report.state {
         case .succeeded:
             var paid = known
-            paid.gatewayMethod = method
+            paid.gatewayMethod = report.method
             // The gateway's clock has whole seconds, and may differ from ours.
-            if services.database.level >= .taxFacts, let time = report.charged {
-                paid.charged = max(known.begun, min(time, now))
-            }
+            if let time = report.charged { paid.charged = max(known.begun, min(time, now)) }
             change = known.status == .processing ? .succeeded(try await purpose.succeeded(paid)) : .none
             let minted = try await services.ids.mint(at: Array(repeating: Home(namedBy: known.id), count: 4))
             ids = [services.colocating(minted[0], with: known.slice)] + minted.dropFirst()
@@ -87,7 +81,7 @@ struct Settlement {
         case .succeeded(let fee):
             let didEnd = payment.end(by: .succeed)
             guard didEnd || payment.fee == nil && fee != nil && payment.status == .succeeded else { return payment }
-            if didEnd { payment.gatewayMethod = method }
+            if didEnd { payment.gatewayMethod = report.method }
             // Save first, because the purpose reads the card that the session has saved.
             if didEnd, payment.checkout != nil { try await save() }
             if didEnd, case .succeeded(let write) = change, try await write(txn) == .tooLate {
@@ -100,7 +94,7 @@ struct Settlement {
         case .declined(let reason):
             guard payment.end(by: .decline) else { return payment }
             payment.reason = String(reason.prefix(500))
-            if storesCause { payment.cause = report.cause }
+            payment.cause = report.cause
             // Save first, because the purpose reads the cause of the decline.
             try await save()
             if case .declined(let write) = change { try await write(txn) }

@@ -5,7 +5,6 @@ import KVStore
 /// Notifies an associate that an admin has written off their debt or recorded its repayment.
 struct AssociateDebtSettled: Job {
     static let kind = JobKind(233, "associate-debt-settled")
-    private static let level: FeatureLevel = 7
 
     let settlement: TransferID
     let associate: UserID
@@ -21,9 +20,7 @@ struct AssociateDebtSettled: Job {
 
     /// Schedules the notification. Does nothing if the debtor is not an associate, or has settled their own debt.
     static func schedule(after settlement: DebtSettlement, in txn: Transaction) throws(TransactionError) {
-        guard txn.level >= level, case .associate(let user) = settlement.debtor, user != settlement.author else {
-            return
-        }
+        guard case .associate(let user) = settlement.debtor, user != settlement.author else { return }
         try txn.schedule(Self(settlement, of: user), at: Home(of: user), due: settlement.made)
     }
 

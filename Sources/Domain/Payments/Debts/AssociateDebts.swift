@@ -2,11 +2,6 @@ package import DomainCore
 import DomainLedger
 package import KVStore
 
-extension FeatureLevel {
-    /// The level that lists associates as debtors, and settles their debts.
-    package static let associateDebts: FeatureLevel = 4
-}
-
 extension Debts {
     /// Returns the debtor that a settlement means if it names only a user. That is the user's wallet, unless only their
     /// earnings as an associate are below zero.
@@ -20,7 +15,7 @@ extension Debts {
 }
 
 extension Transaction {
-    /// Adds an associate whose balance may be below zero to the debtors. Requires ``FeatureLevel/associateDebts``.
+    /// Adds an associate whose balance may be below zero to the debtors.
     package func listDebtor(associate user: UserID, _ currency: Currency) async throws(TransactionError) {
         let account = DebtAccount(.associate(user), currency)
         // Write only a missing row. All debtors share a bucket, which a write for every cash order would make hot.

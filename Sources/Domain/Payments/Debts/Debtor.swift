@@ -7,7 +7,7 @@ package enum Debtor: Hashable, Sendable {
     case user(UserID)
     /// An event. Its debt is the combined deficit of its two funds, so a surplus in one offsets the other.
     case event(EventID)
-    /// An associate's earnings, from which the commission and tax of cash orders are taken. Needs feature level 4.
+    /// An associate's earnings, from which the commission and tax of cash orders are taken.
     case associate(UserID)
 
     package var user: UserID? {

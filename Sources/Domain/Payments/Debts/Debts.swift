@@ -51,7 +51,7 @@ package struct Debts: Sendable {
     /// Writes off a debt or records its repayment, in full or in part.
     ///
     /// - Returns: The outcome. Refusals: `no-debt`, also if the debt is smaller than the amount.
-    /// - Throws: ``DomainError`` `not-found`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: ``DomainError`` `not-found`, `invalid`; or ``TransactionError``.
     package func settle(
         _ debtor: Debtor,
         _ order: DebtSettlement.Order,
@@ -59,8 +59,6 @@ package struct Debts: Sendable {
         answer: (DebtSettlement) -> RecordedResponse
     ) async throws -> IdempotentResult {
         try order.validate()
-        let level: FeatureLevel = debtor.isAssociate ? .associateDebts : .realMoney
-        guard services.database.level >= level else { throw DomainError.upgradeNotFinished }
         let account = DebtAccount(debtor, try await currency(of: debtor, order))
         let ids = try await services.ids.mint(Fund.allCases.count).map { TransferID($0) }
         return try await Requests(services).run(key, .init(.debtSettlement, ids[0])) { txn in

@@ -24,8 +24,6 @@ struct DisputeChange: Sendable {
     private let fee: Money
     private let ids: [TransferID]
     private let now: Instant
-    /// Whether accounts may go below zero, which requires feature level 3.
-    private let hasDebts: Bool
     /// Whether a ``DisputeRecheck`` must follow, because money returns while the platform bears a part of another
     /// dispute.
     private let needsRecheck: Bool
@@ -53,12 +51,11 @@ struct DisputeChange: Sendable {
         dispute = known
         fee = movement?.fee(of: payment.record) ?? .zero(payment.record.money.currency)
         now = services.now
-        hasDebts = services.database.level >= .realMoney
         let purpose = try payments.purpose(of: payment.record)
         seller = purpose as? any SellerPurpose
         let otherDisputes = try await snapshot.disputes(of: payment.record).filter { $0.id != known.id }
         let others = otherDisputes.flatMap(\.shares)
-        needsRecheck = hasDebts && total < known.amount && others.contains { $0.event == nil && $0.isLoss }
+        needsRecheck = total < known.amount && others.contains { $0.event == nil && $0.isLoss }
         // Sum the shares again, because earlier releases counted a partial return differently in the payment and in the
         // dispute.
         disputed = others.reduce(total) { $0 + $1.amount }
@@ -85,12 +82,10 @@ struct DisputeChange: Sendable {
         for share in known.shares { changes.add(-share.amount, to: share) }
         ids = try await PaymentBooking.mintIDs(for: known.payment, extra: changes.all.count + 1, services)
         for change in changes.all {
-            parts.append(try await plan(change, among: changes.all, recipients, services, snapshot))
+            parts.append(try await plan(change, among: changes.all, recipients, services))
         }
         dispute.shares = Dispute.ShareList(known.shares + parts.map(\.share)).all
-        if known.booked.isEmpty, services.database.level >= .twoPartCharges {
-            dispute.opened = snapshot.timestamp.instant
-        }
+        if known.booked.isEmpty { dispute.opened = snapshot.timestamp.instant }
         if let movement { dispute.booked.append(movement.id) }
         let difference = total - known.amount
         if parts.contains(where: debitsWallet) {
@@ -100,7 +95,7 @@ struct DisputeChange: Sendable {
             followUp = try await purpose.disputed(payment.record, .begun)
         } else if difference < 0, disputed == 0 {
             followUp = try await purpose.disputed(payment.record, .won)
-        } else if difference <= 0, !parts.isEmpty, hasDebts, let purpose = purpose as? any OwingPurpose {
+        } else if difference <= 0, !parts.isEmpty, let purpose = purpose as? any OwingPurpose {
             followUp = try await purpose.chargebackReduced(payment.record)
         }
     }
@@ -108,28 +103,17 @@ struct DisputeChange: Sendable {
     /// Returns whether a part takes money from the payer's wallet, which may have spent it. Withheld money is used
     /// first.
     private func debitsWallet(_ part: Part) -> Bool {
-        hasDebts && !part.share.isRecipient && !part.share.isLoss && part.share.amount > payment.record.withheld
+        !part.share.isRecipient && !part.share.isLoss && part.share.amount > payment.record.withheld
     }
 
-    /// Plans the transfers for one changed share. Below feature level 3 there are no debts, so the platform bears a
-    /// share that its account cannot cover.
+    /// Plans the transfers for one changed share. An account that cannot cover its share goes into debt.
     private func plan(
         _ change: Dispute.Share,
         among changes: [Dispute.Share],
         _ recipients: [RefundOrder.Share],
-        _ services: Services,
-        _ snapshot: Snapshot
+        _ services: Services
     ) async throws -> Part {
-        let payer = payment.record.payer
-        let currency = payment.record.money.currency
-        let loss = Part(share: Dispute.Share(event: change.event, change.purse, change.amount, isLoss: true))
-        if change.isLoss { return loss }
-        if change.isSeller { return Part(share: change) }
-        guard let event = change.event else {
-            if hasDebts || change.amount < 0 { return Part(share: change) }
-            let available = try await snapshot.balance(of: .wallet(payer), currency)
-            return payment.record.purpose.kind == .topUp && available >= change.amount ? Part(share: change) : loss
-        }
+        guard let event = change.event, !change.isLoss else { return Part(share: change) }
         guard change.amount > 0 else {
             let ids = try await services.ids.mint(at: [Home(of: event), Home(of: event)])
             return Part(share: change, ids: ids.map { TransferID($0) })
@@ -138,7 +122,7 @@ struct DisputeChange: Sendable {
         let shares = changes.filter { $0.event == event && !$0.isLoss && $0.amount > 0 }.map {
             RefundOrder.Share(event, $0.purse, amount: $0.amount, from: origin)
         }
-        guard let withdrawal = try await Withdrawal(shares, currency, services, mayOverdraw: true) else { return loss }
+        let withdrawal = try await Withdrawal(overdrawing: shares, payment.record.money.currency, services)
         return Part(share: change, withdrawal: withdrawal.part(from: change.purse))
     }
 
@@ -147,7 +131,7 @@ struct DisputeChange: Sendable {
     func write(in txn: Transaction) async throws {
         try await txn.requireUnchanged(payment)
         var booking = try await PaymentBooking(dispute.payment, of: dispute.payer, ids, at: now, in: txn)
-        if hasDebts, parts.contains(where: { $0.share.amount > 0 }) { try await booking.noteTaking() }
+        if parts.contains(where: { $0.share.amount > 0 }) { try await booking.noteTaking() }
         for part in parts {
             if part.share.isSeller, let seller {
                 try await seller.changeChargeback(of: payment.record, by: part.share.amount, in: txn)
@@ -185,17 +169,15 @@ struct DisputeChange: Sendable {
             }
             try txn.add(share.amount, to: EventFunds.spent(.disputed, from: share.purse, of: event).bytes)
             // Even without an overdraft, the money may have been the reserve for refundable tickets.
-            if hasDebts, !withdrawal.overdraws(0) {
+            if !withdrawal.overdraws(0) {
                 try txn.recheckPayouts(of: event, because: withdrawal.ids(of: 0)[0], at: now)
             }
         } else if share.isLoss {
             try booking.move(share.amount, from: booking.platform(.disputeLoss), to: clearing, .dispute)
         } else if payment.record.purpose.kind != .topUp {
             try await booking.takeFromPayer(share.amount, .dispute)
-        } else if hasDebts {
-            try booking.overdrawWallet(share.amount, .dispute)
         } else {
-            try booking.move(share.amount, from: .wallet(dispute.payer), to: clearing, .dispute)
+            try booking.overdrawWallet(share.amount, .dispute)
         }
         guard debitsWallet(part) else { return }
         for flag in flags { txn.put(flag, at: flag.key) }

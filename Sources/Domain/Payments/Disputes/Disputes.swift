@@ -39,7 +39,7 @@ public struct Disputes: Sendable {
 
     /// Brings the ledger up to date with a dispute of a successful payment. Idempotent, and safe to run concurrently.
     package func book(_ found: GatewayDispute, of payment: Payment) async throws {
-        if services.database.level >= .realMoney { try await correct(found, of: payment) }
+        try await correct(found, of: payment)
         for movement in found.movements {
             try await services.commitPlan { snapshot in
                 let known = try await snapshot.dispute(found.id, of: payment) ?? Dispute(found.id, of: payment)
@@ -49,7 +49,7 @@ public struct Disputes: Sendable {
             }
         }
         if found.isLost { try await end(found.id, of: payment) }
-        if services.database.level >= .realMoney { try await watch(found.id, of: payment) }
+        try await watch(found.id, of: payment)
         try await announce(found, of: payment)
     }
 

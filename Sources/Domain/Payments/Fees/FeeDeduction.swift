@@ -69,9 +69,7 @@ struct FeeDeduction: Job {
         of payment: Payment,
         _ services: Services
     ) async throws -> JobChanges {
-        guard let withdrawal = try await Withdrawal(shares, payment.money.currency, services, mayOverdraw: true) else {
-            throw DomainError.upgradeNotFinished
-        }
+        let withdrawal = try await Withdrawal(overdrawing: shares, payment.money.currency, services)
         return { txn in
             for index in shares.indices {
                 let transfers = try withdrawal.transfers(

@@ -1,22 +1,13 @@
 import DomainCore
 import DomainEvents
-package import KVStore
-
-extension FeatureLevel {
-    /// The level from which a payment's recipients can bear its fees.
-    package static let recipientFees: FeatureLevel = 4
-}
+import KVStore
 
 extension Payments {
-    /// Whether the events bear the fees of payments that begin now.
-    package var deductsFees: Bool { recipientsBearFees && services.database.level >= .recipientFees }
-
     /// Returns the fee record of a new payment, or nil if the platform bears its fees. It always bears those of top-ups
     /// and of associates' orders.
     func fees(for order: CardOrder) -> RecipientFees? {
-        guard deductsFees, [.donation, .reservation].contains(order.purpose.kind) else { return nil }
-        // A gateway without balance transactions need not report fees at all.
-        return RecipientFees(isAwaited: gateway?.extended.isFullFeatured == true)
+        guard recipientsBearFees, [.donation, .reservation].contains(order.purpose.kind) else { return nil }
+        return RecipientFees()
     }
 }
 

@@ -8,7 +8,7 @@ struct RecipientFees: Record, Hashable {
     /// Empty until the payment has succeeded.
     var shares: [Share] = []
     /// Whether the gateway is still expected to report the fee of the charge.
-    var isAwaited: Bool
+    var isAwaited = true
     /// The charge in the settlement currency, which gives the rate. Nil until its fee is reported.
     private(set) var settled: Money?
     /// The fee of the charge, in minor units of the settlement currency.
@@ -69,7 +69,7 @@ struct RecipientFees: Record, Hashable {
         func write(to writer: inout RecordWriter) { writer.money(1, money) }
     }
 
-    init(isAwaited: Bool) { self.isAwaited = isAwaited }
+    init() {}
 
     init(from reader: inout RecordReader) throws(RecordError) {
         shares = try reader.records(1)

@@ -28,7 +28,7 @@ package struct GatewayError: Error, Hashable, Sendable {
         case notFound
         /// The gateway rejected the request for another reason; see ``GatewayError/code``.
         case rejected
-        /// The gateway does not implement the request.
+        /// This node has no gateway that can serve the request.
         case unsupported
         /// The request may have had an effect.
         case unknown
@@ -132,7 +132,15 @@ package struct CardDecline: Hashable, Sendable {
     ]
 }
 
-extension GatewayResult {
+/// A gateway's response, for callers that only need to know whether a retry could succeed.
+package enum GatewayResult<Value: Hashable & Sendable>: Hashable, Sendable {
+    /// The request succeeded.
+    case done(Value)
+    /// The gateway rejected the request, which had no effect.
+    case refused(reason: String)
+    /// The request may or may not have had an effect: no response, a full queue or a gateway error.
+    case unknown(reason: String)
+
     /// Converts a response, and drops the class of its error. A refused key or account, a rate limit and an unknown
     /// outcome become `unknown`. Every other error becomes `refused`, including a wrong mode and a lack of funds.
     package init(_ response: GatewayResponse<Value>) {

@@ -1,10 +1,3 @@
-package import KVStore
-
-extension FeatureLevel {
-    /// The level from which payments, and the records that they pay for, name their ``GatewayMethod``.
-    package static let gatewayMethods: FeatureLevel = 5
-}
-
 /// A payment method other than a card, which the payer has chosen on the gateway's page.
 ///
 /// A record without a method counts as paid by card, so the records of card payments do not grow.

@@ -34,7 +34,7 @@ package struct GatewayPayout: Record, Hashable {
     package internal(set) var accountFees: Int64 = 0
     /// The net sum of everything else that belongs to no event, such as top-ups.
     package internal(set) var unassigned: Int64 = 0
-    /// The part of ``unassigned`` that is for orders. Set only on the site of one charity, from feature level 7.
+    /// The part of ``unassigned`` that is for orders. Set only on the site of one charity.
     package internal(set) var orders: Int64 = 0
     /// The number of organizations that have a share in the payout.
     package internal(set) var organizations: Int64 = 0

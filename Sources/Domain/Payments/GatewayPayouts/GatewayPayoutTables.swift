@@ -1,14 +1,5 @@
 package import DomainCore
-package import KVStore
-
-extension FeatureLevel {
-    /// The level that stores the gateway's payouts and their lines.
-    package static let gatewayPayouts: FeatureLevel = 4
-}
-
-extension Backfill {
-    static let gatewayPayouts = Backfill("gateway-payouts", since: .gatewayPayouts)
-}
+import KVStore
 
 extension Table {
     static let gatewayPayouts = Table.extended(155)
@@ -101,26 +92,17 @@ extension GatewayPayout: TableRecord {
         references: GatewayPayoutKeys.payout(namedBy:)
     )
 
-    /// Records the payouts of earlier balance entries. A payout's entry is booked when it is first written, so it
-    /// cannot change during the scan.
-    static let backfillScan = BackfillScan(.gatewayPayouts, over: BalanceEntry.table) { rows, _, database in
-        for row in rows {
-            let entry = try Stored<BalanceEntry>(row.entry, at: row.key).record
-            if entry.kind == .payout { _ = try await database.transact { try await note(entry, in: $0) } }
-        }
-    }
-
     /// Records the payout or the return that an entry books. Idempotent.
     static func note(_ entry: BalanceEntry, in txn: Transaction) async throws {
         guard entry.kind == .payout, let id = entry.source, let settled = entry.settled,
-            let transfer = entry.transfers.first?.rawValue, try await txn.maintains(.gatewayPayouts)
+            let transfer = entry.transfers.first?.rawValue
         else { return }
         let old = try await txn.record(Self.self, at: GatewayPayoutKeys.payout(id))?.record
         let money = Money(-settled.amount, settled.currency)
         var payout = old ?? GatewayPayout(id, money, created: entry.created)
         if payout.transfers.contains(transfer) { return }
         payout.transfers.append(transfer)
-        // The backfill can reach a return before it reaches the payout.
+        // The migration can reach a return before it reaches the payout.
         if (entry.created, settled.amount) < (payout.created, 0) {
             payout.money = money
             payout.created = entry.created

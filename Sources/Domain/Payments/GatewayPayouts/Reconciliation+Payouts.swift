@@ -25,9 +25,8 @@ extension Reconciliation {
     /// Itemizes the pending payouts. Takes at least one step, even after the deadline.
     ///
     /// - Returns: False if time ran out.
-    func itemizePayouts(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> Bool {
+    func itemizePayouts(_ gateway: any PaymentGateway, until deadline: Instant) async throws -> Bool {
         let snapshot = try await services.database.snapshot()
-        guard try await snapshot.state(of: .gatewayPayouts) == .readable else { return true }
         for try await stored in snapshot.all(GatewayPayout.byState, under: GatewayPayoutKeys.payouts(.pending)) {
             var payout = stored.record
             while payout.state == .pending, let next = try await advance(payout, gateway, until: deadline) {
@@ -41,7 +40,7 @@ extension Reconciliation {
     /// Itemizes one more page of a payout, and returns the payout. Returns nil if it has to wait for a later run.
     private func advance(
         _ old: GatewayPayout,
-        _ gateway: any ExtendedGateway,
+        _ gateway: any PaymentGateway,
         until deadline: Instant
     ) async throws -> GatewayPayout? {
         var payout = old
@@ -67,10 +66,8 @@ extension Reconciliation {
         let items = try await items(of: page.transactions.reversed())
         if items.isEmpty, !page.transactions.isEmpty { return nil }
         payout.cursor = items.last?.entry.id ?? old.cursor
-        if services.database.level >= .accountSums {
-            let failed = try await failedPayouts(among: page.transactions.suffix(items.count), gateway)
-            payout.toRepeat += failed.filter { $0 != old.id && $0 != old.repeating }
-        }
+        let failed = try await failedPayouts(among: page.transactions.suffix(items.count), gateway)
+        payout.toRepeat += failed.filter { $0 != old.id && $0 != old.repeating }
         if items.count == page.transactions.count, !page.hasMore { payout.endList() }
         return try await commit(items, to: payout, replacing: old)
     }
@@ -78,7 +75,7 @@ extension Reconciliation {
     /// Returns the ids of the failed payouts whose money these transactions return, if the gateway lists their content.
     private func failedPayouts(
         among transactions: ArraySlice<BalanceTransaction>,
-        _ gateway: any ExtendedGateway
+        _ gateway: any PaymentGateway
     ) async throws -> [String] {
         var ids: [String] = []
         for transaction in transactions where transaction.payoutFailure != nil {
@@ -103,7 +100,7 @@ extension Reconciliation {
                 if item.entry.kind == .fee { payout.accountFees -= rest } else { payout.unassigned += rest }
             }
             let orders = items.filter(\.isOrder)
-            if !orders.isEmpty, txn.level >= .orderMovements, let charity = try await txn.siteCharity() {
+            if !orders.isEmpty, let charity = try await txn.siteCharity() {
                 payout.orders += orders.reduce(0) { $0 + ($1.entry.net?.amount ?? 0) }
                 // Orders have no event, and therefore no lines. An empty share still lists the payout for the charity.
                 let (key, share) = try await Self.share(of: charity, in: &payout, txn)

@@ -2,11 +2,6 @@ import DomainCore
 import DomainLedger
 import KVStore
 
-extension FeatureLevel {
-    /// The level that stores the amount written off for each payment of a guest.
-    static let guestShares: FeatureLevel = 4
-}
-
 /// All guests who type the same email address share one account. Each amount in it belongs to one payment.
 extension RecordView {
     /// Returns the amount that is still owed to a guest for one payment.

@@ -11,7 +11,6 @@ extension Disputes {
     /// The incident records that they were notified. It also covers the bank's inquiries, which move no money and have
     /// no ``Dispute``.
     func announce(_ found: GatewayDispute, of payment: Payment) async throws {
-        guard services.database.level >= .incidents else { return }
         try await services.commitPlan { snapshot in
             let now = snapshot.timestamp.instant
             let known = try await snapshot.incident(.dispute, subject: found.id)

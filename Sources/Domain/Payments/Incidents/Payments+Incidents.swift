@@ -46,12 +46,9 @@ extension Payments {
     /// Returns why an error ends a charge, or nil if the error may go away on a retry.
     ///
     /// In an off-session payment, only the card comes from the payer. A rejection that does not concern the card is
-    /// therefore reported to the operator. This applies to each server with Stripe's API, but not to a library user's
-    /// own ``PaymentGateway``.
+    /// therefore reported to the operator.
     func cause(of error: GatewayError, charging payment: Payment) async -> DeclineCause? {
-        guard payment.isUnattended, error.isUnexplained, gateway?.extended.isFullFeatured == true else {
-            return DeclineCause(error)
-        }
+        guard payment.isUnattended, error.isUnexplained else { return DeclineCause(error) }
         await record(.accountRefused, .renewalRefused, error.message)
         return .unavailable
     }
@@ -59,7 +56,7 @@ extension Payments {
     // MARK: Probing
 
     /// Probes the gateway, and raises or resolves the incidents that the result decides.
-    package func probe(_ gateway: any ExtendedGateway, timeout: Duration) async -> GatewayResponse<GatewayProbe> {
+    package func probe(_ gateway: any PaymentGateway, timeout: Duration) async -> GatewayResponse<GatewayProbe> {
         // Loads the open incidents, so that this node can resolve them.
         await incidents.open()
         let response = await observed(gateway.probe(ledger: try? ledger.id(), timeout: timeout))

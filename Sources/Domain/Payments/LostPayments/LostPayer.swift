@@ -35,7 +35,7 @@ struct LostPayer: Sendable {
     static func of(
         _ intent: PaymentIntent,
         _ memo: ChargeMemo,
-        at gateway: any ExtendedGateway,
+        at gateway: any PaymentGateway,
         _ snapshot: Snapshot
     ) async throws -> LostPayer {
         guard try await snapshot.erased(among: [memo.payer, .guest(memo.payer.rawValue)]).isEmpty else {

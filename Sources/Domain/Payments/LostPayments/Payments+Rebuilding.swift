@@ -20,7 +20,7 @@ extension Payments {
     @discardableResult
     func recover(_ intent: PaymentIntent) async throws -> Bool {
         guard intent.status == .succeeded else { return false }
-        guard services.database.level >= .dataGaps, let memo = intent.memo else {
+        guard let memo = intent.memo else {
             try await bookUnmatched(intent)
             return false
         }

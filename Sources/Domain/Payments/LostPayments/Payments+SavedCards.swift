@@ -43,7 +43,7 @@ extension Payments {
     ///   the gateway cannot list charges.
     func reportOfEarlierCharge(
         for payment: Payment,
-        at gateway: any ExtendedGateway,
+        at gateway: any PaymentGateway,
         timeout: Duration
     ) async -> ChargeReport? {
         guard payment.isUnattended, let card = payment.keptCard else { return nil }

@@ -64,7 +64,7 @@ extension Payments {
     /// another intent, a payment that was rebuilt for the intent takes its place.
     func find(_ id: PaymentID, chargedBy intent: String?) async throws -> Payment? {
         let named = try await find(id)
-        guard let intent, services.database.level >= .dataGaps else { return named }
+        guard let intent else { return named }
         if let named, named.status != .declined, named.intent ?? intent == intent { return named }
         guard let rebuilt = try await services.database.snapshot().rebuiltCharge(intent) else { return named }
         return try await find(rebuilt.payment)

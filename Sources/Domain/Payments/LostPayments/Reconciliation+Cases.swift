@@ -12,7 +12,7 @@ extension Reconciliation {
     /// Idempotent.
     ///
     /// - Parameter address: The donor's email address, for the receipt. It is used only if the payer is not known.
-    /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, `charge-decided`, `upgrade-not-finished`;
+    /// - Throws: ``DomainError``: `not-found`, `invalid`, `event-closed`, `charge-decided`;
     ///   ``GatewayUnavailable`` or ``TransactionError``.
     package func assign(charge id: String, to event: EventID, address: String?, by admin: UserID) async throws {
         let unmatched = try await unmatchedIntent(id)
@@ -59,7 +59,7 @@ extension Reconciliation {
     /// Asks the gateway to refund the remainder of an unmatched charge, and then runs a reconciliation to book the
     /// refund. Idempotent.
     ///
-    /// - Throws: ``DomainError``: `not-found`, `charge-decided`, `refund-refused`, `upgrade-not-finished`;
+    /// - Throws: ``DomainError``: `not-found`, `charge-decided`, `refund-refused`;
     ///   ``GatewayUnavailable`` or ``TransactionError``.
     package func refund(charge id: String) async throws -> ReconciliationReport {
         try await requestRefund(of: id)
@@ -97,7 +97,6 @@ extension Reconciliation {
     }
 
     private func unmatchedIntent(_ id: String) async throws -> UnmatchedIntent {
-        guard services.database.level >= .dataGaps else { throw DomainError.upgradeNotFinished }
         guard let found = try await services.database.snapshot().unmatchedIntent(id) else { throw DomainError.notFound }
         return found
     }
@@ -126,8 +125,7 @@ extension Reconciliation {
     /// Returns the balance entry of a charge, and throws if the charge has any refund or dispute.
     ///
     /// Refunds and disputes that were booked to `suspense` would otherwise be booked again for the new payment.
-    private func untouchedEntry(of intent: PaymentIntent, at gateway: any ExtendedGateway) async throws -> BalanceEntry
-    {
+    private func untouchedEntry(of intent: PaymentIntent, at gateway: any PaymentGateway) async throws -> BalanceEntry {
         guard try await gateway.refunds(ofIntent: intent.id, timeout: Self.requestTimeout).orUnavailable().isEmpty,
             try await gateway.disputes(ofIntent: intent.id, timeout: Self.requestTimeout).orUnavailable().isEmpty
         else { throw DomainError.chargeReturned }
@@ -143,7 +141,7 @@ extension Reconciliation {
     private func payer(
         of intent: PaymentIntent,
         _ address: String?,
-        at gateway: any ExtendedGateway,
+        at gateway: any PaymentGateway,
         _ snapshot: Snapshot
     ) async throws -> LostPayer {
         do {

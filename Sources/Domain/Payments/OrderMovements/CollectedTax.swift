@@ -48,13 +48,11 @@ extension Snapshot {
     /// Returns a page of a year's tax, by seller, month and currency. It checks no permission.
     ///
     /// - Parameter seller: Nil for all sellers.
-    /// - Throws: `upgrade-not-finished` until earlier orders are counted.
     package func collectedTax(
         in year: Int,
         seller: OrganizationID?,
         _ page: PageRequest
     ) async throws -> Page<CollectedTax> {
-        guard try await state(of: .orderMovements) == .readable else { throw DomainError.upgradeNotFinished }
         let all = CollectedTax.keys(in: year)
         return try await entries(under: [seller.map { all.appending($0) } ?? all], page).map {
             try CollectedTax(ScannedEntry($0))

@@ -2,8 +2,8 @@ import DomainCore
 import DomainLedger
 import KVStore
 
-/// Checks that each seller's tax is the sum of its movements and, after the backfill, that the movements of each part add
-/// up to the ledger's transfers.
+/// Checks that each seller's tax is the sum of its movements, and that the movements of each part add up to the ledger's
+/// transfers.
 struct OrderMovementRule: GlobalVerificationRule {
     private static let rule = "order-movements"
 
@@ -11,12 +11,6 @@ struct OrderMovementRule: GlobalVerificationRule {
     private var differences: [String: Int128] = [:]
     /// For each seller, month and currency, the sum of the movements minus the counter.
     private var tax: [String: Int128] = [:]
-    private let backfill = BackfillState()
-
-    /// This is a class so that the closure of a lookup can set its value.
-    private final class BackfillState {
-        var isComplete = false
-    }
 
     mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         switch item.table {
@@ -27,12 +21,6 @@ struct OrderMovementRule: GlobalVerificationRule {
             if movement.part != .fee { add(movement, sign: -1) }
             if let collected = CollectedTax(movement) { add(collected, sign: 1) }
         case .collectedTax: add(try CollectedTax(item), sign: -1)
-        case _ where item.keyBytes == Backfill.orderMovements.stateKey.bytes:
-            let lookup = Expectation(Self.rule, Backfill.orderMovements.stateKey) { [backfill] entry in
-                backfill.isComplete = (try? Backfill.orderMovements.state(from: entry)) == .readable
-                return nil
-            }
-            return [lookup]
         default: break
         }
         return []
@@ -51,14 +39,13 @@ struct OrderMovementRule: GlobalVerificationRule {
     mutating func merge(_ later: Self, _ report: inout VerificationReport) {
         differences.merge(later.differences, uniquingKeysWith: +)
         tax.merge(later.tax, uniquingKeysWith: +)
-        if later.backfill.isComplete { backfill.isComplete = true }
     }
 
     func conclude(_ report: inout VerificationReport) {
         for name in tax.filter({ $0.value != 0 }).keys.sorted() {
             report.breach(Self.rule, "the tax of \(name) is not the sum of its movements")
         }
-        for name in differences.filter({ backfill.isComplete && $0.value != 0 }).keys.sorted() {
+        for name in differences.filter({ $0.value != 0 }).keys.sorted() {
             report.breach(Self.rule, "the movements of \(name) differ from the transfers")
         }
     }

@@ -1,14 +1,5 @@
 package import DomainCore
-package import KVStore
-
-extension FeatureLevel {
-    /// The level that adds orders to the books of the site's charity, and counts the tax of each seller.
-    package static let orderMovements: FeatureLevel = 7
-}
-
-extension Backfill {
-    package static let orderMovements = Backfill("order-movements", since: .orderMovements)
-}
+import KVStore
 
 extension Table {
     static let orderMovements = Table.extended(370)
@@ -54,7 +45,7 @@ extension OrderMovement: TableRecord {
 }
 
 extension Payment {
-    /// Lists the payments of orders by intent. A balance entry names only the intent, so the backfill needs this index
+    /// Lists the payments of orders by intent. A balance entry names only the intent, so the migration needs this index
     /// to find the fees of earlier orders.
     static let ofOrderByIntent = TableIndex<Payment>(
         .orderIntents,

@@ -3,7 +3,7 @@ package import DomainLedger
 package import KVStore
 
 extension Transaction {
-    /// Stores a movement and counts its tax. Requires that the transaction maintains ``Backfill/orderMovements``.
+    /// Stores a movement and counts its tax.
     package func note(_ movement: OrderMovement) async throws(TransactionError) {
         try await insert(movement)
         if let tax = CollectedTax(movement) { try add(tax.money.amount, to: tax.key.bytes) }
@@ -13,9 +13,7 @@ extension Transaction {
     package func noteMovement(ofAssociate transfer: Transfer) async throws(TransactionError) {
         switch (transfer.debit, transfer.credit) {
         case (.associate, _), (_, .associate):
-            guard try await maintains(.orderMovements), let movement = OrderMovement(transfer, at: try await now())
-            else { return }
-            try await note(movement)
+            if let movement = OrderMovement(transfer, at: try await now()) { try await note(movement) }
         default: break
         }
     }

@@ -8,7 +8,6 @@ extension Payouts {
     /// cancelled it. Any manager can request a payout, so the first notification is the owners' chance to stop a payout
     /// to a wrong account.
     func notifyOwners(of payout: Payout, _ event: Event, in txn: Transaction) async throws {
-        guard services.database.level >= .realMoney else { return }
         let notice: Notice
         switch payout.status {
         case .requested: notice = Notices.payoutRequested

@@ -5,7 +5,7 @@ import KVStore
 
 /// An event's payout after a change of status, for webhooks. It omits the bank account and the people involved.
 package struct PayoutPayload: WebhookPayload {
-    package static let types: [WebhookEventType] = [.payoutRequested, .payoutApproved, .payoutPaid, .payoutStopped]
+    package static let types: [WebhookEvent] = [.payoutRequested, .payoutApproved, .payoutPaid, .payoutStopped]
 
     package let id: PayoutID
     package let event: EventID
@@ -49,10 +49,8 @@ extension Transaction {
     /// Reports a payout's new status to the webhooks of its event's organization. An associate's payout is not
     /// reported.
     func publishStatus(of payout: Payout) async throws(TransactionError) {
-        guard level >= .optInWebhooks, payout.associate == nil, let event = try await event(payout.event) else {
-            return
-        }
-        let type: WebhookEventType =
+        guard payout.associate == nil, let event = try await event(payout.event) else { return }
+        let type: WebhookEvent =
             switch payout.status {
             case .requested: .payoutRequested
             case .approved: .payoutApproved

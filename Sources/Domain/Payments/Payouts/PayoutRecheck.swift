@@ -74,7 +74,7 @@ extension Payouts {
 }
 
 extension Transaction {
-    /// Schedules a check of an event's open payouts after this commit. Requires feature level 3.
+    /// Schedules a check of an event's open payouts after this commit.
     func recheckPayouts(of event: EventID, because cause: some Identifier, at now: Instant) throws(TransactionError) {
         try schedule(PayoutRecheck(event, revision: cause.rawValue), at: Home(of: event), due: now)
     }

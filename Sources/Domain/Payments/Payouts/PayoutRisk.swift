@@ -45,7 +45,7 @@ struct PayoutRisk: Hashable, Sendable {
     }
 }
 
-/// A ``PayoutRisk`` that an override has accepted. Requires feature level 4.
+/// A ``PayoutRisk`` that an override has accepted.
 struct AcceptedRisk: Record, Hashable {
     fileprivate let reason: String
     private let subject: String
@@ -89,19 +89,17 @@ extension Payout {
         return acceptedRisks.contains { $0.covers(risk) }
     }
 
-    /// Records a decision's override, as far as the cluster's feature level can store it.
+    /// Records a decision's override.
     ///
     /// - Throws: `override-needed` if there are risks and the decision has no override.
-    mutating func accept(_ risks: [PayoutRisk], by decision: Payouts.Decision, _ services: Services) throws(DomainError)
-    {
+    mutating func accept(_ risks: [PayoutRisk], by decision: Payouts.Decision) throws(DomainError) {
         guard !risks.isEmpty else { return }
         guard decision.overrides else { throw .overrideNeeded(risks) }
-        let level = services.database.level
-        if level >= .realMoney { overrider = decision.user }
+        overrider = decision.user
         for risk in risks {
             if risk.reason == .reversedPayment {
                 overriddenThrough = risk.extent
-            } else if level >= .payoutRisks, acceptedRisks.count < Self.maxAcceptedRisks {
+            } else if acceptedRisks.count < Self.maxAcceptedRisks {
                 acceptedRisks.append(AcceptedRisk(risk))
             }
         }

@@ -2,8 +2,7 @@ package import DomainCore
 import DomainLedger
 package import KVStore
 
-/// Payouts of associates' earnings. Administrators decide on them as they do on events' payouts. They require feature
-/// level 3.
+/// Payouts of associates' earnings. Administrators decide on them as they do on events' payouts.
 ///
 /// An associate's account has no floor, so each step reads the balance in its transaction.
 extension Payouts {
@@ -13,7 +12,7 @@ extension Payouts {
     /// Requests a payout of a user's earnings and holds the money.
     ///
     /// - Returns: The outcome. Refusal: `insufficient-funds`.
-    /// - Throws: ``DomainError`` `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: ``DomainError`` `invalid`; or ``TransactionError``.
     package func requestEarnings(
         _ money: Money,
         to bankAccount: String,
@@ -58,14 +57,13 @@ extension Payouts {
     }
 
     @inline(never)
-    private func validate(_ amount: Int64, _ bankAccount: String) throws {
+    private func validate(_ amount: Int64, _ bankAccount: String) throws(DomainError) {
         var faults = ValidationErrorCollector()
         if !(1...Money.greatestAmount).contains(amount) {
             faults.add("/amount", "out-of-range", "must be from 1 to \(Money.greatestAmount) minor units")
         }
         faults.check("/bankAccount", bankAccount, characters: 1...100)
         try faults.finish()
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
     }
 
     /// Returns an associate's payouts, newest first.
@@ -88,7 +86,7 @@ extension Payouts {
             if releasesMoney, try await txn.payableEarnings(of: associate, payout.money.currency) < 0 {
                 throw DomainError.earningsUncovered
             }
-            try payout.accept(risks, by: decision, services)
+            try payout.accept(risks, by: decision)
             decision.record(in: &payout)
             try await record(decision, on: payout, nil, in: txn)
             try await Self.store(payout, replacing: old, entries: entries, in: txn)

@@ -46,7 +46,7 @@ public struct Payouts: Sendable {
     /// Requests a payout and holds its money. The requester must be a manager or an owner of the event's organization.
     ///
     /// - Returns: The outcome. Refusals: `insufficient-funds`, `event-not-over`, `event-cancelled`.
-    /// - Throws: ``DomainError`` `not-found`, `forbidden`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: ``DomainError`` `not-found`, `forbidden`, `invalid`; or ``TransactionError``.
     public func request(
         _ order: PayoutOrder,
         once key: RequestKey,
@@ -58,8 +58,6 @@ public struct Payouts: Sendable {
         }
         faults.check("/bankAccount", order.bankAccount, characters: 1...100)
         try faults.finish()
-        // Checked outside the transaction: otherwise the error would be recorded and replayed even after the upgrade.
-        guard services.database.level >= .jobs else { throw DomainError.upgradeNotFinished }
         let event = try await event(order.event, for: order.requester, isPrivileged: false)
         var withdrawal = try await plan(order)
         let id = PayoutID(try await services.ids.mint(at: [Home(of: event.id)])[0])
@@ -199,7 +197,7 @@ public struct Payouts: Sendable {
             var payout = old
             guard try payout.take(decision.step) else { return payout }
             if let refusal = clearance.refusals.first { throw refusal }
-            try payout.accept(risks, by: decision, services)
+            try payout.accept(risks, by: decision)
             txn.check(eventKey.bytes, .hasVersion(event.version))
             for floor in clearance.floors { try floor.require(in: txn) }
             decision.record(in: &payout)

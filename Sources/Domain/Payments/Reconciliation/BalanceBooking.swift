@@ -76,9 +76,7 @@ struct BalanceBooking {
         }
         var entry = entry
         // The gateway account may have been in use for years before the ledger's first payment.
-        if entry.isOfAccount, known == nil, !progress.hasBegun, txn.level >= .accountMovements {
-            entry.outcome = .foreign
-        }
+        if entry.isOfAccount, known == nil, !progress.hasBegun { entry.outcome = .foreign }
         switch entry.outcome {
         case .foreign, .waiting: break
         case .booked, .suspense:
@@ -87,10 +85,10 @@ struct BalanceBooking {
             entry.transfers = transfers.map(\.id)
             if entry.outcome == .suspense { try await updateUnmatchedCharge(in: txn) }
         }
-        if let orderFee, try await txn.maintains(.orderMovements) { try await txn.note(orderFee) }
-        if let incident, progress.hasBegun, txn.level >= .incidents { try await txn.raise(incident) }
+        if let orderFee { try await txn.note(orderFee) }
+        if let incident, progress.hasBegun { try await txn.raise(incident) }
         progress.totals.add(entry)
-        if try await txn.maintains(.accountMovements) { progress.noteBegin(entry) }
+        progress.noteBegin(entry)
         try await GatewayPayout.note(entry, in: txn)
         try await txn.save(entry, replacing: known)
     }
@@ -149,7 +147,7 @@ struct BalanceBooking {
     private func updateUnmatchedCharge(in txn: Transaction) async throws {
         guard let intent = entry.intent, let money = entry.money else { return }
         // The charge got a payment after this entry was matched. The next run books the entry with that payment.
-        if txn.level >= .dataGaps, try await txn.rebuiltCharge(intent) != nil { throw TransactionError.overloaded }
+        if try await txn.rebuiltCharge(intent) != nil { throw TransactionError.overloaded }
         let key = ReconciliationKeys.unmatched(intent)
         var charge =
             try await txn.record(UnmatchedCharge.self, at: key)?.record

@@ -6,10 +6,6 @@ extension Table {
     static let balanceEntryIntents = Table.extended(186)
 }
 
-extension FeatureLevel {
-    fileprivate static let chargeIntents: FeatureLevel = 5
-}
-
 extension BalanceEntry {
     static let bySource = TableIndex<BalanceEntry>(
         .balanceEntrySources,
@@ -27,7 +23,7 @@ extension BalanceEntry {
         .balanceEntryIntents,
         "balance-entry-intents",
         key: "intent │ gateway's id",
-        backfill: Backfill("charge-intents", since: .chargeIntents),
+        backfill: .chargeIntents,
         entries: { entry in
             guard entry.kind == .charge, entry.isOwn, let intent = entry.intent else { return [] }
             return [IndexEntry(list(ofIntent: intent).appending(entry.id))]
@@ -80,7 +76,6 @@ extension Snapshot {
         if let entry = try await record(BalanceEntry.self, at: ReconciliationKeys.entry(id)) {
             return entry.record.intent
         }
-        guard try await state(of: .gatewayPayouts) == .readable else { return nil }
         return try await all(BalanceEntry.bySource, under: BalanceEntry.list(ofSource: id)).collect().first?.record
             .intent
     }

@@ -17,7 +17,7 @@ extension Reconciliation {
     }
 
     /// Returns one comparison per currency, or nil if money kept moving or time ran out.
-    func compareBalances(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> [BalanceComparison]? {
+    func compareBalances(_ gateway: any PaymentGateway, until deadline: Instant) async throws -> [BalanceComparison]? {
         var before = try await books(in: services.database.snapshot())
         for _ in 0..<Self.comparisonAttempts {
             try await retryWaiting(until: deadline)
@@ -91,7 +91,6 @@ extension Reconciliation {
     /// - Parameter id: The ``ReconciliationReport/Difference/id`` of an unmatched charge or of a balance.
     /// - Throws: ``DomainError`` `invalid` for a waiting transaction; or ``TransactionError``.
     package func accept(difference id: String) async throws {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         if try await entry(for: id)?.outcome == .waiting {
             throw DomainError.invalid(
                 "/id",

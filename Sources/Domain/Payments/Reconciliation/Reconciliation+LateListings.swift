@@ -20,7 +20,7 @@ extension Reconciliation {
     /// Reads the list from its newest transaction backwards, and returns whether there are new entries.
     func enterLateTransactions(
         _ search: LateSearch,
-        _ gateway: any ExtendedGateway,
+        _ gateway: any PaymentGateway,
         until deadline: Instant
     ) async throws -> Bool {
         let known = try await progress(in: services.database.snapshot()).totals.count

@@ -132,8 +132,7 @@ extension Reconciliation {
 
     /// Returns whether a charge without a payment may still be rebuilt.
     private func isUndecided(_ intent: String) async throws -> Bool {
-        guard services.database.level >= .dataGaps else { return false }
-        return try await services.database.snapshot().unmatchedIntent(intent) == nil
+        try await services.database.snapshot().unmatchedIntent(intent) == nil
     }
 
     /// Books a transaction of this ledger to `suspense`, because no successful payment has its intent.
@@ -177,7 +176,7 @@ extension Reconciliation {
         return try await gateway.fetchDispute(entry.source ?? "", timeout: Self.requestTimeout).get()
     }
 
-    private var gateway: any ExtendedGateway {
+    private var gateway: any PaymentGateway {
         get async throws { try await payments.matchingGateway() }
     }
 

@@ -3,17 +3,6 @@ package import DomainCore
 package import DomainLedger
 package import KVStore
 
-extension FeatureLevel {
-    /// The level at which the ledger begins with its first payment, and the books of the site's charity include the
-    /// gateway's payouts.
-    static let accountMovements: FeatureLevel = 5
-}
-
-extension Backfill {
-    /// Lists the older entries that the site's charity has to book, and finds the time of the ledger's first payment.
-    static let accountMovements = Backfill("account-movements", since: .accountMovements)
-}
-
 extension Table {
     static let accountMovements = Table.extended(179)
 }
@@ -61,13 +50,11 @@ extension Reconciliation {
     /// deadline. On a platform the entries wait, in case the site later belongs to one charity.
     ///
     /// - Returns: False if time ran out.
-    func passOnMovements(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> Bool {
+    func passOnMovements(_ gateway: any PaymentGateway, until deadline: Instant) async throws -> Bool {
         if keepers.isEmpty { return true }
         while true {
             let snapshot = try await services.database.snapshot()
-            guard let charity = try await snapshot.siteCharity(),
-                try await snapshot.state(of: .accountMovements) == .readable,
-                let begin = try await progress(in: snapshot).begin
+            guard let charity = try await snapshot.siteCharity(), let begin = try await progress(in: snapshot).begin
             else { return true }
             let request = PageRequest(limit: Self.batchSize)
             let entries = try await snapshot.page(BalanceEntry.toPassOn, under: BalanceEntry.toPassOnKey, request).items
@@ -105,7 +92,7 @@ extension Reconciliation {
 
     private func movements(
         of entry: BalanceEntry,
-        _ gateway: any ExtendedGateway,
+        _ gateway: any PaymentGateway,
         _ snapshot: Snapshot
     ) async throws -> [AccountMovement] {
         var arrival: CalendarDate?
@@ -149,16 +136,4 @@ extension BalanceEntry {
         },
         record: { ReconciliationKeys.entry(try $0.record(BalanceEntry.self).id) }
     )
-}
-
-extension ReconciliationProgress {
-    static let beginScan = BackfillScan(.accountMovements, over: BalanceEntry.table) { rows, _, database in
-        let entries = try rows.map { try Stored<BalanceEntry>($0.entry, at: $0.key).record }
-        _ = try await database.transact { txn in
-            guard let old = try await txn.record(Self.self, at: ReconciliationKeys.progress)?.record else { return }
-            var progress = old
-            for entry in entries { progress.noteBegin(entry) }
-            if progress != old { txn.put(progress, at: ReconciliationKeys.progress) }
-        }
-    }
 }

@@ -2,16 +2,6 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-extension FeatureLevel {
-    /// The level at which the books of the site's charity explain the gateway's whole balance, and a gateway payout
-    /// includes the lines of a failed payout that it repeats.
-    static let accountSums: FeatureLevel = 6
-}
-
-extension Backfill {
-    static let accountSums = Backfill("account-sums", since: .accountSums)
-}
-
 extension Table {
     static let accountSums = Table.extended(340)
 }
@@ -46,10 +36,7 @@ extension Reconciliation {
         if keepers.isEmpty { return true }
         while true {
             let snapshot = try await services.database.snapshot()
-            guard let charity = try await snapshot.siteCharity(),
-                try await snapshot.state(of: .accountMovements) == .readable,
-                try await snapshot.state(of: .accountSums) == .readable,
-                let begin = try await progress(in: snapshot).begin
+            guard let charity = try await snapshot.siteCharity(), let begin = try await progress(in: snapshot).begin
             else { return true }
             let request = PageRequest(limit: Self.batchSize)
             let entries = try await snapshot.page(BalanceEntry.toSum, under: BalanceEntry.toSumKey, request).items

@@ -61,20 +61,19 @@ package final class Reconciliation: Sendable {
         self.keepers = keepers
     }
 
-    /// Whether this node has a gateway that lists its balance transactions.
-    package var isSupported: Bool { payments.gateway?.extended.isFullFeatured == true }
+    /// Whether this node has a gateway to reconcile with.
+    package var isSupported: Bool { payments.hasGateway }
 
     // MARK: Running
 
     /// Books missing transactions, compares the balances, itemizes new payouts, and passes them to the site's charity.
     ///
-    /// - Throws: ``DomainError`` `upgrade-not-finished`, ``GatewayUnavailable`` or ``TransactionError``.
+    /// - Throws: ``GatewayUnavailable`` or ``TransactionError``.
     package func run() async throws -> ReconciliationReport { try await run(comparisonLifetime: .zero, .thorough) }
 
     /// - Parameter comparisonLifetime: How long an earlier comparison without differences makes a new one unnecessary.
     private func run(comparisonLifetime: Duration, _ search: LateSearch) async throws -> ReconciliationReport {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
-        guard let gateway = payments.gateway?.extended, gateway.isFullFeatured else {
+        guard let gateway = payments.gateway else {
             throw GatewayUnavailable(reason: "This node has no payment gateway to reconcile with: set gateway.url.")
         }
         let mode = try await payments.ledger.adoptEarlierData()
@@ -121,7 +120,7 @@ package final class Reconciliation: Sendable {
     ///
     /// - Returns: The report, or nil if there was no run.
     package func runIfDue() async throws -> ReconciliationReport? {
-        guard isSupported, services.database.level >= .realMoney else { return nil }
+        guard isSupported else { return nil }
         // Create the ledger id before the first payment needs it, so that every backup has it.
         _ = try await payments.ledger.id()
         if let mode = try await payments.ledger.storedMode() {
@@ -141,7 +140,6 @@ package final class Reconciliation: Sendable {
 
     /// Makes the next run due now.
     package func runSoon() async throws {
-        guard services.database.level >= .realMoney else { return }
         try await updateRun { run, _ in run.dueAt = nil }
     }
 
@@ -164,7 +162,7 @@ package final class Reconciliation: Sendable {
     /// - Returns: A report that ends the run, or nil if the search has found such a payment. In that case, the ledger's
     ///   mode is now stored, and the run continues.
     private func reportUnlessPaid(
-        _ gateway: any ExtendedGateway,
+        _ gateway: any PaymentGateway,
         until deadline: Instant
     ) async throws -> ReconciliationReport? {
         var hasMore = true
@@ -184,7 +182,7 @@ package final class Reconciliation: Sendable {
         return report
     }
 
-    private func page(after cursor: String?, of gateway: any ExtendedGateway) async throws -> BalancePage {
+    private func page(after cursor: String?, of gateway: any PaymentGateway) async throws -> BalancePage {
         switch await gateway.balanceTransactions(after: cursor, timeout: Self.requestTimeout) {
         case .success(let found): return found
         case .failure(let error) where cursor != nil && (error.kind == .notFound || error.kind == .rejected):
@@ -197,7 +195,7 @@ package final class Reconciliation: Sendable {
     /// Gives every listed transaction an entry.
     ///
     /// - Returns: Whether the end of the list was reached.
-    func readToEnd(_ gateway: any ExtendedGateway, until deadline: Instant) async throws -> Bool {
+    func readToEnd(_ gateway: any PaymentGateway, until deadline: Instant) async throws -> Bool {
         for _ in 0..<Self.pageLimit {
             let cursor = try await progress(in: services.database.snapshot()).cursor
             let page = try await page(after: cursor, of: gateway)

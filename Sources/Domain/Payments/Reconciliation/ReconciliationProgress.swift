@@ -5,7 +5,7 @@ struct ReconciliationProgress: Record, Hashable {
     /// Every transaction before this position has an entry.
     var cursor: String?
     var totals = EntryTotals()
-    /// When the ledger's first payment was made, by the gateway's clock. See ``Backfill/accountMovements``.
+    /// When the ledger's first payment was made, by the gateway's clock.
     private(set) var begin: Instant?
     var unknownFields = UnknownFields()
 

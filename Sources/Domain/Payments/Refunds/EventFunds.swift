@@ -16,7 +16,7 @@ package enum EventFunds {
         case paidOut = 3
         /// Write-offs and repayments of the event's debts. They are not income, so they count as a negative outflow.
         case debtSettled = 4
-        /// The gateway's fees. Requires feature level 4.
+        /// The gateway's fees.
         case fees = 5
     }
 

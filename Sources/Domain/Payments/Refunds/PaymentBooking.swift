@@ -59,7 +59,7 @@ struct PaymentBooking {
     /// the guest user's account may be owed to other people who have typed the same email address.
     private mutating func coverForGuest(_ amount: Int64) async throws(TransactionError) {
         let missing = max(0, amount - (try await txn.liability(for: payment)))
-        if txn.level >= .guestShares, payment.reclaimed == 0 { payment.repayment.writtenOff = 0 }
+        if payment.reclaimed == 0 { payment.repayment.writtenOff = 0 }
         guard missing > 0 else { return }
         payment.repayment.writtenOff? += missing
         try await txn.writeOff(

@@ -46,7 +46,7 @@ struct RefundRedirected: Job {
             let notify = try await notifier.notify(message, run)
             return { txn in
                 try await notify(txn)
-                guard job.payer.isGuest, txn.level >= .incidents else { return }
+                guard job.payer.isGuest else { return }
                 let detail = "A guest's card could not take a refund of \(job.money.text(in: .english))."
                 try await txn.raise(Incident(.refundOwed, subject: job.payer.description, detail, at: run.now))
             }
@@ -58,7 +58,6 @@ extension Transaction {
     /// Call this in the transaction that credits a payer's wallet with a refund that their card cannot take.
     func announceRedirection(of refund: Refund, at now: Instant) throws(TransactionError) {
         listIfGuest(refund.payer, refund.money.currency)
-        guard level >= .realMoney else { return }
         try schedule(RefundRedirected(refund), at: Home(of: refund.payer), due: now)
     }
 }

@@ -7,7 +7,6 @@ extension Refunds {
     /// Adds a refund to the activity log of each organization that funds it. If the payer has requested the refund, it
     /// is logged only for the events that the payer may organize.
     func recordActivity(of order: RefundOrder, _ id: RefundID, by user: UserID, in txn: Transaction) async throws {
-        guard services.database.level >= .realMoney else { return }
         // Write one entry for each organization, not for each share, because a refund may have a hundred shares.
         var entries: [(event: Event, isGift: Bool, amount: Int64, hasOneEvent: Bool)] = []
         for share in order.shares {

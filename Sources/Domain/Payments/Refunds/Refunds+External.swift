@@ -10,12 +10,11 @@ extension Refunds {
     /// A refund that this cluster has no record of is booked as soon as it exists, because the gateway deducts even a
     /// pending refund. Its amount is split over the money that the recipients still hold, and can put them into debt.
     ///
-    /// - Throws: ``DomainError`` `upgrade-not-finished`, ``GatewayUnavailable`` or ``TransactionError``.
+    /// - Throws: ``GatewayUnavailable`` or ``TransactionError``.
     package func book(_ found: GatewayRefund, of payment: Payment) async throws {
         if let own = try await ownRefund(found, in: services.database.snapshot()) {
             return try await update(own, from: found)
         }
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         guard let id = found.id, let money = found.money, money.currency == payment.money.currency,
             (1...Money.greatestAmount).contains(money.amount)
         else { throw GatewayUnavailable(reason: "A refund of payment \(payment.id) has no valid amount.") }
@@ -55,8 +54,8 @@ extension Refunds {
 
     /// Books the failed refunds that precede a refund, because it may repeat one of them and callbacks arrive in any
     /// order.
-    func bookFailures(before found: GatewayRefund, of payment: Payment, at gateway: any ExtendedGateway) async throws {
-        guard gateway.isFullFeatured, let intent = found.intent else { return }
+    func bookFailures(before found: GatewayRefund, of payment: Payment, at gateway: any PaymentGateway) async throws {
+        guard let intent = found.intent else { return }
         switch await gateway.refunds(ofIntent: intent, timeout: .seconds(5)) {
         case .failure(let error): throw GatewayUnavailable(reason: error.message)
         case .success(let all):
@@ -141,7 +140,7 @@ extension Refunds {
         }
         let prices = try await purpose.pricesBesideGift(of: payment)
         let shares = try await purpose.recipients(of: payment).apportioning(upTo: limit, itemPrices: prices)
-        let withdrawal = try await Withdrawal(shares, payment.money.currency, services, mayOverdraw: true)
+        let withdrawal = try await Withdrawal(overdrawing: shares, payment.money.currency, services)
         var parts: [Part?] = []
         for fund in Fund.allCases {
             let own = shares.filter { $0.purse == fund }
@@ -152,12 +151,12 @@ extension Refunds {
                 payment.money.currency,
                 own
             )
-            if !own.isEmpty { parts.append(try await plan(order, withdrawal?.part(from: fund))) }
+            if !own.isEmpty { parts.append(try await plan(order, withdrawal.part(from: fund))) }
         }
         return parts
     }
 
-    private func plan(_ draft: RefundOrder, _ withdrawal: Withdrawal?) async throws -> Part? {
+    private func plan(_ draft: RefundOrder, _ withdrawal: Withdrawal) async throws -> Part? {
         guard let purpose = try payments.purpose(draft.purpose.kind) as? any RefundablePurpose else { return nil }
         var draft = draft
         draft.isExternal = true

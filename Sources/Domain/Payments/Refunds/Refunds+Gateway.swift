@@ -3,12 +3,6 @@ import DomainLedger
 import DomainNotifications
 import KVStore
 
-extension FeatureLevel {
-    /// The level that repeats a refund which has failed for lack of funds. A node of an earlier level would also credit
-    /// the wallet.
-    fileprivate static let repeatedRefunds: FeatureLevel = 4
-}
-
 /// The gateway's report on a refund.
 enum RefundReport: Hashable {
     /// There is no decision yet, for the given reason.
@@ -49,26 +43,18 @@ extension Refunds {
     ///
     /// - Parameter isRepeated: Whether the refund may have been requested before.
     func submit(_ refund: Refund, isRepeated: Bool, timeout: Duration) async -> RefundReport {
-        let gateway: any ExtendedGateway
+        let gateway: any PaymentGateway
         do { gateway = try await payments.matchingGateway() } catch { return .pending(error.reason) }
         guard let intent = refund.intent else { return .failed }
-        // Omit the ledger id: an upgrade adds it, and a retry must repeat the request exactly. The intent has the id.
+        // Omit the ledger id: a retry must repeat exactly what an earlier release has sent. The intent has the id.
         var order = CardRefund(refund: refund.id, intent: intent, money: refund.money)
-        order.repeatsUnfunded = refund.status == .processing && services.database.level >= .repeatedRefunds
+        order.repeatsUnfunded = refund.status == .processing
         let response = await payments.observed(gateway.createRefund(order, isRepeated: isRepeated, timeout: timeout))
         await raiseIncident(for: refund, response)
-        let report =
-            switch response {
-            case .success(let found): RefundReport(found)
-            case .failure(let error): RefundReport(error)
-            }
-        return isBookable(report) ? report : .pending(DomainError.upgradeNotFinished.detail)
-    }
-
-    /// Returns whether a report can be booked. Withholding money requires feature level 3. Below that level, a refund
-    /// that the payer has already received waits, so that it is not paid twice.
-    private func isBookable(_ report: RefundReport) -> Bool {
-        report != .alreadyRepaid || services.database.level >= .realMoney
+        switch response {
+        case .success(let found): return RefundReport(found)
+        case .failure(let error): return RefundReport(error)
+        }
     }
 
     /// Applies the gateway's report to a refund and runs `more` in the same commit.
@@ -179,9 +165,8 @@ extension Refunds {
         if let own = try await ownRefund(found, in: services.database.snapshot()) {
             return try await update(own, from: found)
         }
-        // Below feature level 3, leave the refund to reconciliation, which books it after the upgrade.
-        guard services.database.level >= .realMoney, let intent = found.intent else { return }
-        switch await gateway.intent(intent, patience: .seconds(5)) {
+        guard let intent = found.intent else { return }
+        switch await GatewayResult(gateway.fetchIntent(intent, timeout: .seconds(5))) {
         case .done(let charge):
             guard let payment = try await payments.settledPayment(charge.payment, intent: intent) else { return }
             try await bookFailures(before: found, of: payment, at: gateway)
@@ -205,7 +190,6 @@ extension Refunds {
         guard refund.awaitsCard, found.status != .pending, !found.isUnfunded else { return }
         guard refund.status == .processing || found.status != .succeeded else { return }
         let report = RefundReport(found)
-        guard isBookable(report) else { throw GatewayUnavailable(reason: DomainError.upgradeNotFinished.detail) }
         _ = try await settle(refund, report) { _, _ in }
         if refund.status == .processing { await resolveIncidents(after: refund, report) }
     }

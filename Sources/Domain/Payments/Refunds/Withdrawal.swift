@@ -38,7 +38,7 @@ struct Withdrawal {
     ///   - reserved: The part of each event's sales that must stay.
     ///   - feeRule: How the fees that the events bear limit the amount.
     ///   - keepsFlaggedMoney: Whether the money that ``RefundTrace`` flags must stay.
-    ///   - mayOverdraw: Whether an event that lacks the money goes into debt. Ignored below feature level 3.
+    ///   - mayOverdraw: Whether an event that lacks the money goes into debt.
     init?(
         _ shares: [RefundOrder.Share],
         _ currency: Currency,
@@ -64,7 +64,7 @@ struct Withdrawal {
             if keepsFlaggedMoney { balance.frozen = try await snapshot.flaggedMoney(of: event) }
             if let found = try await covered(own, by: balance, snapshot) {
                 plans += found
-            } else if mayOverdraw, services.database.level >= .realMoney {
+            } else if mayOverdraw {
                 for share in own { plans.append(try await overdraft(share, snapshot)) }
             } else if feeRule == .mayOweFees, let plan = try await owingFees(own[0], balance, snapshot) {
                 plans.append(plan)
@@ -75,6 +75,14 @@ struct Withdrawal {
         let homes = plans.flatMap { Array(repeating: Home(of: $0.share.event), count: $0.portions.count) }
         var ids = homes.isEmpty ? [] : try await services.ids.mint(at: homes).map { TransferID($0) }[...]
         for index in plans.indices { plans[index].ids = plans[index].portions.map { _ in ids.removeFirst() } }
+    }
+
+    /// Plans a withdrawal of money that has already left. An event that lacks it goes into debt.
+    init(overdrawing shares: [RefundOrder.Share], _ currency: Currency, _ services: Services) async throws {
+        guard let withdrawal = try await Withdrawal(shares, currency, services, mayOverdraw: true) else {
+            preconditionFailure("an overdraft covers any amount")
+        }
+        self = withdrawal
     }
 
     /// Plans the withdrawal for a refund. If the payer has a right to the refund, the event may go into debt.

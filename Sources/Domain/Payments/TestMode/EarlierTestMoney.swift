@@ -69,7 +69,7 @@ extension LedgerIdentity {
     /// Returns the earlier test money, or nil unless the ledger is live. The first call reads the whole history of
     /// `gateway-clearing`.
     package func earlierTestMoney() async throws -> EarlierTestMoney? {
-        guard services.database.level >= .realMoney, try await storedMode() == .live else { return nil }
+        guard try await storedMode() == .live else { return nil }
         let key = EarlierTestMoney.key
         if let stored = try await services.database.snapshot().record(EarlierTestMoney.self, at: key) {
             return stored.record
@@ -89,9 +89,8 @@ extension LedgerIdentity {
 
     /// Moves the earlier test money out of `gateway-clearing`. Repeating the decision changes nothing.
     ///
-    /// - Throws: ``DomainError`` `no-test-money`, `illegal-transition` or `upgrade-not-finished`; ``TransactionError``.
+    /// - Throws: ``DomainError`` `no-test-money` or `illegal-transition`; ``TransactionError``.
     package func review(_ decision: EarlierTestMoney.Decision, by admin: UserID) async throws -> EarlierTestMoney {
-        guard services.database.level >= .realMoney else { throw DomainError.upgradeNotFinished }
         guard let known = try await earlierTestMoney(), known.count > 0 else {
             throw DomainError(
                 .conflict,

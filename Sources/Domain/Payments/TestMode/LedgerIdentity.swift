@@ -23,19 +23,14 @@ package final class LedgerIdentity: Sendable {
         self.services = services
         self.secrets = secrets
         hasGateway = gateway != nil
-        // Every Stripe key names its mode, so a key without a mode belongs to a sandbox. A library user's own gateway
-        // counts as live.
-        gatewayMode = gateway.map { $0.extended.mode ?? ($0.extended.isFullFeatured ? .test : .live) } ?? .test
+        gatewayMode = gateway?.mode ?? .test
     }
 
     // MARK: Ledger id
 
     /// Returns the id that marks this ledger's objects at the gateway, and creates it on first use.
-    ///
-    /// - Returns: Nil until the cluster has reached ``FeatureLevel/realMoney``.
-    package func id() async throws -> String? {
+    package func id() async throws -> String {
         if let known = await cache.record { return known.id }
-        guard services.database.level >= .realMoney else { return nil }
         return try await store(nil).id
     }
 
@@ -73,7 +68,6 @@ package final class LedgerIdentity: Sendable {
     ///
     /// - Throws: ``GatewayUnavailable`` if the ledger has the other mode, or ``TransactionError``.
     package func requireMatchingMode() async throws {
-        guard services.database.level >= .realMoney else { return }
         var mode = await cache.record?.mode
         if mode == nil { mode = try await store(gatewayMode).mode }
         guard mode != gatewayMode else { return }
@@ -88,7 +82,6 @@ package final class LedgerIdentity: Sendable {
     /// - Returns: The stored mode, if there is one now.
     @discardableResult
     package func adoptEarlierData() async throws -> GatewayMode? {
-        guard services.database.level >= .realMoney else { return nil }
         if let mode = try await storedMode() { return mode }
         guard try await hasReceivedMoney() else { return nil }
         return try await store(gatewayMode).mode

@@ -137,7 +137,7 @@ public struct TopUps: Sendable {
             reference: id.rawValue
         )
         try Ledger.hold(transfer, since: now, in: txn)
-        if services.database.allowsLevel2Formats { try limits.begin(&topUp, in: txn) }
+        try limits.begin(&topUp, in: txn)
         try txn.insert(topUp, at: WalletKeys.topUp(id, of: user))
     }
 
@@ -166,7 +166,7 @@ public struct TopUps: Sendable {
     package func settle(
         _ known: TopUp,
         _ chargeStatus: ChargeResult,
-        as entry: EntryID?,
+        as entry: EntryID,
         in txn: Transaction
     ) async throws(TransactionError) -> TopUp {
         let key = WalletKeys.topUp(known.id, of: known.user)
@@ -193,7 +193,7 @@ public struct TopUps: Sendable {
     ///
     /// - Parameter step: Receives a fresh id for the ledger entries that it posts.
     func transactWithRetries<Value>(
-        _ step: (Transaction, EntryID?) async throws -> Value
+        _ step: (Transaction, EntryID) async throws -> Value
     ) async throws -> Committed<Value> {
         var attempts = 1
         while true {

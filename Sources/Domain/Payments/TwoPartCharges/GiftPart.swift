@@ -1,11 +1,6 @@
 package import DomainCore
 package import KVStore
 
-extension FeatureLevel {
-    /// The level that allows one payment for tickets and a gift together.
-    package static let twoPartCharges: FeatureLevel = 4
-}
-
 /// A donation that is charged together with tickets. Its amount goes to the event's gifts, and the remainder of the
 /// payment goes to the event's sales.
 package struct GiftPart: Record, Hashable {

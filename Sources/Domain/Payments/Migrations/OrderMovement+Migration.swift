@@ -3,7 +3,7 @@ import DomainCore
 package import KVStore
 
 extension OrderMovement {
-    /// Stores the movements that have no record yet, for the backfill of orders that an earlier release has billed.
+    /// Stores the movements that have no record yet, for the migration of orders that an earlier release has billed.
     /// Their sources never change, so they may come from any snapshot.
     package static func noteEarlier(_ movements: [OrderMovement], in database: Database) async throws {
         for start in stride(from: 0, to: movements.count, by: Reconciliation.batchSize) {
@@ -20,12 +20,17 @@ extension OrderMovement {
 
     /// Returns when the books of the site's charity were last given the gateway's whole balance. If this time is wrong
     /// for a movement, the next reconciliation books the difference.
+    ///
+    /// Only a reconciliation that ran after ``Backfill/accountSums`` was complete has done that. For data below level 6,
+    /// that migration completes while this one runs, and thus after the last reconciliation.
     private static func lastExplanation(in snapshot: Snapshot) async throws -> Instant? {
         let progress = try await snapshot.record(ReconciliationProgress.self, at: ReconciliationKeys.progress)?.record
-        guard progress?.begin != nil, try await snapshot.siteCharity() != nil,
-            try await snapshot.state(of: .accountSums) == .readable
+        let run = try await snapshot.record(ReconciliationRun.self, at: ReconciliationKeys.lastRun)?.record
+        guard progress?.begin != nil, let completedAt = run?.completedAt, try await snapshot.siteCharity() != nil,
+            let sums = try await snapshot.get(Backfill.accountSums.stateKey.bytes),
+            try Backfill.accountSums.state(from: sums) == .readable, sums.version.instant <= completedAt
         else { return nil }
-        return try await snapshot.record(ReconciliationRun.self, at: ReconciliationKeys.lastRun)?.record.completedAt
+        return completedAt
     }
 
     /// Records the fees of earlier orders. It runs after the scan that builds ``Payment/ofOrderByIntent``.

@@ -1,63 +1,5 @@
 public import DomainCore
 
-/// The interface to a payment gateway. Each call is one request; the request or its response may be lost. `patience` is
-/// the call's timeout.
-///
-/// A charge is an *intent*, which is created first and takes no money until it is confirmed. The gateway charges an
-/// intent once, however often it is confirmed.
-///
-/// Each call that changes an intent takes an `attempt` number that is never reused, because the gateway replays its
-/// response to an earlier attempt, including errors.
-public protocol PaymentGateway: Sendable {
-    /// Returns why `money` cannot be charged (`unsupported-currency` or `unsupported-amount`), or nil if it can.
-    func fault(in money: Money) -> (code: String, detail: String)?
-
-    /// Creates an intent.
-    func create(_ charge: CardCharge, attempt: UInt64, patience: Duration) async -> GatewayResult<PaymentIntent>
-
-    /// Takes the money, or requires the payer to confirm with their bank.
-    ///
-    /// - Parameter isUnattended: Whether the charge is off-session. If the bank then requires confirmation, the card is
-    ///   declined.
-    func confirm(
-        _ intent: String,
-        returnURL: String?,
-        isUnattended: Bool,
-        attempt: UInt64,
-        patience: Duration
-    ) async -> GatewayResult<PaymentIntent>
-
-    /// Ensures that the money is never taken. Refused if it already was.
-    func cancel(_ intent: String, attempt: UInt64, patience: Duration) async -> GatewayResult<PaymentIntent>
-
-    /// Fetches an intent.
-    func intent(_ id: String, patience: Duration) async -> GatewayResult<PaymentIntent>
-
-    /// Refunds money from an intent to the card. Each refund is made once, however often this method is called.
-    ///
-    /// - Parameter isRepeated: Whether the refund may have been requested before. If so, it is looked up first.
-    func refund(_ refund: CardRefund, isRepeated: Bool, patience: Duration) async -> GatewayResult<GatewayRefund>
-
-    /// Fetches a refund by its gateway id.
-    func refund(_ id: String, patience: Duration) async -> GatewayResult<GatewayRefund>
-
-    /// Fetches a dispute by its gateway id.
-    func dispute(_ id: String, patience: Duration) async -> GatewayResult<GatewayDispute>
-
-    /// Deletes a saved card. Refused if the gateway does not have it.
-    func forget(_ card: KeptCard, patience: Duration) async -> GatewayResult<KeptCard>
-}
-
-/// The result of a gateway request.
-public enum GatewayResult<Value: Hashable & Sendable>: Hashable, Sendable {
-    /// The request succeeded.
-    case done(Value)
-    /// The gateway rejected the request, which had no effect.
-    case refused(reason: String)
-    /// The request may or may not have had an effect: no response, a full queue or a gateway error.
-    case unknown(reason: String)
-}
-
 /// A request to charge a card.
 public struct CardCharge: Hashable, Sendable {
     /// The payment id, which the gateway stores with the intent.
@@ -182,7 +124,7 @@ public struct GatewayRefund: Hashable, Sendable {
     /// that shares the gateway account.
     public var refund: RefundID?
     public var status: Status
-    /// The gateway's id. This and the following properties are nil with a plain ``PaymentGateway``.
+    /// The gateway's id.
     package var id: String?
     /// The intent that is refunded.
     package var intent: String?
@@ -230,7 +172,7 @@ public struct GatewayDispute: Hashable, Sendable {
     public var isLost: Bool
     /// Whether the bank has decided for the platform.
     package var isWon = false
-    /// The disputed intent. This and the following properties are nil with a plain ``PaymentGateway``.
+    /// The disputed intent.
     package var intent: String?
     /// The ledger id in the intent's metadata.
     package var ledger: String?

@@ -1,25 +1,28 @@
 package import DomainCore
 
-/// The response to a request of an ``ExtendedGateway``.
+/// The response to a request of a ``PaymentGateway``.
 package typealias GatewayResponse<Value: Sendable> = Result<Value, GatewayError>
 
-/// A payment gateway with classified errors, hosted checkout and a list of balance transactions.
+/// The interface to a payment gateway. Each call is one request; the request or its response may be lost.
 ///
-/// Use ``PaymentGateway/extended`` to obtain one. A declined card is not an error: the response is the intent, with
+/// A charge is an *intent*, which is created first and takes no money until it is confirmed. The gateway charges an
+/// intent once, however often it is confirmed. A declined card is not an error: the response is the intent, with
 /// ``PaymentIntent/decline`` set.
-package protocol ExtendedGateway: PaymentGateway {
-    /// False for the adapter of a plain ``PaymentGateway``. Its checkout, list and account requests fail as
-    /// ``GatewayError/Kind/unsupported``.
-    var isFullFeatured: Bool { get }
-
-    /// The mode that the configured key names, or nil if it names none. No request is made.
-    var mode: GatewayMode? { get }
+///
+/// Each call that changes an intent takes an `attempt` number that is never reused, because the gateway replays its
+/// response to an earlier attempt, including errors.
+package protocol PaymentGateway: Sendable {
+    /// The mode that the configured key names. No request is made.
+    var mode: GatewayMode { get }
 
     /// The time between this node's calls, or zero if there is no limit. Calls wait by ``GatewayPriority``.
     var callInterval: Duration { get }
 
-    /// The amounts that a card can pay. ``PaymentGateway/fault(in:)`` reports violations.
+    /// The amounts that a card can pay. ``fault(in:)`` reports violations.
     func limits(for currency: Currency) -> AmountLimits
+
+    /// Returns why `money` cannot be charged (`unsupported-currency` or `unsupported-amount`), or nil if it can.
+    func fault(in money: Money) -> (code: String, detail: String)?
 
     /// Checks the key with one read, and returns the account's mode and balance.
     func account(timeout: Duration) async -> GatewayResponse<GatewayAccount>
@@ -33,6 +36,10 @@ package protocol ExtendedGateway: PaymentGateway {
 
     func createIntent(_ charge: CardCharge, attempt: UInt64, timeout: Duration) async -> GatewayResponse<PaymentIntent>
 
+    /// Takes the money, or requires the payer to confirm with their bank.
+    ///
+    /// - Parameter isUnattended: Whether the charge is off-session. If the bank then requires confirmation, the card is
+    ///   declined.
     func confirmIntent(
         _ id: String,
         returnURL: String?,
@@ -41,10 +48,12 @@ package protocol ExtendedGateway: PaymentGateway {
         timeout: Duration
     ) async -> GatewayResponse<PaymentIntent>
 
+    /// Ensures that the money is never taken. Refused if it already was.
     func cancelIntent(_ id: String, attempt: UInt64, timeout: Duration) async -> GatewayResponse<PaymentIntent>
 
     func fetchIntent(_ id: String, timeout: Duration) async -> GatewayResponse<PaymentIntent>
 
+    /// Deletes a saved card. Refused if the gateway does not have it.
     func detachCard(_ card: KeptCard, timeout: Duration) async -> GatewayResponse<KeptCard>
 
     /// Returns a customer's latest 100 intents, newest first and without their fees. Unlike a search, the list does not
@@ -109,13 +118,8 @@ package protocol ExtendedGateway: PaymentGateway {
     ) async -> GatewayResponse<BalancePage>
 }
 
-extension ExtendedGateway {
-    package var callInterval: Duration { .zero }
-}
-
 extension PaymentGateway {
-    /// This gateway, or an adapter if it implements only the public protocol.
-    package var extended: any ExtendedGateway { self as? any ExtendedGateway ?? PlainGatewayAdapter(base: self) }
+    package var callInterval: Duration { .zero }
 }
 
 /// Whether a gateway moves real money.
@@ -167,59 +171,5 @@ package struct AmountLimits: Hashable, Sendable {
             return nil
         }
         return ("unsupported-amount", rule)
-    }
-}
-
-/// The requirements of ``PaymentGateway``, in terms of the classified requests.
-extension ExtendedGateway {
-    package func create(_ charge: CardCharge, attempt: UInt64, patience: Duration) async -> GatewayResult<PaymentIntent>
-    {
-        GatewayResult(await createIntent(charge, attempt: attempt, timeout: patience))
-    }
-
-    package func confirm(
-        _ intent: String,
-        returnURL: String?,
-        isUnattended: Bool,
-        attempt: UInt64,
-        patience: Duration
-    ) async -> GatewayResult<PaymentIntent> {
-        GatewayResult(
-            await confirmIntent(
-                intent,
-                returnURL: returnURL,
-                isUnattended: isUnattended,
-                attempt: attempt,
-                timeout: patience
-            )
-        )
-    }
-
-    package func cancel(_ intent: String, attempt: UInt64, patience: Duration) async -> GatewayResult<PaymentIntent> {
-        GatewayResult(await cancelIntent(intent, attempt: attempt, timeout: patience))
-    }
-
-    package func intent(_ id: String, patience: Duration) async -> GatewayResult<PaymentIntent> {
-        GatewayResult(await fetchIntent(id, timeout: patience))
-    }
-
-    package func refund(
-        _ refund: CardRefund,
-        isRepeated: Bool,
-        patience: Duration
-    ) async -> GatewayResult<GatewayRefund> {
-        GatewayResult(await createRefund(refund, isRepeated: isRepeated, timeout: patience))
-    }
-
-    package func refund(_ id: String, patience: Duration) async -> GatewayResult<GatewayRefund> {
-        GatewayResult(await fetchRefund(id, timeout: patience))
-    }
-
-    package func dispute(_ id: String, patience: Duration) async -> GatewayResult<GatewayDispute> {
-        GatewayResult(await fetchDispute(id, timeout: patience))
-    }
-
-    package func forget(_ card: KeptCard, patience: Duration) async -> GatewayResult<KeptCard> {
-        GatewayResult(await detachCard(card, timeout: patience))
     }
 }
