@@ -10,24 +10,17 @@ struct PlatformHooks: SiteHooks {
     var settingProblems: [ProblemKind] { [.otherOrganizers, .payoutsOpen] }
     var resetProblems: [ProblemKind] { [.payoutsOpen] }
 
-    func upgradeWasFinalized() async {
-        // If this fails, the first node that notices the new level adopts the data.
-        _ = try? await platform.payments.ledger.adoptEarlierData()
-    }
-
     func setupChecks(hasSite: Bool) async -> [SetupCheck] { hasSite ? siteChecks : await checksWithoutSite() }
 
+    private var levelCheck: SetupCheck {
+        SetupCheck("feature-level", .ok, "the cluster is at feature level \(platform.services.database.level)")
+    }
+
     private func checksWithoutSite() async -> [SetupCheck] {
-        let level = platform.services.database.level
         // A node with the site may have taken a payment since this one started.
         let hasPayments = (try? await platform.payments.ledger.hasReceivedMoney()) == true
         return [
-            SetupCheck(
-                "feature-level",
-                level >= .namespaces,
-                ok: "the cluster is at feature level \(level)",
-                warning: "namespaces are off at level \(level): run galactl upgrade finalize"
-            ),
+            levelCheck,
             hasPayments
                 ? SetupCheck(
                     "site",
@@ -39,14 +32,8 @@ struct PlatformHooks: SiteHooks {
     }
 
     private var siteChecks: [SetupCheck] {
-        let level = platform.services.database.level
-        return [
-            SetupCheck(
-                "feature-level",
-                level >= .realMoney,
-                ok: "the cluster is at feature level \(level)",
-                warning: "checkout and most protections are off at level \(level): run galactl upgrade finalize"
-            ),
+        [
+            levelCheck,
             SetupCheck(
                 "site",
                 platform.site.lowercased().hasPrefix("https://"),

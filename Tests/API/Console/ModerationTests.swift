@@ -166,20 +166,6 @@ import Testing
         }
     }
 
-    @Test func nothingIsModeratedBeforeTheUpgradeIsFinished() async throws {
-        try await SiteScene.run { site async throws in
-            site.server.backend.level = .jobs
-            let before = site.server.backend.contents
-            for path in [
-                "/v1/events/\(site.event)/hide", "/v1/users/\(site.dora.id)/block",
-                "/v1/organizations/\(site.olga.id)/approve",
-            ] {
-                try await expectEqual(site.client.send(.post, path).code, "upgrade-not-finished")
-            }
-            expectEqual(site.server.backend.contents, before)
-        }
-    }
-
     @Test func theConsoleApprovesHidesClosesAndBlocks() async throws {
         try await SiteScene.run(policy: Self.approvedOnly) { site async throws in
             try await expectEqual(site.browser(site.olga).open("/console/moderation").status, 403)

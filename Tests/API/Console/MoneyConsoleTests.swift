@@ -192,7 +192,7 @@ import Testing
             let payment = try require(
                 try await payments.history(of: donor, PageRequest()).items.first
             ).record
-            let ledger = try require(try await payments.ledger.id())
+            let ledger = try await payments.ledger.id()
             let intent =
                 #"{"id": "pi_none", "metadata": {"gala_payment": "\#(payment.id)", "gala_ledger": "\#(ledger)"}}"#
             for number in [1, 2, 3, 4, 5, 6, 7, 8, 9, 9, 1] {
@@ -329,7 +329,7 @@ import Testing
 
     @Test func payoutsWarnOfEarlierTestMoneyUntilItIsWrittenOff() async throws {
         try await ConsoleScene.run(.live) { site in
-            site.server.backend.level = 2
+            // Without `payments`, a top-up stores no mode, as below level 3.
             let key = RequestKey(
                 caller: try require(UserID(site.donor.id)),
                 route: "POST /x",
@@ -341,8 +341,7 @@ import Testing
                     RecordedResponse(status: 201, content: [])
                 }
             try await site.give(100_000_000, #"{"type": "wallet"}"#)
-            site.server.backend.level = .realMoney
-            try await expectEqual(site.client.send(.post, "/v1/cluster/upgrade/finalize").status, 204)
+            try await site.server.platform.payments.ledger.adoptEarlierData()
             try await expectEqual(site.client.send(.get, "/v1/ledger/mode").json["testMoney"]["count"].int, 1)
             try await expectEqual(site.client.send(.get, "/v1/ledger/built-in-top-ups").json["items"].array?.count, 1)
             let payout = try await site.requestPayout(100_000_000)

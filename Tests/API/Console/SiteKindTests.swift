@@ -91,15 +91,11 @@ import Testing
     }
 
     @Test(arguments: ["site.organization", "site.operator"])
-    func theSettingNeedsAnOrganizationAndTheFeatureLevel(name: String) async throws {
+    func theSettingNeedsAnOrganization(name: String) async throws {
         try await CharityScene.run { scene in
             for value in ["river", "5", scene.owner.id] {
                 try await scene.client.configure(name, "\"\(value)\"", expecting: 422)
             }
-            scene.server.backend.level = .realMoney
-            let early = try await scene.client.configure(name, "\"\(scene.organization)\"", expecting: 409)
-            expectEqual(early.code, "upgrade-not-finished")
-            scene.server.backend.level = .newest
         }
     }
 
@@ -146,7 +142,7 @@ import Testing
                 expectComparison(money.contains(#"name="bankAccount""#), !=, isOwn)
                 expectEqual(money.contains("Deposits and fees"), isOwn)
                 try await expectComparison(browser.open("/me/wallet").html.contains(#"name="amount""#), !=, isOwn)
-                expectEqual(scene.server.platform.payments.deductsFees, isOwn)
+                expectEqual(scene.server.platform.payments.recipientsBearFees, isOwn)
             }
             expect(try await browser.open("/me/wallet?add").html.contains(#"name="amount""#))
         }

@@ -58,7 +58,7 @@ package struct LedgerMonitor: Service {
 
     private func followMode(_ state: inout State) async throws {
         let ledger = platform.payments.ledger
-        if !state.hasCheckedEarlierData, platform.services.database.level >= .realMoney {
+        if !state.hasCheckedEarlierData {
             // The ledger gets its id even without a gateway, so that a backup from before the first payment can
             // recognize later charges.
             _ = try await ledger.id()
@@ -79,7 +79,7 @@ package struct LedgerMonitor: Service {
 
     private func reconcile(_ state: inout State) async throws {
         let reconciliation = platform.reconciliation
-        guard reconciliation.isSupported, platform.services.database.level >= .realMoney else { return }
+        guard reconciliation.isSupported else { return }
         defer { state.rounds += 1 }
         if state.rounds % Self.reportRounds == 0 {
             _ = try await reconciliation.report()

@@ -44,7 +44,7 @@ struct ReconciliationRoutes: SimpleRouteGroup {
                 details: "Idempotent. A run stops after about 20 seconds; repeat the request while `hasMore` is true.",
                 for: .admins,
                 reply: .value(Self.report),
-                problems: [.gatewayUnavailable, .upgradeNotFinished]
+                problems: [.gatewayUnavailable]
             ) { _ in
                 try await reconciliation.run()
             },
@@ -54,8 +54,7 @@ struct ReconciliationRoutes: SimpleRouteGroup {
                 details: "Idempotent. A difference of the kind `unbooked` cannot be accepted.",
                 for: .admins,
                 body: Self.differenceID,
-                reply: .value(Self.report),
-                problems: [.upgradeNotFinished]
+                reply: .value(Self.report)
             ) { call in
                 try await reconciliation.accept(difference: call.body)
                 return try await reconciliation.report()
@@ -67,7 +66,7 @@ struct ReconciliationRoutes: SimpleRouteGroup {
                 for: .admins,
                 body: Assignment.read,
                 reply: .value(Self.report),
-                problems: [.notFound, Self.chargeDecided, .eventClosed, .gatewayUnavailable, .upgradeNotFinished]
+                problems: [.notFound, Self.chargeDecided, .eventClosed, .gatewayUnavailable]
             ) { call in
                 let body = call.body
                 try await reconciliation.assign(charge: body.id, to: body.event, address: body.email, by: call.user())
@@ -80,7 +79,7 @@ struct ReconciliationRoutes: SimpleRouteGroup {
                 for: .admins,
                 body: Self.differenceID,
                 reply: .value(Self.report),
-                problems: [.notFound, Self.chargeDecided, Self.refundRefused, .gatewayUnavailable, .upgradeNotFinished]
+                problems: [.notFound, Self.chargeDecided, Self.refundRefused, .gatewayUnavailable]
             ) { call in
                 try await reconciliation.refund(charge: call.body)
             },
@@ -114,7 +113,6 @@ struct ReconciliationRoutes: SimpleRouteGroup {
     }
 
     private func check() async -> (SetupCheck.Status, String) {
-        guard services.database.level >= .realMoney else { return (.warning, "off: run galactl upgrade finalize") }
         guard let report = try? await reconciliation.report() else { return (.failed, "its state cannot be read") }
         if let failure = report.failure { return (.failed, "the last run failed: \(failure)") }
         guard report.differences.isEmpty else {

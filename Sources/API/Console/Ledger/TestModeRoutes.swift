@@ -66,7 +66,7 @@ package struct TestModeRoutes: PlatformRouteGroup {
             details: "Idempotent. Wallets and events keep the money, and payouts no longer show a warning.",
             for: .admins,
             reply: .value(Self.testMoney),
-            problems: [Self.noTestMoney, .illegalTransition, .upgradeNotFinished]
+            problems: [Self.noTestMoney, .illegalTransition]
         ) { call in
             try await ledger.review(decision, by: call.user())
         }

@@ -92,7 +92,6 @@ struct NamespacePages: SimplePageGroup {
     // MARK: All namespaces
 
     private struct ListView: Sendable {
-        let isUpgraded: Bool
         let namespaces: [Usage]
         let fields: [LabelledField]
     }
@@ -106,7 +105,6 @@ struct NamespacePages: SimplePageGroup {
         limits.suggest(in: &form)
         let name = LabelledField("name", "Name", hint: "Lower-case letters, digits and hyphens.", in: call.form)
         let view = ListView(
-            isUpgraded: service.database.level >= .namespaces,
             namespaces: try await service.namespaces().map(Usage.init),
             fields: [name] + Limits.fields(in: form)
         )

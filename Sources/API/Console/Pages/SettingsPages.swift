@@ -70,7 +70,6 @@ struct SettingsPages: PlatformPageGroup {
 
     private struct ListView: Sendable {
         let version: Int
-        let hasHistory: Bool
         let wasRestored: Bool
         let nodes: [NodeRow]
         let rows: [Row]
@@ -82,7 +81,6 @@ struct SettingsPages: PlatformPageGroup {
         let report = await inspector.report()
         let view = ListView(
             version: version,
-            hasHistory: store.hasHistory,
             wasRestored: call.query["restored"] != nil,
             nodes: report.nodes.map { node in
                 let applied = poller.version(of: node.id, askedAt: report.answeredBy)

@@ -54,8 +54,7 @@ struct ModerationRoutes: PlatformRouteGroup {
                 "Hides an event from everyone but its organizers and admins.",
                 details: "It takes no donations and no reservations. Tickets stay valid. Its owners are notified.",
                 for: .admins,
-                reply: .stored(EventSchemas.event.found()),
-                problems: [.upgradeNotFinished]
+                reply: .stored(EventSchemas.event.found())
             ) { call in
                 try await events.setHidden(true, call.id("event"), call.actor())
             },
@@ -64,7 +63,7 @@ struct ModerationRoutes: PlatformRouteGroup {
                 "Shows a hidden event again, unless it is a draft or its organization is hidden.",
                 for: .admins,
                 reply: .stored(EventSchemas.event.found()),
-                problems: [.otherOrganizers, .upgradeNotFinished]
+                problems: [.otherOrganizers]
             ) { call in
                 try await events.setHidden(false, call.id("event"), call.actor())
             },
@@ -86,8 +85,7 @@ struct ModerationRoutes: PlatformRouteGroup {
                 "Approves an organization for the start page.",
                 details: "To approve a user's own events, pass the user's ID.",
                 for: .admins,
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await events.approve(call.id("id"), call.actor())
             },
@@ -95,8 +93,7 @@ struct ModerationRoutes: PlatformRouteGroup {
                 .post("/v1/organizations/{id}/unapprove"),
                 "Withdraws an organization's approval.",
                 for: .admins,
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await events.withdrawApproval(of: call.id("id"), call.actor())
             },
@@ -118,8 +115,7 @@ struct ModerationRoutes: PlatformRouteGroup {
                 "Hides an organization with its pages, events, meetings and services, and stops its mailings.",
                 details: "To hide what a user organizes personally, pass the user's ID. The owners are notified.",
                 for: .admins,
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await events.setHidden(true, organization: call.id("id"), call.actor())
             },
@@ -128,8 +124,7 @@ struct ModerationRoutes: PlatformRouteGroup {
                 "Makes a hidden organization public again.",
                 details: "Whatever was hidden separately stays hidden.",
                 for: .admins,
-                reply: .nothing,
-                problems: [.upgradeNotFinished]
+                reply: .nothing
             ) { call in
                 try await events.setHidden(false, organization: call.id("id"), call.actor())
             },
@@ -153,7 +148,7 @@ struct ModerationRoutes: PlatformRouteGroup {
                     + RemainingKeys.details,
                 for: .admins,
                 reply: RemainingKeys.linked(from: .nothing),
-                problems: [.ownRole, .upgradeNotFinished]
+                problems: [.ownRole]
             ) { call in
                 let keys = try await RemainingKeys.of(call.id("id"), in: users.accounts, call.actor())
                 users.revocations.note(try await users.accounts.block(call.id("id"), call.actor()))

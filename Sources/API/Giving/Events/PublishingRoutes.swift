@@ -71,7 +71,7 @@ struct PublishingRoutes: SimpleRouteGroup {
             for: .users(foreign: 403),
             body: Self.organization,
             reply: .stored(EventSchemas.event.found()),
-            problems: [Self.inUse, .organizationHidden, .upgradeNotFinished]
+            problems: [Self.inUse, .organizationHidden]
         ) { call in
             try await events.move(call.id("event"), to: call.body, by: call.user())
         }
@@ -96,7 +96,7 @@ struct PublishingRoutes: SimpleRouteGroup {
             largeBody: body,
             bytesLimit: Self.bytesLimit,
             reply: .stored(EventSchemas.event.found()),
-            problems: [.illegalTransition, .storageQuotaExceeded, .upgradeNotFinished]
+            problems: [.illegalTransition, .storageQuotaExceeded]
         ) { call in
             let event: EventID = try call.id("event")
             let user: UserID = try call.user()

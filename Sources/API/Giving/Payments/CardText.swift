@@ -40,7 +40,7 @@ extension Platform {
         if fault.code == "unsupported-currency" {
             return tr("We cannot accept card payments in \(money.currency.code).")
         }
-        let limits = gateway.extended.limits(for: money.currency)
+        let limits = gateway.limits(for: money.currency)
         let text = { MoneyText.exact(Money($0, money.currency)) }
         if money.amount < limits.minimum { return tr("The minimum card payment is \(text(limits.minimum)).") }
         if money.amount > limits.maximum { return tr("The maximum card payment is \(text(limits.maximum)).") }

@@ -123,7 +123,7 @@ extension PageReply {
 
 extension Platform {
     /// Whether the pages can take a card, on the operator's page or the gateway's.
-    package var acceptsCards: Bool { cardPage != nil || payments.acceptsCheckout }
+    package var acceptsCards: Bool { cardPage != nil || payments.hasGateway }
 
     /// Returns the text that follows "Card" in a form's choice, such as ", PayPal, iDEAL".
     package func otherMethodsText(for currency: Currency) -> String {

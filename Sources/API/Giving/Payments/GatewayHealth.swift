@@ -21,10 +21,9 @@ extension Payments {
             + others.map { SetupCheck($0.name, $0.severity == .failure ? .failed : .warning, $0.text) }
     }
 
-    /// Probes the key and the account, and reports errors that only a payment reveals. Returns nil without a gateway,
-    /// or for a plain `PaymentGateway`, which cannot be probed.
+    /// Probes the key and the account, and reports errors that only a payment reveals. Returns nil without a gateway.
     func checkKey() async -> SetupCheck? {
-        guard let gateway = gateway?.extended, gateway.isFullFeatured else { return nil }
+        guard let gateway else { return nil }
         let name = "gateway-key"
         var problems: [String]
         switch await probe(gateway, timeout: .seconds(5)) {
@@ -63,5 +62,5 @@ extension ProblemKind {
     )
 
     /// The problems of every request that presents a card or opens the gateway's page.
-    package static let cardProblems = [gatewayUnavailable, upgradeNotFinished]
+    package static let cardProblems = [gatewayUnavailable]
 }

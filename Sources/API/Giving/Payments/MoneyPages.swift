@@ -104,7 +104,7 @@ package struct MoneyPages: OrganizerPageGroup {
             debt: isPaidDirectly ? nil : text(balance.debt),
             refundable: text(outlook.refundableSales),
             purses: purses,
-            deductsFees: platform.payments.deductsFees,
+            deductsFees: platform.payments.recipientsBearFees,
             hasSales: hasSales,
             deposits: isPaidDirectly ? "/organizations/\(event.organizationID)/books/payouts" : nil,
             banked: isPaidDirectly ? nil : text(outlook.banked),

@@ -62,7 +62,7 @@ package struct PayoutRoutes: PlatformRouteGroup {
                 key: .required,
                 body: Draft.read,
                 reply: .recorded(Self.payout),
-                problems: [.insufficientFunds, Self.notOver, Self.cancelled, .upgradeNotFinished]
+                problems: [.insufficientFunds, Self.notOver, Self.cancelled]
             ) { call in
                 let order = PayoutOrder(
                     from: call.body.purse,

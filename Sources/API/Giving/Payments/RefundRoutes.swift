@@ -13,9 +13,7 @@ package struct RefundRoutes: PlatformRouteGroup {
     static let problems = [disputed]
 
     package static let disputed = ProblemKind("disputed", 409, "The payment was charged back by the payer's bank.")
-    private static let refusals: [ProblemKind] = [
-        .refundTooLarge, .notPaid, disputed, .insufficientFunds, .upgradeNotFinished,
-    ]
+    private static let refusals: [ProblemKind] = [.refundTooLarge, .notPaid, disputed, .insufficientFunds]
 
     private let refunds: Refunds
     private let payouts: Payouts

@@ -68,7 +68,7 @@ struct RecurringChangePages: SimplePageGroup {
             version: "\(stored.version.rawValue)",
             shares: shares,
             isFromCard: gift.isFromCard,
-            hasCheckout: platform.payments.acceptsCheckout,
+            hasCheckout: platform.payments.hasGateway,
             coversFee: gift.gift.options.coveredFee > 0,
             back: back
         )

@@ -42,7 +42,7 @@ struct AttachmentRoutes: SimpleRouteGroup {
             largeBody: body,
             bytesLimit: bytesLimit,
             reply: .recorded(AttachmentSchemas.file),
-            problems: [Self.tooManyFiles, .storageQuotaExceeded, .upgradeNotFinished]
+            problems: [Self.tooManyFiles, .storageQuotaExceeded]
         ) { call in
             let name = try call.parameter(Self.name) ?? ""
             let file = FileUpload(name: name, mediaType: call.request.mediaType, content: call.body.bytes[...])

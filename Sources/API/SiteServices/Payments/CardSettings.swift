@@ -1,6 +1,6 @@
 /// The card payment gateway and its settings.
 public struct CardSettings: Sendable {
-    public var gateway: any PaymentGateway
+    package var gateway: any PaymentGateway
     /// The secrets accepted for callback signatures. Several allow rotation.
     public var callbackSecrets: [String]
     /// How long a request waits for the gateway's decision.
@@ -11,7 +11,7 @@ public struct CardSettings: Sendable {
     /// Returns what the hosted checkout offers besides cards, for a single payment.
     package var otherMethods: @Sendable (Currency) -> [GatewayMethod] = { _ in [] }
 
-    public init(
+    package init(
         gateway: any PaymentGateway,
         callbackSecrets: [String],
         answerTime: Duration = .seconds(3),

@@ -15,17 +15,14 @@ import Testing
     @Test(arguments: [false, true]) func everythingEndsADayAfterTheStart(isFromEarlierRelease: Bool) async throws {
         try await SiteScene.run { site in
             let platform = site.server.platform
-            func finishUpgrade() async throws {
-                try await Backfills(platform.services.database, capabilities: Capabilities.all).complete()
-            }
-            if !isFromEarlierRelease { try await finishUpgrade() }
             // Five minutes are left, so that the access tokens outlast the event.
             let starts = platform.services.now.advanced(by: .seconds(300) - EventDetails.assumedLength)
             let details = #"{"name": "Supper", "currency": "USD", "startsAt": "\#(starts)"}"#
             let event = try await site.make("/v1/events", details, as: site.olga)
             let seat = #"{"name": "Seat", "price": 1000}"#
             let type = try await site.make("/v1/events/\(event)/ticket-types", seat, as: site.olga)
-            try await finishUpgrade()
+            // The rows have the same event and ticket type, with the same ids.
+            if isFromEarlierRelease { try await site.server.migrate("event-without-an-end") }
             let order = #"{"eventId": "\#(event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
             let wallet = #""source": {"type": "wallet"}"#
             let gift = #""allocations": [{"eventId": "\#(event)", "amount": 500}], "currency": "USD", \#(wallet)"#

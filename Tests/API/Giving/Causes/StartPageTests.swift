@@ -56,25 +56,6 @@ import Testing
         }
     }
 
-    @Test func aStartPageWaitsForTheUpgrade() async throws {
-        try await CharityScene.run { world in
-            let id = try require(OrganizationID(world.organization))
-            let level = world.server.backend.level
-            let actor = Actor(user: try require(UserID(world.owner.id)), roles: [])
-            world.server.backend.level = 4
-            defer { world.server.backend.level = level }
-            await expectThrows(DomainError.upgradeNotFinished) {
-                try await world.server.platform.profiles.setStartPage(
-                    headline: "A",
-                    text: nil,
-                    cause: nil,
-                    of: id,
-                    actor
-                )
-            }
-        }
-    }
-
     @Test func theOverviewListsOnlyTheStepsThatAreLeft() async throws {
         try await CharityScene.run { world in
             try await world.ownSite()

@@ -93,11 +93,6 @@ import Testing
             let wrong = try await browser.send(form, ["source": "wallet", "interval": "daily"])
             expectEqual(wrong.status, 422)
             expectContains(wrong.text, "Must be one of once, weekly, monthly, yearly.")
-            server.backend.level = 1
-            let early = try await browser.send(form, ["source": "wallet"])
-            expectEqual(early.status, 409)
-            expectContains(early.text, "Recurring gifts are not available yet.")
-            try expectEqual(early.form().fields["interval"], "monthly")
             try await expectEqual(GivingPageTests.raised(server, cause), 0)
         }
     }

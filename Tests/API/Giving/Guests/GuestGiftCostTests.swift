@@ -44,7 +44,6 @@ import Testing
     func aNewGuestsGiftIsEightCommitsFromFormToMail(partitions: Int) async throws {
         try await GuestScene.run { scene in
             scene.server.backend.divide(into: partitions)
-            try await scene.server.backfill([DonorsCapability.self])
             // The first gift also stores the ledger's id and mode.
             _ = try await Self.give(as: "first@example.org", scene)
             let steps = try await Self.give(as: GuestScene.address, scene)

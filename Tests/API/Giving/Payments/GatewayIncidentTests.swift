@@ -129,7 +129,7 @@ import Testing
                 _ = try await scene.client.send(.post, "/v1/gateway/callbacks", headers, body: body)
                 return try await Self.check("gateway-signature", scene)?["status"].string
             }
-            let ledger = try require(try await scene.server.platform.payments.ledger.id())
+            let ledger = try await scene.server.platform.payments.ledger.id()
             try await expectNil(warning(after: "another", signedWith: "whsec_other"))
             try await expectEqual(warning(after: ledger, signedWith: "whsec_other"), "warning")
             try await expectNil(warning(after: ledger, signedWith: CardSettings.secret))

@@ -18,14 +18,9 @@ import Testing
         try await scene.runJobs(after: .seconds(10), steps: 2)
     }
 
-    @Test(
-        arguments: [
-            ("paypal", 5, "PayPal"), ("ideal", 5, "iDEAL"), ("card", 5, "Card"), ("paypal", 4, "Card"),
-        ] as [(String, FeatureLevel, String)]
-    )
-    func aGiftNamesItsMethodFromLevel5(method: String, level: FeatureLevel, title: String) async throws {
+    @Test(arguments: [("paypal", "PayPal"), ("ideal", "iDEAL"), ("card", "Card")])
+    func aGiftNamesItsMethod(method: String, title: String) async throws {
         try await CheckoutScene.run { scene in
-            scene.server.backend.level = level
             let browser = Browser(scene.client.client)
             try await browser.signUp("ada")
             _ = try await browser.send(
@@ -34,7 +29,6 @@ import Testing
             )
             scene.world.pay(session: try require(scene.sessions.first).id, method: method, at: scene.now)
             try await scene.runJobs(after: .seconds(10), steps: 2)
-            scene.server.backend.level = .newest
 
             let list = try await browser.open("/me/gifts")
             expectContains(list.text.lowercased(), ", \(title.lowercased())", "\(list.text)")

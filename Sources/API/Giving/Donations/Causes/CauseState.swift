@@ -33,7 +33,6 @@ final class CauseState: SharedState {
         guard let event = try await platform.causes.event(id, in: snapshot) else { throw DomainError.notFound }
         snapshot.expect([CommitmentKeys.promised(at: id)])
         snapshot.expectIdentityAndCountry(of: event.organizationID)
-        if event.currency == GiftAidChoice.currency { snapshot.expect([Backfill.donorRecords.stateKey]) }
         guard let totals = try await platform.causes.totals(of: [id], in: snapshot)[id] else {
             throw DomainError.notFound
         }

@@ -90,7 +90,7 @@ struct GiftFormView: Sendable {
         if !repetitions.contains(where: { $0.name == filled.text("interval") }) { shown.put("", for: "interval") }
         if !hasCards { shown.put("wallet", for: "source") }
         fee = hasCards && cardFee.isOffered ? Self.feeHint(of: shown, for: event, fee: cardFee) : nil
-        tax = TaxFields(country: country, giftAidCharity: giftAidCharity, filled, platform)
+        tax = TaxFields(country: country, giftAidCharity: giftAidCharity, filled)
         totalAddress = "/causes/\(event.id)/total"
         label = GiftForm.label(of: shown, for: event, fee: cardFee)
     }

@@ -135,16 +135,6 @@ struct GiftSubmission: Sendable {
                     ? tr("Your earlier, unpaid gift has been cancelled. To give \(gift.words), send the form again")
                     : tr("You have given with this form already. To give \(gift.words) as well, send it again")
             )
-        case ProblemKind.upgradeNotFinished.code where !gift.options.isEmpty || gift.fee != nil:
-            form = form.withNotice(
-                tr("These options are not available yet. Please give without them, or come back later")
-            )
-        case ProblemKind.upgradeNotFinished.code:
-            form.refuse(
-                "interval",
-                tr("How often"),
-                tr("Recurring gifts are not available yet. Please give once, or come back later.")
-            )
         default: throw error
         }
         return FormRejection(form: form, status: Problem(error).status.code)

@@ -7,15 +7,13 @@ import KVStore
 package struct TaxFields: Sendable {
     let giftAid: GiftAidFields?
     let isTaxSectionOpen: Bool
-    let asksCompany: Bool
     /// Whether Gala issues tax receipts to companies in this country. If not, the form refers them to the organizer.
     let coversCompanies: Bool
 
     /// Returns nil if the organization's country needs nothing but the payer's name, and the form has no tax details.
-    init?(country: CountryProfile?, giftAidCharity: String?, _ form: Form, _ platform: Platform) {
+    init?(country: CountryProfile?, giftAidCharity: String?, _ form: Form) {
         giftAid = giftAidCharity.map { GiftAidFields(charity: $0, form) }
         isTaxSectionOpen = TaxDetails.isWanted(in: form) || giftAid?.isDeclared == true
-        asksCompany = platform.services.database.level >= .taxFacts
         coversCompanies = country?.coversCompanies ?? true
         let needsAddress = country.map { $0.needsDonorAddress && !$0.hasGiftAid } ?? false
         guard giftAid != nil || isTaxSectionOpen || needsAddress else { return nil }
@@ -26,7 +24,7 @@ package struct TaxFields: Sendable {
         let snapshot = try await platform.services.database.snapshot().remembering()
         let country = try await snapshot.identityAndCountry(of: event.namedOrganization).country
         let charity = try await GiftAidFields.charity(of: event, in: snapshot)
-        return Self(country: country, giftAidCharity: charity, form, platform)
+        return Self(country: country, giftAidCharity: charity, form)
     }
 
     /// Returns nil if the payer states nothing.
