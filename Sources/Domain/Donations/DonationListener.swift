@@ -5,8 +5,8 @@ package import KVStore
 
 /// A capability that keeps its own records of settled donations, such as lists and counters.
 ///
-/// Each change is reported exactly once, by a job in the donor's home, from feature level 3. Changes of one donation
-/// may arrive in any order, and a donation that an earlier release settled has no settlement.
+/// Each change is reported exactly once, by a job in the donor's home. Changes of one donation may arrive in any
+/// order, and a donation that was settled below level 3 has no settlement.
 package protocol DonationListener: Capability {
     /// Returns the writes for the job's commit. All homes run concurrently, so the writes should commute.
     static func donationsChanged(_ changes: [DonationChange], _ group: JobGroup) async throws -> JobChanges

@@ -40,7 +40,7 @@ package struct DonationPayload: WebhookPayload {
 
 /// One event's share of a donation after a refund or a chargeback, for webhooks. Nothing in it identifies the donor.
 package struct DonationBalancePayload: WebhookPayload {
-    package static let types: [WebhookEventType] = [.donationRefunded, .donationDisputed]
+    package static let types: [WebhookEvent] = [.donationRefunded, .donationDisputed]
 
     package let leg: Donation.Leg
     package let currency: Currency

@@ -73,10 +73,7 @@ extension GuestVisits {
 
     /// Emails a sign-in link if the address has a guest user with fewer than ``GuestSignIns/unusedLimit`` unused links.
     /// The cost and the result are the same if it has none.
-    ///
-    /// - Throws: `upgrade-not-finished`, or a store error.
     package func requestSignIn(for address: String, in language: String? = nil) async throws {
-        try requireLevel()
         let folded = FoldedAddress(address)
         let job = GuestSignInRequested(folded, language: language, id: try await services.ids.mint(1)[0])
         _ = try await services.database.transact { txn in

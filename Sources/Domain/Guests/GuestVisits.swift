@@ -42,10 +42,9 @@ package struct GuestVisits: Sendable {
     /// - Parameters:
     ///   - nonce: An unguessable value that makes repeated submissions one visit, or nil for a new visit.
     ///   - held: The passes that the caller already has. A visit of theirs with the same address continues.
-    /// - Throws: `invalid`, `user-blocked`, `upgrade-not-finished`, or a store error.
+    /// - Throws: `invalid`, `user-blocked`, or a store error.
     package func begin(_ details: Details, nonce: [UInt8]? = nil, held: [GuestPass] = []) async throws -> GuestPass {
         try details.validate()
-        try requireLevel()
         let (user, now) = try await enter(details)
         let own = held.filter { $0.user == user && now < $0.expiresAt }
         let derived = nonce.map { secrets.digest($0, key: Array("visit of \(user)".utf8)) } ?? secrets.random(8)
@@ -77,11 +76,6 @@ package struct GuestVisits: Sendable {
             } catch TransactionError.unknown where attempt < 3 {}
         }
         throw TransactionError.unknown
-    }
-
-    /// Throws `upgrade-not-finished` below feature level 3.
-    func requireLevel() throws(DomainError) {
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
     }
 
     // MARK: Links to one object

@@ -53,7 +53,7 @@ public struct RecurringGift: Record, Hashable {
     package internal(set) var cardChange: CardChange?
     /// Why the card must not be charged again without the donor's action, or nil.
     package internal(set) var stopCause: StopCause?
-    /// When the donor was last told of a ``DataGap``. Belongs to feature level 4.
+    /// When the donor was last told of a ``DataGap``.
     var announcedGap: Instant?
     /// The URL at which the donor must confirm the first payment. Copied from the payment; not stored in this record.
     public internal(set) var nextAction: String?

@@ -6,7 +6,7 @@ import KVStore
 
 /// One organization's shares of a recurring gift, for its webhooks.
 package struct RecurringGiftPayload: WebhookPayload, Equatable {
-    package static let types: [WebhookEventType] = [.recurringStarted, .recurringUpdated, .recurringEnded]
+    package static let types: [WebhookEvent] = [.recurringStarted, .recurringUpdated, .recurringEnded]
 
     package let id: RecurringGiftID
     package let donor: UserID
@@ -64,7 +64,7 @@ extension Transaction {
     /// Reports the change to the webhooks of each receiving organization. An anonymous recurring gift is never
     /// reported, because its id encodes the donor's home and would link its donations.
     func publishChange(from old: RecurringGift?, to new: RecurringGift) async throws(TransactionError) {
-        guard level >= .optInWebhooks, !new.gift.isAnonymous, new.isRunning || old?.isRunning == true,
+        guard !new.gift.isAnonymous, new.isRunning || old?.isRunning == true,
             old?.status != new.status || old?.gift.allocations != new.gift.allocations
         else { return }
         // A change never adds an event. A new gift may name an unknown one, which its commit then refuses.

@@ -6,7 +6,7 @@ import DomainPayments
 package import KVStore
 
 extension RecurringGifts {
-    /// Ends an organization's shares of a recurring gift, and notifies the donor. Needs feature level 4.
+    /// Ends an organization's shares of a recurring gift, and notifies the donor.
     ///
     /// The other shares go on, unless they are too small for a card payment. The caller checks the permission.
     ///

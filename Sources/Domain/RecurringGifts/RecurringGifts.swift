@@ -34,14 +34,12 @@ public struct RecurringGifts: Sendable {
     /// - Parameter answer: Builds the response. The status is `processing` if the gateway has not decided on the first
     ///   donation.
     /// - Returns: The outcome. The refusals are those of a donation, and no recurring gift starts after one.
-    /// - Throws: ``DomainError`` `invalid`, `upgrade-not-finished`, or `event-closed` if an event is over; or
-    ///   ``TransactionError``.
+    /// - Throws: ``DomainError`` `invalid`, or `event-closed` if an event is over; or ``TransactionError``.
     public func make(
         _ draft: RecurringGiftDraft,
         once key: RequestKey,
         answer: @Sendable (RecurringGift) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        guard services.database.level >= .jobs else { throw DomainError.upgradeNotFinished }
         try donations.validate(draft.gift)
         let id = RecurringGiftID(try await services.ids.mint(at: [Home(of: draft.gift.donor)])[0])
         let snapshot = try await services.database.snapshot()

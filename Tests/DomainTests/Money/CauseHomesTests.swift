@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
@@ -34,11 +35,11 @@ import Testing
 
     private func homes(_ cause: EventID) async throws -> CauseHomes { try await database.snapshot().homes(of: cause) }
 
-    /// An event created at the first feature level, with a single home.
-    private func oldCause() async throws -> EventID {
-        platform.model.level = .first
-        defer { platform.model.level = .newest }
-        return try await platform.cause()
+    /// Loads an event that was created at level 1, with a single home. It has the id of a new store's first event.
+    private func oldCause(_ rows: String = "cause-with-one-home") async throws -> EventID {
+        let cause = try await platform.cause()
+        try await FrozenRows(rows).migrate(in: platform.model, platform.services)
+        return cause
     }
 
     /// A donor in whose partition an event has no home of its own.
@@ -64,16 +65,6 @@ import Testing
             expectAll(written) { own.contains($0.key) }
         }
         try await expectEqual(platform.breaches(), [])
-    }
-
-    @Test func beforeTheUpgradeEventsKeepOneHomeIfPartitionsAreSmallerThanAHome() async throws {
-        platform.model.level = .realMoney
-        platform.model.divide(into: 256)
-        let cause = try await platform.cause()
-        try await fill(donors)
-        try await giveAll(cause)
-        try await expectEqual(homes(cause).all, [Home(of: cause)])
-        try await expectEqual(platform.causes.totals(of: cause).count, 50)
     }
 
     @Test func aNewEventIsOpenInEveryPartition() async throws {
@@ -321,8 +312,11 @@ import Testing
                 try Ledger.hold(transfer, since: platform.services.now, in: txn)
             }
         }
+        let entries = try await platform.services.mintEntries(ids.count)
         _ = try await database.transact { txn in
-            for id in ids { try await Ledger.resolve(TransferID(id), to: .posted(nil), in: txn) }
+            for (id, entry) in zip(ids, entries) {
+                try await Ledger.resolve(TransferID(id), to: .posted(entry), in: txn)
+            }
         }
     }
 
@@ -383,22 +377,12 @@ import Testing
         try await expectEqual(platform.give([(cause, 1)], key: "g").refusal, "balance-limit")
     }
 
-    // MARK: The first feature level
+    // MARK: Gifts from level 1
 
-    @Test func theFirstReleasesKeysAreUsedBeforeTheUpgrade() async throws {
-        platform.model.level = .first
-        let cause = try await platform.cause()
-        try await fill(donors)
-        try await giveAll(cause)
-        expect(!platform.model.contents.contains { $0.key[3] == Table.causeHomes.rawValue })
+    @Test func giftsInTheEventsOwnHomeCountWithLaterOnes() async throws {
+        let cause = try await oldCause("gifts-in-one-home")
         let entries = LedgerKeys.entries(of: .cause(cause)).range
         expectEqual(platform.model.contents.count { entries.contains($0.key) }, 50)
-        for item in platform.model.contents where item.key[3] == Table.transfers.rawValue {
-            let transfer = try Stored<Transfer>(item.entry, at: item.key).record
-            expectEqual(item.key, LedgerKeys.transfer(transfer.id).bytes)
-            expectNil(transfer.causeHome)
-        }
-        platform.model.level = .newest
         try await giveAll(cause, key: "after")
         try await expectEqual(platform.causes.totals(of: cause).raised.amount, 2 * sum)
         try await expectEqual(platform.causes.history(of: cause, PageRequest()).page.items.count, 100)

@@ -146,7 +146,7 @@ import Testing
         expectEqual(ids.count, 1)
     }
 
-    // MARK: Changes of partitions and levels
+    // MARK: Changes of partitions
 
     @Test(arguments: [1, 8], ["tok_ok", "tok_declined"])
     func aPendingTransferIsResolvedInItsRecordedHome(parts: Int, card: String) async throws {
@@ -216,18 +216,18 @@ import Testing
     }
 
     @Test func oldRowsStayWhereTheyAre() async throws {
-        model.level = .realMoney
-        let cause = try await busyCause()
-        let old = try await platform.give([(cause, 700)], key: "old")
+        model.splitHomes(into: 8)
+        try await FrozenRows("gift-without-slices").migrate(in: model, platform.services)
+        let old = try require(try await platform.donations.history(of: donor, PageRequest()).items.first).record
+        let cause = old.legs[0].event
         try await expectEqual(slices(of: cause), [])
-        model.level = .newest
         try await warmUp(gift(to: cause))
         let new = try await platform.give([(cause, 800)], key: "new")
         let snapshot = try await database.snapshot()
-        expect(try await snapshot.transfer(TransferID(old.ids[1]), in: nil) != nil)
+        expect(try await snapshot.transfer(old.legs[0].transfer, in: nil) != nil)
         expect(try await snapshot.transfer(TransferID(new.ids[1]))?.record.home?.slice != nil)
         try await expectEqual(platform.raised(by: cause), 1_500)
-        for given in [old, new] { try await platform.refund(given.ids[0], key: "refund-\(given.ids[0])") }
+        for id in [old.id.rawValue, new.ids[0]] { try await platform.refund(id, key: "refund-\(id)") }
         try await expectEqual(platform.raised(by: cause), 0)
         try await expectEqual(platform.breaches(), [])
     }

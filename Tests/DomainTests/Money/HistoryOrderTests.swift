@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import KVStore
 import ModelStore
 import Raft
@@ -7,6 +8,7 @@ import Testing
 
 @testable import DomainCore
 @testable import DomainLedger
+@testable import DomainPayments
 
 /// Histories are append-only, in the order of balance changes.
 @Suite struct HistoryOrderTests {
@@ -68,20 +70,19 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    /// The first release uses an entry's id as its transfer's id. The two stay equal while that release may run, and in
-    /// the data that it has stored.
+    /// Level 1 has stored an entry under its transfer's id.
     @Test func entriesOfTheFirstReleaseKeepTheirKeys() async throws {
-        platform.model.level = .first
-        let late = TransferID(try await platform.take(500, from: "tok_late", key: "a").ids[0])
-        let early = TransferID(try await platform.take(700, key: "b").ids[0])
-        let pending = TransferID(try await platform.take(900, from: "tok_late", key: "c").ids[0])
-        platform.model.advance(by: .seconds(3))
-        _ = try await platform.topUps.look(at: late, of: TestDomain.donor)
+        try await FrozenRows("top-ups-without-entry-ids").migrate(in: platform.model, platform.services)
+        let topUps = try await platform.services.database.snapshot()
+            .allRecords(TopUp.self, under: Table.topUps.rows(of: TestDomain.donor)).map(\.record)
+        func id(of amount: Int64) throws -> TransferID { try require(topUps.first { $0.money.amount == amount }).id }
+        let late = try id(of: 500)
+        let early = try id(of: 700)
+        let pending = try id(of: 900)
         for transfer in [late, early] {
             let entry = LedgerKeys.entry(of: .wallet(TestDomain.donor), EntryID(transfer.rawValue))
             expect(try await platform.services.database.snapshot().get(entry.bytes) != nil)
         }
-        platform.model.level = .newest
         try await expectEqual(history().map(\.transfer), [early, late])
         let newest = TransferID(try await platform.take(1, key: "d").ids[0])
         _ = try await platform.topUps.look(at: pending, of: TestDomain.donor)

@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import KVStore
 import ModelStore
 import TestAssertions
@@ -95,12 +96,9 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    /// Nodes of the first release would not decrement the counters when they settle.
-    @Test func topUpsAreNotCountedBeforeTheUpgrade() async throws {
-        platform.model.level = .first
-        for key in ["a", "b", "c", "d"] { try await platform.take(5, from: "tok_late", key: key) }
+    @Test func topUpsFromLevel1AreNotCounted() async throws {
+        try await FrozenRows("unsettled-top-ups").migrate(in: platform.model, platform.services)
         try await expectEqual(platform.wallets.balances(of: TestDomain.donor).map(\.incoming), [20])
-        platform.model.level = .newest
         try await expectEqual(platform.breaches(), [])
         for key in ["e", "f", "g"] { try await expectEqual(platform.take(5, from: "tok_late", key: key).status, 202) }
         try await expectEqual(platform.take(5, key: "h").refusal, "too-many-unsettled")

@@ -117,15 +117,6 @@ import Testing
         try await expectEqual(platform.outcomes(), [.succeeded, .succeeded])
     }
 
-    @Test func recurringGiftsRequireAFinishedUpgrade() async throws {
-        let event = try await cause()
-        try await platform.money.take(100, key: "t")
-        model.level = 1
-        await expectThrows(DomainError.upgradeNotFinished) { try await platform.make([(event, 5)]) }
-        model.level = 2
-        try await expectEqual(platform.make([(event, 5)]).status, 201)
-    }
-
     // MARK: Failures
 
     @Test func aDeclinedCardIsRetriedAndThenPaused() async throws {

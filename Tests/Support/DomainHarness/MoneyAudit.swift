@@ -60,7 +60,6 @@ package struct MoneyAudit: Sendable {
         }
         let written = try await MoneyNode.everything { try await node.notifications.inbox.list(of: user, $0) }
         var receipts = written.filter { $0.kind == "donation-receipt" }.map { String($0.subject.id) }
-        receipts += try await node.database.snapshot().outbox(of: user)
         // Jobs keep running. A receipt may have been written since the first read, but then its job is gone.
         var isDuplicated = !unsent.isDisjoint(with: receipts)
         if isDuplicated { isDuplicated = try await !unsentReceipts().isDisjoint(with: receipts) }
@@ -108,18 +107,5 @@ extension MoneyAudit {
             throw CampaignFailure("job \(job.id) was dead-lettered: \(job.lastError ?? "no error recorded")")
         }
         return Set((waiting + dead.filter { $0.kind == kind.name }).map { String($0.subject) })
-    }
-}
-
-extension Snapshot {
-    /// The donations with a receipt in the outbox, which clusters use below the feature level of jobs.
-    fileprivate func outbox(of user: UserID) async throws -> [String] {
-        var receipts: [String] = []
-        let range = DomainKey(Table(0x29), in: Bucket(of: user)).appending(user).range
-        for item in try await scan(range, limit: 10_000).entries {
-            guard case .bytes(let bytes) = item.entry.content else { continue }
-            receipts.append(String(try OutboxEntry(encoded: bytes).reference))
-        }
-        return receipts
     }
 }

@@ -132,8 +132,7 @@ package struct MoneyNode: Sendable {
         }
     }
 
-    /// Checks that the user's unsettled top-ups are within the limit. Valid only if the limit has always applied,
-    /// because top-ups from the first feature level are not counted.
+    /// Checks that the user's unsettled top-ups are within the limit.
     ///
     /// - Returns: The violation, if any.
     func checkLimits(of user: UserID) async throws -> String? {
@@ -193,6 +192,9 @@ struct NoBodies: MessageBodies {
     func donation(_ posting: Posting, of event: EventID) -> [UInt8] { [] }
     func event(_ type: WebhookEvent, _ event: Event, at timestamp: Instant) -> [UInt8] { [] }
     func reservation(_ type: WebhookEvent, _ reservation: Reservation, at timestamp: Instant) -> [UInt8] { [] }
+    func donation(_ type: String, _ balance: DonationBalancePayload, at timestamp: Instant) -> [UInt8] { [] }
+    func payout(_ type: String, _ payout: PayoutPayload, at timestamp: Instant) -> [UInt8] { [] }
+    func recurringGift(_ type: String, _ gift: RecurringGiftPayload, at timestamp: Instant) -> [UInt8] { [] }
     func checkIn(_ checkIn: CheckIn) -> [UInt8] { [] }
     func test(at timestamp: Instant) -> [UInt8] { [] }
 }

@@ -36,10 +36,6 @@ extension DonationWorkload {
             guard case .give = planned.action else { return nil }
             return "donation/" + String(decoding: answer.content, as: UTF8.self).prefix { $0 != " " }
         }
-        // The level may rise concurrently, in which case earlier outbox entries are not jobs yet.
-        let level = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { $0.database.level }
-        let hasJobs = level.map { $0 >= 2 } ?? false
-        try await emptyOutbox(cluster, hasJobs: hasJobs)
         let began = cluster.elapsed
         repeat {
             while try await hasWaitingJobs(cluster) {
@@ -54,23 +50,12 @@ extension DonationWorkload {
             cluster.fail("mail \(id) was repeated without Gala-Repeat")
         }
         let mailed = mails.map(\.value.about).filter { $0.hasPrefix("donation/") }
-        if hasJobs, let missing = Set(gifts).subtracting(mailed).min() {
+        if let missing = Set(gifts).subtracting(mailed).min() {
             cluster.fail("no mail for \(missing)")
         }
         if Set(mailed).count != mailed.count { cluster.fail("a gift has two mails with different ids") }
         cluster.count("mails", by: mails.count)
         cluster.count("mails sent twice", by: mails.filter { $0.value.taken > 1 }.count)
-    }
-
-    /// Converts the outbox receipts of the first feature level into jobs, once the level allows it.
-    private func emptyOutbox(_ cluster: SimulatedCluster<MoneyNode>, hasJobs: Bool) async throws {
-        try await checkWithRetries(cluster, "the outbox") { node in
-            guard !hasJobs || node.database.level >= 2 else { return nil }
-            let collector = RequestGarbageCollector(node.database)
-            var cursor: RequestGarbageCollector.Place?
-            repeat { cursor = try await collector.step(from: cursor).next } while cursor != nil
-            return ""
-        }
     }
 
     private static let mailBound = Duration.seconds(500)
@@ -93,7 +78,7 @@ extension DonationWorkload {
         return count > 0
     }
 
-    /// Also true if the query fails. Below the feature level of jobs there are none.
+    /// Also true if the query fails.
     private func hasWaitingJobs(_ cluster: SimulatedCluster<MoneyNode>) async throws -> Bool {
         let left = try? await cluster.call(cluster.anyNode, timeout: .seconds(5)) { node in
             try? await node.jobs.list(.waiting, PageRequest(limit: 1)).items.count

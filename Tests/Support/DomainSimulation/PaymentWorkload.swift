@@ -202,18 +202,13 @@ package final class PaymentWorkload: SplittingWorkload {
         guard let order = state.withLockedValue({ $0.requests[key]?.order }) else { return true }
         let began = cluster.elapsed
         let answer = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
-            await CallOutcome { () -> RequestResult? in
-                // Card payments require a finalized upgrade.
-                guard node.database.level >= 2 else { return nil }
-                return try await Self.execute(order, key, node)
-            }
+            await CallOutcome { try await Self.execute(order, key, node) }
         }
         if let text = answer?.unexpected { cluster.fail("request \(key) failed unexpectedly: \(text)") }
-        guard let found = answer?.found else {
+        guard let lastResult = answer?.found else {
             cluster.ended(answer == nil ? .unknown : .refused, since: began)
             return false
         }
-        guard let lastResult = found else { return true }
         cluster.ended(.answered, since: began)
         state.withLockedValue { state in
             if let before = state.requests[key]?.lastResult, before != lastResult {

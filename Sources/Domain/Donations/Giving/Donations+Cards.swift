@@ -53,8 +53,7 @@ extension Donations {
             try payments.check(money, by: source, source: "/source/type", amount: "/allocations", &faults)
         }
         try faults.finish()
-        // Nodes of earlier releases look for a pending transfer only in the home of its id.
-        let donation = try await services.database.level >= .colocatedGifts ? place(gift) : place(gift, in: .none)
+        let donation = try await place(gift)
         var name: String?
         let item = try await payments.text(for: gift.donor, by: source) { snapshot in
             // An unknown event is refused by the first commit.
@@ -207,8 +206,7 @@ public struct DonationPurpose: PaymentPurpose {
         _ payment: Payment,
         _ news: DisputeUpdate
     ) async throws -> @Sendable (Transaction) async throws -> Void {
-        guard services.database.level >= .realMoney else { return { _ in } }
-        return { txn in
+        { txn in
             try await recordChargebacks(of: payment, in: txn)
             guard news == .lost, let donation = try await txn.record(Donation.self, at: Self.key(of: payment))?.record
             else { return }

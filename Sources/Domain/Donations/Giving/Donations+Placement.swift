@@ -28,12 +28,9 @@ extension Donations {
     }
 
     private func placement(of gift: Gift) -> (homes: PartitionHomes, missingSlice: Home?) {
-        guard services.database.allowsLevel2Formats else { return (.none, nil) }
         let donor = Bucket(of: gift.donor)
         var homes = PartitionHomes(around: donor, in: services.database)
-        guard let slice = homes.firstSlice(of: Home(of: donor)), services.database.level >= .colocatedGifts else {
-            return (homes, nil)
-        }
+        guard let slice = homes.firstSlice(of: Home(of: donor)) else { return (homes, nil) }
         guard gift.allocations.allSatisfy({ busyCauses.isKnown($0.event, toHave: slice) }) else {
             return (homes, slice)
         }

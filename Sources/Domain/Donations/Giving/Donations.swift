@@ -59,13 +59,10 @@ public struct Donations: Sendable {
         return try await give(donation, of: gift, once: key, answer(donation))
     }
 
-    /// Validates a donation, and checks that the cluster can store its options.
+    /// Validates a donation and its options.
     @inline(never) package func validate(_ gift: Gift) throws(DomainError) {
         try gift.validate()
-        if gift.options.isEmpty { return }
-        try gift.validateDeclaration()
-        let level = gift.options.taxDetails?.level ?? .realMoney
-        guard services.database.level >= level else { throw .upgradeNotFinished }
+        if !gift.options.isEmpty { try gift.validateDeclaration() }
     }
 
     /// - Parameters:
@@ -113,13 +110,8 @@ public struct Donations: Sendable {
         try txn.insert(donation, at: DonationKeys.donation(donation.id, of: donation.donor), isNew: true)
         // This key depends only on the id, so the insert also proves that the other rows with this id are new.
         try txn.insert(DonorOf(donation.donor), at: DonationKeys.donor(of: donation.id))
-        if services.database.level >= .jobs {
-            let settled = DonationSettled(donation.id, by: donation.donor)
-            try txn.schedule(settled, at: donation.slice ?? Home(namedBy: donation.id), due: services.now, isNew: true)
-        } else {
-            let receipt = OutboxEntry(.donationReceipt, to: donation.donor, about: donation.id.rawValue)
-            try txn.insert(receipt, at: receipt.place)
-        }
+        let settled = DonationSettled(donation.id, by: donation.donor)
+        try txn.schedule(settled, at: donation.slice ?? Home(namedBy: donation.id), due: services.now, isNew: true)
     }
 
     /// Maps the store's refusal of a donation to a domain error. Validation errors take precedence over conflicts.

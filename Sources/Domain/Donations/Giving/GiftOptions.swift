@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// The donor's choices for one gift, or for each gift of a series. They are stored from feature level 3.
+/// The donor's choices for one gift, or for each gift of a series.
 package struct GiftOptions: Record, Hashable {
     /// The maximum length of a name or tribute, in characters.
     package static let nameLimit = 200
@@ -15,7 +15,7 @@ package struct GiftOptions: Record, Hashable {
     package var coveredFee: Int64 = 0
     /// Whether the donor states that this gift pays a matching pledge. It then counts as paid and is not matched.
     package var fulfillsPledge = false
-    /// The id of the promiser whose commitments the gift pays. Belongs to feature level 4.
+    /// The id of the promiser whose commitments the gift pays.
     package var party: UInt64?
     /// The storage of ``taxDetails``, with at most one element. An inline value would enlarge every copy of a donation.
     private var boxedTaxDetails: [TaxDetails] = []
@@ -23,7 +23,7 @@ package struct GiftOptions: Record, Hashable {
 
     package init() {}
 
-    /// Set if the donor wants a tax receipt that needs an address. Belongs to feature level 4.
+    /// Set if the donor wants a tax receipt that needs an address.
     package var taxDetails: TaxDetails? {
         get { boxedTaxDetails.first }
         set { boxedTaxDetails = newValue.map { [$0] } ?? [] }

@@ -1,11 +1,6 @@
 import DomainCore
 import KVStore
 
-extension FeatureLevel {
-    /// A gift is matched again when the bank reverses a lost dispute.
-    fileprivate static let restoredMatches: FeatureLevel = 6
-}
-
 /// Matches a settled gift or counts a sponsor's payment, or releases what a refund or a lost dispute has taken from it.
 /// If the bank reverses a lost dispute, that part is matched again.
 ///
@@ -72,20 +67,19 @@ struct GiftMatching: Job {
             let givenAt = stored.record.made ?? stored.version.instant
             return stored.record.options.fulfillsPledge ? pledges.pay(amount) : pledges.take(amount, at: givenAt)
         }
-        let lost = txn.level >= .restoredMatches ? leg.lost : 0
         if revision == 0 {
             let shares = claim(leg.matchable)
             guard !shares.isEmpty else { return }
             // Another node may have run the job of a newer refund, and found nothing to release.
             txn.check(donationKey.bytes, .hasVersion(stored.version))
-            try txn.insert(MatchedGift(shares, of: stored.record, lost: lost), at: key)
+            try txn.insert(MatchedGift(shares, of: stored.record, lost: leg.lost), at: key)
         } else if var gift = try await txn.record(MatchedGift.self, at: key)?.record,
             gift.revision < stored.record.revision
         {
             gift.revision = stored.record.revision
             pledges.release(&gift, downTo: leg.matchable)
             if gift.lost > leg.lost { gift.shares += claim(min(gift.lost - leg.lost, leg.matchable - gift.amount)) }
-            gift.lost = lost
+            gift.lost = leg.lost
             txn.put(gift, at: key)
         }
     }

@@ -17,7 +17,7 @@ package struct MatchingPledge: Record, Hashable {
     package let limit: Money
     /// The minor units that gifts have used, from 0 to the limit.
     package internal(set) var matched: Int64 = 0
-    /// What the sponsor's donations have paid, up to the limit. Belongs to feature level 4, as does ``markedPaid``.
+    /// What the sponsor's donations have paid, up to the limit.
     var paidOnline: Int64 = 0
     /// What the organizers have marked as paid in another way.
     package internal(set) var markedPaid: Int64 = 0

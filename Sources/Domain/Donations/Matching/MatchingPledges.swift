@@ -18,7 +18,7 @@ package struct MatchingPledges: Sendable {
     ///
     /// - Parameter limit: The most that the sponsor gives, in minor units of the event's currency.
     /// - Returns: The outcome. Refusals: `event-closed`, `too-many-pledges`.
-    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`; or ``TransactionError``.
     package func add(
         sponsor: String,
         limit: Int64,
@@ -43,7 +43,6 @@ package struct MatchingPledges: Sendable {
     }
 
     @inline(never) private func validate(_ sponsor: String, _ limit: Int64) throws(DomainError) {
-        guard services.database.level >= .realMoney else { throw .upgradeNotFinished }
         var faults = ValidationErrorCollector()
         faults.check("/sponsor", sponsor, characters: 1...GiftOptions.nameLimit)
         if !(1...Money.greatestAmount).contains(limit) {
@@ -84,7 +83,7 @@ package struct MatchingPledges: Sendable {
 
     /// Sets what the sponsor has paid other than by a donation with `fulfillsPledge`. It records no gift. Idempotent.
     ///
-    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`, `upgrade-not-finished`; or ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`, `forbidden`, `invalid`; or ``TransactionError``.
     @discardableResult
     package func markPaid(
         _ amount: Int64,
@@ -92,8 +91,7 @@ package struct MatchingPledges: Sendable {
         of event: EventID,
         by user: UserID
     ) async throws -> MatchingPledge {
-        guard services.database.level >= .paidPledges else { throw DomainError.upgradeNotFinished }
-        return try await services.database.transact { txn in
+        try await services.database.transact { txn in
             let cause = try await organized(event, by: user, in: txn)
             var pledges = try await stored(event, in: txn)
             guard let index = pledges.all.firstIndex(where: { $0.id == id }) else { throw DomainError.notFound }
@@ -154,9 +152,4 @@ package struct MatchingPledges: Sendable {
 extension RequestSubject.Kind {
     /// The id is that of the event.
     static let pledges = RequestSubject.Kind(152, isPreexisting: true)
-}
-
-extension FeatureLevel {
-    /// Pledges count what their sponsors have paid.
-    static let paidPledges: FeatureLevel = 4
 }

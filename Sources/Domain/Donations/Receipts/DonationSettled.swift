@@ -2,12 +2,7 @@ import DomainAccounts
 import DomainCore
 import DomainEvents
 import DomainNotifications
-package import KVStore
-
-extension FeatureLevel {
-    /// The job that numbers a donation's receipt also releases the receipt's email.
-    package static let heldReceiptMails: FeatureLevel = 5
-}
+import KVStore
 
 /// Issues and sends the receipt for a settled donation, and notifies the webhooks of the receiving organizations.
 ///
@@ -69,13 +64,12 @@ struct DonationSettled: Job {
             let receipts = try await notifier.prepare(donations.map { try receipt($0, causes) }, recipients, group)
             let webhookEvents = webhookEvents(donations, causes)
             let changes = donations.map { receiving.change(of: $0, isSettlement: true, difference: \.amount) }
-            let matchings = changes.flatMap { receiving.matchings(for: $0, revision: 0, at: group.database.level) }
+            let matchings = changes.flatMap { receiving.matchings(for: $0, revision: 0) }
             let report = try await listeners.report(changes, matching: matchings, group)
             return { txn in
                 try await issue(txn)
                 let mails = try await report(txn, receipts(txn))
-                let due = group.isBusy && txn.level < .heldReceiptMails ? group.now.advanced(by: mailDelay) : group.now
-                for mail in mails.values.sorted() { try txn.releaseMail(mail, due: due) }
+                for mail in mails.values.sorted() { try txn.releaseMail(mail, due: group.now) }
                 for (organization, content) in webhookEvents {
                     try await txn.notifyWebhooks(.donationReceived, content, of: organization, at: group.now)
                 }
@@ -83,10 +77,6 @@ struct DonationSettled: Job {
         }
         .sharingCommits()
     }
-
-    /// Below ``FeatureLevel/heldReceiptMails``, the time by which the organization's job has usually numbered a
-    /// receipt.
-    private static let mailDelay = Duration.seconds(5)
 
     /// The details of a receiving event that the notifications need.
     private struct Cause {

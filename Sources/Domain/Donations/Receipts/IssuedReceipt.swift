@@ -134,7 +134,6 @@ extension IssuedReceipt {
         events: [Stored<Event>],
         _ group: JobGroup
     ) async throws -> JobChanges {
-        guard group.database.level >= .realMoney else { return { _ in } }
         let current = try await ReceiptNames(donors: donors, events: events, group.snapshot)
         var receipts: [(key: DomainKey, receipt: IssuedReceipt)] = []
         receipts.reserveCapacity(donations.count)

@@ -1,11 +1,5 @@
 package import DomainCore
 import DomainPayments
-package import KVStore
-
-extension FeatureLevel {
-    /// The register of receipts, donors' tax details, and the value of tickets.
-    package static let receiptRegister: FeatureLevel = 4
-}
 
 /// The name and address that a donor states for a tax receipt.
 package struct TaxDetails: Record, Hashable {
@@ -44,9 +38,6 @@ package struct TaxDetails: Record, Hashable {
     }
 
     package var name: String { company ?? "\(firstName) \(lastName)" }
-
-    /// The level from which all nodes understand these details.
-    package var level: FeatureLevel { company == nil ? .receiptRegister : .taxFacts }
 
     package var postalAddress: PostalAddress {
         PostalAddress(street: street, town: town, postalCode: postalCode, region: region, country: country)

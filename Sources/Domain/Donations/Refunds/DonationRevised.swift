@@ -12,7 +12,7 @@ struct DonationRevised: Job {
     let donor: UserID
     let revision: UInt64
     let differences: [Difference]
-    /// True for a refund and false for a chargeback. Nil below ``FeatureLevel/optInWebhooks``, which sends no webhook.
+    /// True for a refund and false for a chargeback. Nil in a job stored below level 5, which sends no webhook.
     let isRefund: Bool?
     var subject: UInt64 { donation.rawValue }
     var unknownFields = UnknownFields()
@@ -39,12 +39,12 @@ struct DonationRevised: Job {
         }
     }
 
-    init(from old: Donation, to new: Donation, at level: FeatureLevel) {
+    init(from old: Donation, to new: Donation) {
         donation = new.id
         donor = new.donor
         revision = new.revision
         differences = zip(old.legs, new.legs).filter { $0 != $1 }.map { Difference($1.event, $1.net - $0.net) }
-        isRefund = level >= .optInWebhooks ? new.refunded != old.refunded : nil
+        isRefund = new.refunded != old.refunded
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -73,10 +73,7 @@ struct DonationRevised: Job {
                     job.differences.first { $0.event == leg.event }?.amount
                 }
             }
-            let revisions = jobs.map(\.revision)
-            let releases = zip(changes, revisions).flatMap {
-                causes.matchings(for: $0, revision: $1, at: group.database.level)
-            }
+            let releases = zip(changes, jobs).flatMap { causes.matchings(for: $0, revision: $1.revision) }
             let report = try await listeners.report(changes, matching: releases, group)
             return { txn in
                 _ = try await report(txn, [:])
@@ -135,9 +132,9 @@ struct ReceivingCauses {
     /// Returns the matching jobs for a change: none for a cause without pledges.
     ///
     /// - Parameter revision: 0 for the settlement.
-    func matchings(for change: DonationChange, revision: UInt64, at level: FeatureLevel) -> [GiftMatching] {
+    func matchings(for change: DonationChange, revision: UInt64) -> [GiftMatching] {
+        guard !pledges.isEmpty else { return [] }
         let isPayment = change.donation.options.fulfillsPledge
-        guard !pledges.isEmpty, !isPayment || revision > 0 || level >= .paidPledges else { return [] }
         return change.parts.compactMap { part in
             guard let known = pledges[part.leg.event] else { return nil }
             // A release does not compare times, which come from different nodes' clocks.
@@ -168,13 +165,12 @@ struct DonationListeners: Sendable {
         matching: [GiftMatching],
         _ group: JobGroup
     ) async throws -> @Sendable (Transaction, [UInt64: DeliveryID]) async throws -> [UInt64: DeliveryID] {
-        let listeners = group.database.level >= .realMoney ? all : []
         var planned: [JobChanges] = []
-        for listener in listeners { planned.append(try await listener.donationsChanged(changes, group)) }
+        for listener in all { planned.append(try await listener.donationsChanged(changes, group)) }
         let writes = planned
         return { txn, held in
             var mails = held
-            for listener in listeners { try await listener.forward(changes, holding: &mails, group, in: txn) }
+            for listener in all { try await listener.forward(changes, holding: &mails, group, in: txn) }
             for write in writes { try await write(txn) }
             for job in matching { try txn.schedule(job, at: Home(of: job.event), due: group.now) }
             return mails
@@ -193,11 +189,12 @@ extension Transaction {
         try change(&donation)
         guard donation.legs != stored.record.legs else { return }
         donation.made = donation.made ?? stored.version.instant
-        if services.database.level >= .realMoney {
-            donation.revision += 1
-            let job = DonationRevised(from: stored.record, to: donation, at: level)
-            try schedule(job, at: Home(of: donation.donor), due: services.now)
-        }
+        donation.revision += 1
+        try schedule(
+            DonationRevised(from: stored.record, to: donation),
+            at: Home(of: donation.donor),
+            due: services.now
+        )
         put(donation, at: key)
     }
 }

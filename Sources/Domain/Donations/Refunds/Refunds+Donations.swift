@@ -136,7 +136,6 @@ extension Refunds {
         once key: RequestKey,
         _ answer: (Refund) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        guard services.database.level >= .jobs else { throw DomainError.upgradeNotFinished }
         let order = RefundOrder(
             to: donation.donor,
             of: .init(.donation, donation.id),

@@ -15,7 +15,7 @@ extension RecurringGifts {
     /// was opened before.
     ///
     /// - Returns: The outcome. Refusal: `illegal-transition`.
-    /// - Throws: ``DomainError``: `not-found`, `invalid`, `upgrade-not-finished`; ``GatewayUnavailable``; or
+    /// - Throws: ``DomainError``: `not-found`, `invalid`; ``GatewayUnavailable``; or
     ///   ``TransactionError``.
     package func changeCard(
         _ id: RecurringGiftID,
@@ -179,7 +179,7 @@ extension RecurringGifts {
     private func finish(_ job: CardChangeJob) async throws -> CallResult {
         let response = try await readSession(job.session, of: job.gift, job.donor)
         guard case .success(let session) = response, let payments = donations.payments,
-            let gateway = payments.gateway?.extended
+            let gateway = payments.gateway
         else { return .refusedForNow(reason: "The session cannot be read.") }
         let key = RecurringGiftKeys.gift(job.gift, of: job.donor)
         let gift = try await services.database.snapshot().record(RecurringGift.self, at: key)?.record
@@ -193,7 +193,8 @@ extension RecurringGifts {
         case .complete:
             // A card that the gift has adopted is deleted when it is replaced, or when the gift ends.
             guard let card = session.keptCard, gift?.card != card else { return .done }
-            guard case .unknown(let reason) = await gateway.forget(card, patience: .seconds(10)) else { return .done }
+            let result = GatewayResult(await gateway.detachCard(card, timeout: .seconds(10)))
+            guard case .unknown(let reason) = result else { return .done }
             return .refusedForNow(reason: reason)
         }
     }

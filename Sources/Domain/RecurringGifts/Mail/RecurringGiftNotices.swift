@@ -24,7 +24,7 @@ struct RecurringGiftNotification: Job {
         case disputed = 6
         /// An organization has ended its shares.
         case endedByOrganization = 7
-        /// Changes since a backup may be lost, so the next donation is postponed. Belongs to feature level 4.
+        /// Changes since a backup may be lost, so the next donation is postponed.
         case dataLost = 8
     }
 

@@ -83,9 +83,8 @@ extension RecurringGifts {
                         return .refusedForNow(reason: "This node has no payment gateway of the ledger's mode.")
                     }
                     // A refusal means that the gateway no longer has the card.
-                    guard case .unknown(let reason) = await gateway.forget(job.card, patience: .seconds(10)) else {
-                        return .done
-                    }
+                    let result = GatewayResult(await gateway.detachCard(job.card, timeout: .seconds(10)))
+                    guard case .unknown(let reason) = result else { return .done }
                     return .refusedForNow(reason: reason)
                 },
                 conclude: { job, result, run, _ in

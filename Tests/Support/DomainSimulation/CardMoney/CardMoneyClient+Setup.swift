@@ -3,15 +3,6 @@ import DomainHarness
 import Simulation
 
 extension CardMoneyClient {
-    /// Waits until the cluster has the newest feature level.
-    func awaitLevel() async throws {
-        let began = cluster.elapsed
-        while try await attempt("the feature level", { _ in true }) == nil {
-            // A new cluster has its level at once. An earlier one is upgraded during the faults.
-            if cluster.elapsed - began > .seconds(2) { cluster.opened() }
-        }
-    }
-
     /// Creates the account `user<id>`, with the address `user<id>@example.org`.
     func signUp(_ user: UserID, _ roles: Roles, secrets: SimulatedOutbound) async throws {
         guard let name = Username("user\(user)") else { return cluster.fail("user \(user) has no valid name") }

@@ -26,7 +26,6 @@ struct CardMoneyClient: Sendable {
             let began = cluster.elapsed
             let callOutcome = try? await cluster.call(cluster.anyNode, timeout: timeout) { node in
                 await CallOutcome { () -> Value? in
-                    guard node.database.level >= .realMoney else { throw TransactionError.overloaded }
                     do { return try await body(node) } catch let error as DomainError
                         where RequestSender.unexpected(error) == nil
                     {

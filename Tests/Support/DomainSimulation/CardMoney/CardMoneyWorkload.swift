@@ -68,7 +68,7 @@ package final class CardMoneyWorkload: SplittingWorkload {
         var otherActors: [ScenarioActor] = []
         if let others, let world { otherActors = try await others.open(world) }
         cluster.opened()
-        // A cluster that was upgraded late gets its clients after the faults.
+        // A cluster whose opening was slow gets its clients after the faults.
         let isRunning: @Sendable () -> Bool = { [end = cluster.elapsed + .seconds(5)] in
             cluster.isFaultPhase || cluster.elapsed < end
         }
@@ -102,7 +102,6 @@ package final class CardMoneyWorkload: SplittingWorkload {
     // MARK: Opening
 
     private func open(_ client: CardMoneyClient) async throws -> [CardMoneySale]? {
-        try await client.awaitLevel()
         let price = Int64(60 * mix.scale)
         var sales: [CardMoneySale] = []
         for isRefundable in [true, false] {

@@ -61,9 +61,7 @@ final class RecurringDonors: PaymentClients {
     private func make(_ name: String, _ cluster: SimulatedCluster<PaymentNode>) async -> Bool {
         guard let draft = requests.withLockedValue({ $0[name]?.draft }) else { return true }
         let answer = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
-            await CallOutcome { () -> RequestResult? in
-                // Recurring gifts require a finalized upgrade.
-                guard node.database.level >= 2 else { return nil }
+            await CallOutcome { () -> RequestResult in
                 let route = "POST /v1/recurring-gifts"
                 let key = RequestKey(caller: draft.gift.donor, route: route, key: name, fingerprint: [4])
                 return try await node.recurringGifts.make(draft, once: key) { gift in
@@ -75,8 +73,7 @@ final class RecurringDonors: PaymentClients {
             }
         }
         if let text = answer?.unexpected { cluster.fail("request \(name) failed unexpectedly: \(text)") }
-        guard let found = answer?.found else { return false }
-        guard let lastResult = found else { return true }
+        guard let lastResult = answer?.found else { return false }
         let before = requests.withLockedValue { requests in
             defer { requests[name]?.lastResult = lastResult }
             return requests[name]?.lastResult

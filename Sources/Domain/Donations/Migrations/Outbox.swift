@@ -1,8 +1,7 @@
 public import DomainCore
 package import KVStore
 
-/// A pending receipt, as stored by clusters below the feature level of jobs. Once that level is reached,
-/// ``RequestGarbageCollector`` migrates the entries to jobs.
+/// A pending receipt, as stored below level 2. ``RequestGarbageCollector`` migrates the entries to jobs.
 public struct OutboxEntry: Record, Hashable {
     public let kind: Kind
     /// The recipient.
