@@ -219,6 +219,8 @@ import Testing
         model.splitHomes(into: 8)
         try await FrozenRows("gift-without-slices").migrate(in: model, platform.services)
         let old = try require(try await platform.donations.history(of: donor, PageRequest()).items.first).record
+        // The frozen rows do not include the gateway.
+        platform.world.chargeForeign(old.total, payment: old.payment)
         let cause = old.legs[0].event
         try await expectEqual(slices(of: cause), [])
         try await warmUp(gift(to: cause))

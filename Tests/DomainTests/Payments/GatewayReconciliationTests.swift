@@ -233,8 +233,8 @@ extension CardFixture {
     @Test func aTransactionThatCannotBeBookedHoldsUpNoOther() async throws {
         try await gift(from: "tok_timeout")
         world.payOut(usd, amount: 1_000, at: platform.now)
-        // Only the lists and the balance are answered.
-        platform.behaviors.set([.healthy, .requestLost, .requestLost, .healthy, .healthy, .requestLost])
+        // The lists, the balance and the payout are answered, but no request about the charge.
+        platform.behaviors.set([.healthy, .requestLost, .requestLost, .healthy, .healthy])
         let report = try await platform.reconciliation.run()
         expectEqual(report.differences.map(\.kind), [.unbooked])
         try await expectEqual(platform.balance(.bank), -1_000)
