@@ -36,7 +36,6 @@ import Testing
 
     @Test func theLiveDataPassVerification() async throws {
         let database = Database(live)
-        for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
         try await Backfills(database, capabilities: Capabilities.all).complete()
         for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
     }

@@ -23,7 +23,8 @@ extension ModelBackend {
             var seated = ticket
             seated.tableNumber = 1
             try await txn.save(seated, replacing: ticket)
-            let paddle = Paddle(101, of: sale.id, at: sale.event, level: 4)
+            var paddle = Paddle(101, of: sale.id, at: sale.event)
+            paddle.listsPromisers = false
             try await txn.insert(paddle)
             try await txn.insert(Promiser(of: sale))
             var party = PartyCommitments(of: Promiser(of: sale), in: sale.currency)

@@ -31,7 +31,6 @@ import Testing
         let database = Database(model)
         let before = model.contents
         expectComparison(before.count, >, 3_000)
-        for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
         try await Backfills(database, capabilities: Capabilities.all).complete()
         for breach in try await Verification(database).run().breaches { Issue.record("\(breach)") }
 
@@ -78,25 +77,22 @@ import Testing
         }
     }
 
-    @Test func theBooksHaveTheSameFiguresBeforeAndAfterTheBackfills() async throws {
+    @Test func theMigratedBooksHaveTheFiguresOfTheRecords() async throws {
         let gift: OfflineGift = try firstRow(of: .offlineGifts).record()
-        func figures() async throws -> (accounts: [BookSummary.Account], lines: [BookLine]) {
-            let snapshot = try await Database(model).snapshot()
-            let calendar = try await BookCalendar(of: gift.organization, from: nil, in: snapshot)
-            let days = gift.date...CalendarDate(daysSince1970: 50_000)
-            let period = try await BookPeriod(of: gift.organization, days: days, calendar, snapshot)
-            var reader = BookLineReader(period, batchSize: 50)
-            var lines = [BookLine]()
-            while reader.hasMore { lines += try await reader.next() }
-            return (try await BookSummary(of: period).accounts, lines)
-        }
-        let before = try await figures()
         try await Backfills(Database(model), capabilities: Capabilities.all).complete()
-        try await expectEqual(Database(model).snapshot().state(of: .offlineSums), .readable)
-        let after = try await figures()
-        expectEqual(after.accounts, before.accounts)
-        expectEqual(after.lines, before.lines)
-        expect(!before.lines.isEmpty)
+        let snapshot = try await Database(model).snapshot()
+        let calendar = try await BookCalendar(of: gift.organization, from: nil, in: snapshot)
+        let days = gift.date...CalendarDate(daysSince1970: 50_000)
+        let period = try await BookPeriod(of: gift.organization, days: days, calendar, snapshot)
+        var reader = BookLineReader(period, batchSize: 50)
+        var lines = [BookLine]()
+        while reader.hasMore { lines += try await reader.next() }
+        let accounts = try await BookSummary(of: period).accounts
+        expectEqual(
+            accounts.map { "\($0.account) \($0.currency) \($0.opening) +\($0.debits) -\($0.credits)" },
+            ["undeposited USD 0 +8640 -0", "gifts USD 0 +0 -8640"]
+        )
+        expectEqual(lines.map(\.money), [Money(8_640, gift.money.currency)])
     }
 
     @Test func receiptsKeepTheirNumbersInTheRegister() async throws {

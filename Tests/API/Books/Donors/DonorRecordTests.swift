@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
@@ -7,6 +8,7 @@ import Testing
 
 @testable import API
 @testable import APITestSupport
+@testable import DomainCore
 @testable import DomainDonors
 
 @Suite struct DonorRecordTests {
@@ -182,39 +184,49 @@ import Testing
         }
     }
 
-    @Test func theBackfillJoinsTheContactsAndUsersOfLevelThree() async throws {
-        try await DonorScene.run(level: 3) { scene in
-            let user = try await scene.named("amelie", "Amy Roth")
-            try await scene.give(90, by: user)
-            let contact = try await scene.cheque(500, "Amy Roth", email: "amelie@example.org")
-            let other = try await scene.cheque(7, "Bo")
-            try await scene.runJobs()
-            let merge = try await scene.post(scene.root + "/donors/\(contact)/merge", #"{"donorId": "\#(other)"}"#)
-            expectEqual(merge.code, "upgrade-not-finished")
-            try await expectEqual(
-                scene.sums("?prefix=true&q=roth"),
-                [DonorSum(name: "Amy Roth", given: 90), DonorSum(name: "Amy Roth", given: 500)]
-            )
-            expect(!scene.server.backend.contents.contains { $0.key.first == DomainKey.space && $0.key[3] == 0xFF })
-            let before = try await scene.get(scene.root + "/contacts/\(contact)")
-
-            scene.server.backend.level = 4
-            var backfills = Backfills(Database(scene.server.backend), capabilities: [DonorsCapability.self])
-            _ = try await backfills.step()
-            try await expectEqual(scene.cheque(1, "Bo"), other)
-            while try await !backfills.step() {
-                try await expectEqual(scene.items("/donors").compactMap { $0["gifts"].int }.reduce(0, +), 4)
-            }
+    @Test func theMigrationJoinsTheContactsAndUsersOfLevelThree() async throws {
+        try await DonorScene.run { scene in
+            try scene.server.load("contacts-of-level-3")
+            let rows = try scene.rows(of: .contacts)
+            let contacts = try rows.map { try $0.record(DonorContact.self) }
+            try requireComparison(contacts.map(\.details.name), ==, ["Bo", "Amy Roth"])
+            try await scene.server.migrate("contacts-of-level-3")
+            try await expectEqual(scene.cheque(1, "Bo"), contacts[0].id.description)
             try await expectEqual(
                 scene.sums(),
                 [DonorSum(name: "Amy Roth", given: 590), DonorSum(name: "Bo", given: 8)]
             )
-            let after = try await scene.get(scene.root + "/contacts/\(contact)")
-            expectEqual(after.json, before.json)
-            expectEqual(after.headers[.eTag], before.headers[.eTag])
-            _ = try await scene.client.send(.delete, scene.root + "/contacts/\(contact)", as: scene.tess)
-            try await expectEqual(scene.get(scene.root + "/contacts/\(contact)").status, 404)
+            let path = scene.root + "/contacts/\(contacts[1].id)"
+            let contact = try await scene.get(path)
+            expectEqual(contact.json["email"].string, "amelie@example.org")
+            expectEqual(contact.headers[.eTag], "\"\(rows[1].version.rawValue)\"")
+            _ = try await scene.client.send(.delete, path, as: scene.tess)
+            try await expectEqual(scene.get(path).status, 404)
             try await expectEqual(scene.sums("?prefix=true&q=roth"), [DonorSum(name: "Amy Roth", given: 90)])
+            try expectEqual(scene.rows(of: .contacts).count, 0)
+        }
+    }
+
+    /// - Parameter isInterrupted: Whether an earlier release's erasure has come as far as the contacts.
+    @Test(arguments: [false, true]) func anErasureDeletesContactsOfLevelThree(isInterrupted: Bool) async throws {
+        try await DonorScene.run { scene in
+            let services = scene.server.platform.services
+            let owner = try await scene.addOwnContactOfLevelThree()
+            if !isInterrupted { try await Backfills(services.database, capabilities: Capabilities.all).complete() }
+            try await requireComparison(scene.client.send(.delete, "/v1/users/\(owner)").status, ==, 204)
+            if isInterrupted {
+                _ = try await services.database.transact { txn in
+                    let key = Erasure.key(of: owner)
+                    var erasure = try require(try await txn.record(Erasure.self, at: key)).record
+                    erasure.step = "donor-contacts"
+                    txn.put(erasure, at: key)
+                }
+                try await Backfills(services.database, capabilities: Capabilities.all).complete()
+            }
+            try await scene.runJobs()
+            for table in [DomainCore.Table.contacts, .contactIndexes, .donorRecords] {
+                try expectEqual(scene.rows(of: table).count { try $0.number(at: 0) == owner.rawValue }, 0)
+            }
         }
     }
 
@@ -343,5 +355,25 @@ extension DonorScene {
             cursor = page["nextCursor"].string.map { "&cursor=\($0)" }
         }
         return found
+    }
+}
+
+extension DonorScene {
+    fileprivate func rows(of table: DomainCore.Table) throws -> [ScannedEntry] {
+        try server.backend.contents.filter { (try? KeyReader($0.key))?.table == table }.map { try ScannedEntry($0) }
+    }
+
+    /// Loads rows of level 3, and returns a new user whose personal organization has a copy of one of their contacts.
+    fileprivate func addOwnContactOfLevelThree() async throws -> UserID {
+        let platform = server.platform
+        try server.load("contacts-of-level-3")
+        let contact = try rows(of: .contacts)[0].record(DonorContact.self)
+        let identity = contact.details.identity(platform.registry[(any SecretMaker).self])
+        let owner = try require(UserID(try await client.user("olga").id))
+        _ = try await platform.services.database.transact { txn in
+            txn.put(contact, at: DonorKeys.contact(contact.id, of: .personal(owner)))
+            txn.put(DonorReference(contact.id), at: DonorKeys.identity(identity, of: .personal(owner)))
+        }
+        return owner
     }
 }

@@ -64,7 +64,6 @@ import Testing
         try await server.test { client async throws in
             let tess = try await client.user("tess")
             let model = server.backend
-            try await Backfills(Database(model), capabilities: [DonorsCapability.self]).complete()
             try await Self.seed(count, of: require(OrganizationID(tess.id)), in: model)
             func cost(
                 _ query: String,

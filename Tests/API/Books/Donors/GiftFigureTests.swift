@@ -14,7 +14,6 @@ import Testing
     /// $150 by card of which $10 were refunded, a cheque of $500, and a void one.
     private static func run(_ script: @Sendable (CheckoutScene) async throws -> Void) async throws {
         try await CheckoutScene.run { scene in
-            try await scene.server.backfill()
             let id = try require(
                 try await scene.donate(15_000, key: "a").json["transactions"].array?.first?["id"].string
             )
@@ -63,22 +62,6 @@ import Testing
             expectContains(file, "USD,150.00,10.00")
             expectContains(file, "USD,500.00,0.00,Quiet Quentin,cheque")
             expectNotContains(file, "77.00")
-        }
-    }
-
-    @Test func belowLevel4TheReportIsOneThatOlderNodesCanRun() async throws {
-        try await CheckoutScene.run { scene in
-            scene.server.backend.level = 3
-            try await scene.donate(15_000, key: "a")
-            expect(try await scene.report("donations", "csv").text.contains("USD,150.00"))
-            expect(try await scene.report("statement", "csv").text.contains("USD,150.00"))
-            let queries = [
-                "select count(*) from all_gifts", "select donorId from gifts", "select reference from movements",
-            ]
-            for (index, query) in queries.enumerated() {
-                let body = #"{"query": "\#(query)", "format": "csv"}"#
-                try await expectEqual(scene.post("/v1/reports", body, key: "q\(index)").code, "upgrade-not-finished")
-            }
         }
     }
 

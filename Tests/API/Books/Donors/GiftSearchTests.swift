@@ -15,7 +15,6 @@ import Testing
     @Test(arguments: [false, true])
     func aGiftShowsItsNumbersAndIsFoundByThem(isAnonymous: Bool) async throws {
         try await CheckoutScene.run { scene in
-            try await scene.server.backfill()
             let made = try await scene.donate(5_000, #", "coverFee": true, "anonymous": \#(isAnonymous)"#, key: "a")
                 .json
             let id = try require(made["transactions"].array?.first?["id"].string, "\(made)")
@@ -65,24 +64,24 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func theIndexFindsWhatAScanFinds(isBackfilled: Bool) async throws {
+    func theIndexFindsNewAndMigratedGifts(isMigrated: Bool) async throws {
         try await CheckoutScene.run { scene in
-            if !isBackfilled { try await scene.server.backfill() }
-            try await scene.donate(501, #", "message": "For the Straße", "inHonorOf": "Grandma""#, key: "a")
-            try await scene.donate(502, #", "message": "For Grandma", "anonymous": true"#, key: "b")
-            try await scene.recordCheque(503, #", "donor": {"name": "Grandma Moses"}, "reference": "004711""#)
-            let void = try await scene.recordCheque(504, #", "donor": {"name": "Zoë Moses"}, "note": "bounced""#)
-            try await scene.asOrganizer(scene.organizationPath + "/offline-gifts/\(void)/void", "{}")
-            for index in 0..<11 { try await scene.donate(600, key: "later\(index)") }
+            if isMigrated {
+                try await scene.server.migrate("gifts-without-search-index")
+            } else {
+                try await scene.donate(501, #", "message": "For the Straße", "inHonorOf": "Grandma""#, key: "a")
+                try await scene.donate(502, #", "message": "For Grandma", "anonymous": true"#, key: "b")
+                try await scene.recordCheque(503, #", "donor": {"name": "Grandma Moses"}, "reference": "004711""#)
+                let void = try await scene.recordCheque(504, #", "donor": {"name": "Zoë Moses"}, "note": "bounced""#)
+                try await scene.asOrganizer(scene.organizationPath + "/offline-gifts/\(void)/void", "{}")
+                for index in 0..<11 { try await scene.donate(600, key: "later\(index)") }
+            }
             let expected = [
                 "grandma": [503, 501], "STRASSE%20payer": [501], "4711": [503], "moses": [504, 503],
                 "zoe%20bounce": [504], "moses%20strasse": [], "%21": [], "grandma&source=online": [501],
             ]
-            for _ in 0..<2 {
-                for (query, amounts) in expected {
-                    try await expectEqual(scene.giftAmounts("limit=1&prefix=true&q=\(query)"), amounts, "\(query)")
-                }
-                try await scene.server.backfill()
+            for (query, amounts) in expected {
+                try await expectEqual(scene.giftAmounts("limit=1&prefix=true&q=\(query)"), amounts, "\(query)")
             }
         }
     }
@@ -106,7 +105,6 @@ import Testing
 
     @Test func aGiftThatSettlesOnTheNextDayStaysInItsPeriod() async throws {
         try await CheckoutScene.run { scene in
-            try await scene.server.backfill()
             let day = scene.currentDay
             try scene.pay(try await scene.give(700))
             // No job runs meanwhile, as during an outage.

@@ -24,7 +24,7 @@ import Testing
                 derived.map(\.donorSum),
                 [DonorSum(name: "Ann Lee", given: 300), DonorSum(name: "Bob Lee", given: 100)]
             )
-            try await scene.backfill()
+            try await scene.runJobs()
             try await expectEqual(scene.donors(), derived)
             try await expectEqual(scene.donors("?prefix=true&q=bob"), derived.suffix(1))
             let mails = try await scene.statements()
@@ -35,7 +35,6 @@ import Testing
 
     @Test func anUnconfirmedVisitChangesNoEarlierNameOrConsent() async throws {
         try await GuestScene.run { scene in
-            try await scene.backfill()
             try await scene.cheque(700, from: "Carl")
             for (name, amount, more) in [
                 ("Vera", 500, ""), ("Mallory", 50, Self.agrees), ("vera", 50, Self.agrees), ("Carl", 50, Self.agrees),
@@ -59,7 +58,6 @@ import Testing
     @Test(arguments: [true, false])
     func aGuestWhoAlsoGivesAChequeIsOneDonorWithOneStatement(isChequeFirst: Bool) async throws {
         try await GuestScene.run { scene in
-            try await scene.backfill()
             if isChequeFirst { try await scene.cheque(500, from: "Vera") }
             try await scene.give(90, as: "Vera")
             try await scene.runJobs()
@@ -71,7 +69,6 @@ import Testing
 
     @Test func aGuestWhoOpensAnAccountAndChangesItsAddressStaysOneDonor() async throws {
         try await GuestScene.run { scene in
-            try await scene.backfill()
             _ = try await scene.make("/v1/recurring-gifts", scene.gift(1_150, more: Self.monthly), scene.visit("Vera"))
             try await scene.runJobs()
             let account = try await scene.client.user("vera")
@@ -93,7 +90,6 @@ import Testing
 
     @Test func staffSeeABounceCorrectTheAddressResendAndStop() async throws {
         try await GuestScene.run { scene in
-            try await scene.backfill()
             try await scene.runJobs()
             scene.outside.mailResult.withLockedValue { $0 = .refusedForGood(reason: "550", isRecipient: true) }
             let visit = try await scene.visit("Vera", "vrea@example.org")
@@ -162,10 +158,6 @@ import Testing
 extension GuestScene {
     fileprivate var root: String { "/v1/organizations/\(organizer.id)" }
     private var today: CalendarDate { CalendarDate(daysSince1970: Int(now / 86_400_000)) }
-
-    fileprivate func backfill() async throws {
-        try await server.backfill()
-    }
 
     @discardableResult
     fileprivate func staff(_ method: HTTPRequest.Method, _ path: String, _ body: String? = nil) async throws -> ReadJSON

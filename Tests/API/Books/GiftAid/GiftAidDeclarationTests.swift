@@ -171,12 +171,4 @@ import Testing
             }
         }
     }
-
-    @Test func nothingIsStoredBelowLevelFour() async throws {
-        try await CharityScene.run { world in
-            world.server.backend.level = .realMoney
-            let paper = GiftAidScene.paper(for: try await world.recordCheque(700).donor)
-            try await expectEqual(world.post(world.uri + "/gift-aid/declarations", paper).code, "upgrade-not-finished")
-        }
-    }
 }

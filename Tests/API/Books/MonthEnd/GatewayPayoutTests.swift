@@ -71,7 +71,7 @@ import Testing
 
             scene.sandbox.perform(.reconcilePayout(payout.id))
             let reconciliation = scene.server.platform.reconciliation
-            let gateway = try require(scene.server.platform.payments.gateway).extended
+            let gateway = try require(scene.server.platform.payments.gateway)
             expect(try await !reconciliation.itemizePayouts(gateway, until: Instant(milliseconds: 0)))
             expect(try await scene.items("/gateway-payouts").isEmpty, "one page is not the payout")
             async let first = reconciliation.itemizePayouts(gateway, until: .latest)
@@ -141,12 +141,11 @@ import Testing
     }
 
     @Test func payoutsFromBeforeTheUpgradeAreItemized() async throws {
-        try await TreasurerScene.run(isBackfilled: false) { scene in
+        try await TreasurerScene.run { scene in
+            // The sandbox gets the history that the stored rows have.
             try await scene.give(1_000)
             scene.sandbox.perform(.failPayout(try scene.runPayoutSchedule().id))
-            try await scene.reconcile()
-            expect(try await scene.items("/gateway-payouts").isEmpty)
-            try await scene.backfill()
+            try await scene.server.migrate("gateway-payout-without-items")
             try await scene.reconcile()
             let found = try require(try await scene.items("/gateway-payouts").first)
             expectEqual(found["whole"]["amount"].int, 990)

@@ -55,24 +55,26 @@ import Testing
         }
     }
 
-    @Test(arguments: [6, 7] as [FeatureLevel])
-    func aBounceHasItsOwnRowUnlessAnEarlierReleaseClosedTheMonth(level: FeatureLevel) async throws {
+    @Test(arguments: [false, true])
+    func aBounceHasItsOwnRowUnlessAnEarlierReleaseClosedTheMonth(isOfLevel6: Bool) async throws {
         try await TreasurerScene.run { scene in
-            _ = try await depositWithBounce(scene)
-            scene.server.backend.level = level
-            try await scene.close("2031-03", early: true)
-            scene.server.backend.level = .newest
+            if isOfLevel6 {
+                try await scene.server.migrate("month-closed-at-level-6")
+            } else {
+                _ = try await depositWithBounce(scene)
+                try await scene.close("2031-03", early: true)
+            }
             let page = try await scene.browser().open(
                 "/organizations/\(scene.organization)/books?" + TreasurerScene.march
             )
             page.text.expect(
-                has: level == 6 ? "Deposits $30.00 Total" : "Deposits $230.00 Deposits, bounced or corrected"
+                has: isOfLevel6 ? "Deposits $30.00 Total" : "Deposits $230.00 Deposits, bounced or corrected"
             )
         }
     }
 
-    @Test(arguments: [6, 7] as [FeatureLevel])
-    func giftAidFollowsItsGiftsUnlessAnEarlierReleaseClaimedIt(level: FeatureLevel) async throws {
+    @Test(arguments: [false, true])
+    func giftAidFollowsItsGiftsUnlessAnEarlierReleaseClaimedIt(isOfLevel6: Bool) async throws {
         try await GiftAidScene.run { scene, world in
             func giftAid(_ month: String) async throws -> [GiftAidPosting] {
                 try await world.get(world.uri + "/books.csv?from=2026-\(month)-01").columns(
@@ -90,14 +92,14 @@ import Testing
             try await scene.declare(scene.cheque(40_002).donor)
             let gift = try await scene.cheque(10_002).gift
             try await scene.post("/offline-payments/\(gift)/correct", #"{"eventId": "\#(oars)"}"#)
-            world.server.backend.level = level
             try await scene.claim()
-            world.server.backend.level = .newest
+            // These rows result from the same steps.
+            if isOfLevel6 { try await world.server.migrate("gift-aid-claim-of-level-6") }
             try await scene.post("/closed-months", #"{"month": "2026-06", "early": true}"#)
             try await expectEqual(world.put("/gift-aid/claims/1/payment", #"{"date": "2026-06-10"}"#).status, 200)
             try await expectEqual(
                 giftAid("06"),
-                level == 6
+                isOfLevel6
                     ? [GiftAidPosting(cause: "", amount: "125.01")]
                     : [
                         GiftAidPosting(cause: "Boats", amount: "100.01"),
@@ -112,7 +114,7 @@ import Testing
                 giftAid("07"),
                 [
                     GiftAidPosting(cause: "Boats", amount: "20.00"),
-                    level == 6
+                    isOfLevel6
                         ? GiftAidPosting(cause: "", amount: "10.00", isDebit: true)
                         : GiftAidPosting(cause: "Oars", amount: "10.00", isDebit: true),
                 ]

@@ -125,14 +125,8 @@ import Testing
 
     @Test func aVoidOfAnEarlierLevelIsABounceThatCanBeCorrected() async throws {
         try await TreasurerScene.run { scene in
-            scene.server.backend.level = .wholeBooks
-            let gift = try await scene.cheque(500)
-            let other = try await scene.cheque(70)
-            try await expectEqual(scene.deposit([gift, other]).status, 201)
-            try await scene.void(gift)
-            let early = try await scene.post("/v1" + scene.page(of: other) + "/bounce", #"{"date": "2031-03-10"}"#)
-            expectEqual(early.code, "upgrade-not-finished")
-            scene.server.backend.level = .newest
+            try await scene.server.migrate("deposited-void-of-level-5")
+            let gift = try await scene.offlineGiftIDs()[0]
             try await expectEqual(scene.get("/offline-payments/\(gift)").json["bouncedOn"].string, "2031-03-10")
             try await expectEqual(scene.breaches(), [])
             for (status, total) in [("removed", 70), ("received", 570)] {
@@ -165,40 +159,12 @@ import Testing
 
     @Test func aCorrectionBooksTheRefundThatAVoidOfAnEarlierLevelRemoved() async throws {
         try await TreasurerScene.run { scene in
-            scene.server.backend.level = .wholeBooks
-            let gift = try await scene.cheque(200)
-            try await expectEqual(scene.deposit([gift]).status, 201)
-            try await scene.change(gift, "refunds", #"{"amount": 50, "date": "2031-03-09"}"#)
-            try await scene.void(gift)
-            scene.server.backend.level = .newest
+            try await scene.server.migrate("refunded-void-of-level-5")
+            let gift = try await scene.offlineGiftIDs()[0]
             try await expectEqual(scene.changes(march), [:])
             try await scene.change(gift, "correct", "{}")
             try await expectEqual(scene.changes(march), ["bank": -50, "refunds": 50])
             try await scene.expectSumsToMatchLines()
-        }
-    }
-
-    @Test(arguments: [FeatureLevel.wholeBooks, .newest])
-    func theFormsOfEarlierReleasesStillChangeAGift(level: FeatureLevel) async throws {
-        try await TreasurerScene.run { scene in
-            scene.server.backend.level = level
-            let gift = try await scene.cheque(2_000, method: "transfer")
-            let tess = try await scene.browser()
-            func form(_ name: String) async throws -> Browser.WebForm {
-                let path = "/organizations/\(scene.organization)/offline-gifts/\(gift)/"
-                var form = Browser.WebForm(head: #"action="?send""#, body: "", on: path + name)
-                form.fields = try await tess.open(path + "refund").form().fields
-                return form
-            }
-            expect(try await tess.send(form("refund"), ["amount": "21"]).text.contains("at most the remaining"))
-            let refund = try await form("refund")
-            for _ in 0..<2 { _ = try await tess.send(refund, ["amount": "5"]) }
-            try await expectEqual(scene.changes(march), ["bank": 1_500, "gifts": -2_000, "refunds": 500])
-            _ = try await tess.send(form("remove-refund"))
-            try await expectEqual(scene.changes(march), ["bank": 2_000, "gifts": -2_000])
-            expect(try await tess.send(form("cause"), ["event": scene.cause("Wells")]).text.contains("$20 for Wells"))
-            _ = try await tess.send(form("void"))
-            try await expectEqual(scene.changes(march), [:])
         }
     }
 

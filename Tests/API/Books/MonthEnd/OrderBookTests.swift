@@ -109,8 +109,9 @@ import Testing
     }
 
     @Test func earlierOrdersAreReclassifiedOnceInTheFirstOpenMonth() async throws {
-        try await SellerScene.run(level: 6) { scene in
+        try await SellerScene.run { scene in
             let treasurer = scene.treasurer
+            // The sandbox gets the history that the stored rows have.
             try await treasurer.ownSite()
             try await scene.refund(3_000, of: scene.sell())
             try await scene.chargeBack(3_000)
@@ -119,21 +120,11 @@ import Testing
             let held = try require(treasurer.gatewayBalances["USD"])
             try await treasurer.advance(to: "2031-05-10T15:00:00Z")
             try await scene.sell()
-            try await treasurer.reconcile()
-            try await treasurer.close("2031-03")
-            try await expectEqual(scene.balances(), ["online": held, "unassigned": -held])
-            try await expectEqual(
-                scene.api.get(treasurer.uri + "/order-tax", as: scene.api.mia).code,
-                "upgrade-not-finished"
-            )
-            let closed = try await treasurer.everything(march)
 
-            scene.api.server.backend.level = .newest
-            var backfills = Backfills(treasurer.services.database, capabilities: Capabilities.all)
-            expect(try await !backfills.step())
-            let closing = try await treasurer.post(treasurer.uri + "/closed-months", #"{"month": "2031-04"}"#)
-            expectEqual(closing.code, "upgrade-not-finished")
-            try await treasurer.backfill()
+            try treasurer.server.load("orders-of-level-6")
+            try await expectEqual(scene.balances(), ["online": held, "unassigned": -held])
+            let closed = try await treasurer.everything(march)
+            try await Backfills(treasurer.services.database, capabilities: Capabilities.all).complete()
             try await expectEqual(treasurer.everything(march), closed)
             // Reading a closed month has booked nothing.
             expect(try await !treasurer.services.database.snapshot().unbookedOrderMovements().batch.isEmpty)
@@ -153,7 +144,7 @@ import Testing
                 try await treasurer.reconcile()
                 // As on a node that repeats the scans.
                 _ = try await treasurer.services.database.transact { $0.delete(Backfill.orderMovements.stateKey) }
-                try await treasurer.backfill()
+                try await Backfills(treasurer.services.database, capabilities: Capabilities.all).complete()
             }
             let both = try await treasurer.journal(march) + treasurer.journal(april)
             try expectEqual(Hledger.balances(both, "unassigned", "equity"), [:])

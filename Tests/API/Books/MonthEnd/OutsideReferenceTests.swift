@@ -15,8 +15,8 @@ import Testing
     }
 
     @Test(arguments: [false, true], [false, true])
-    func everyGatewayIDFindsAGiftThatIsNotAnonymous(isAnonymous: Bool, isBackfilled: Bool) async throws {
-        try await TreasurerScene.run(isBackfilled: isBackfilled) { scene in
+    func everyGatewayIDFindsAGiftThatIsNotAnonymous(isAnonymous: Bool, isMigrated: Bool) async throws {
+        try await TreasurerScene.run { scene in
             try await scene.give(7_000)
             try await scene.give(10_000, anonymous: isAnonymous)
             let intent = scene.lastIntent
@@ -24,7 +24,8 @@ import Testing
             try await scene.reconcile()
             let dispute = try require(scene.sandbox.dispute(intent, amount: 1_000, at: scene.now))
             try await scene.reconcile()
-            try await scene.backfill()
+            // These rows result from the same steps.
+            if isMigrated { try await scene.server.migrate("disputed-\(isAnonymous ? "anonymous" : "named")-gift") }
             for id in [intent, "ch_" + intent, "txn_" + intent, refund, dispute] {
                 let amounts = try await scene.items("/gifts?prefix=true&q=\(id)").map { $0["amount"].int }
                 expectEqual(amounts, isAnonymous ? [] : [10_000], "\(id)")

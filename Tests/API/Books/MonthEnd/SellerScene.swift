@@ -19,11 +19,9 @@ struct SellerScene {
     let treasurer: TreasurerScene
     private let service: String
 
-    static func run(level: FeatureLevel = .newest, _ script: @Sendable (SellerScene) async throws -> Void) async throws
-    {
+    static func run(_ script: @Sendable (SellerScene) async throws -> Void) async throws {
         let sandbox = SandboxWorld()
         try await DispatchScene.run(sandbox: sandbox) { api in
-            api.server.backend.level = level
             let treasurer = TreasurerScene(
                 server: api.server,
                 client: api.client,
@@ -33,7 +31,6 @@ struct SellerScene {
                 dora: api.rita,
                 organization: String(api.organization.dropFirst("/v1/organizations/".count))
             )
-            try await treasurer.backfill()
             try await treasurer.advance(to: "2031-03-10T15:00:00Z")
             let service = try await api.service(#", "baseFee": 10000, "taxBasisPoints": 2000"#)
             try await script(SellerScene(api: api, treasurer: treasurer, service: service))

@@ -104,23 +104,19 @@ import Testing
     }
 
     @Test func overlappingRunsAddEarlierIncomeOnceAndLeaveClosedMonthsAlone() async throws {
-        try await TreasurerScene.run(isBackfilled: false) { scene in
-            scene.server.backend.level = 5
-            try await scene.backfill()
+        try await TreasurerScene.run { scene in
+            // The sandbox gets the history that the stored rows have.
             try await scene.create("/v1/wallet/top-ups", #"{"amount": 5000, "currency": "USD", "source": "tok_ok"}"#)
             try await scene.ownSite()
             for _ in 0..<30 {
                 scene.sandbox.perform(.receiveOtherIncome(currency: "USD", amount: 1_000), at: scene.now)
             }
             _ = try scene.runPayoutSchedule()
-            try await scene.reconcile()
-            try await scene.advance(to: "2031-04-03T15:00:00Z")
-            try await scene.close("2031-03")
+            try scene.server.load("other-income-of-level-5")
             let closed = try await scene.everything(march)
             try await expectEqual(scene.balances(of: "online", april), ["USD": -34_650])
 
-            scene.server.backend.level = 6
-            try await scene.backfill()
+            try await Backfills(scene.services.database, capabilities: Capabilities.all).complete()
             await withTaskGroup { group in
                 for _ in 0..<3 { group.addTask { _ = try? await scene.server.platform.reconciliation.run() } }
             }

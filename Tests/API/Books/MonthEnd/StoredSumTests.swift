@@ -112,47 +112,39 @@ import Testing
         }
     }
 
-    @Test func closedMonthsExportTheSameBytesBeforeDuringAndAfterTheBackfill() async throws {
-        try await TreasurerScene.run(isBackfilled: false) { scene in
-            scene.server.backend.level = 4
-            try await scene.backfill()
-            let rows = (1...250).map {
-                "T\($0),Ada,\($0),2031-02-1\($0 % 10),cheque,Paid,\($0 % 50 == 0 ? "1" : ""),\n"
-            }
-            try await scene.importFile(Self.header + rows.joined())
-            let gifts = [try await scene.cheque(500, on: "2031-02-01"), try await scene.cheque(700, on: "2031-01-31")]
-            try await expectEqual(scene.deposit(gifts, on: "2031-02-20").status, 201)
-            try await scene.close("2031-02")
-            try await scene.cheque(900, on: "2031-02-02")
+    @Test func theMigrationSumsAClosedMonthThatLaterChangesLeaveAlone() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.server.migrate("month-closed-at-level-4")
+            try await expectEqual(
+                scene.accounts(february),
+                [
+                    AccountSums(name: "undeposited", opening: 700, debits: 3_063_000, credits: 1_200),
+                    AccountSums(name: "bank", opening: 0, debits: 1_200, credits: 0),
+                    AccountSums(name: "gifts", opening: 0, debits: 0, credits: 3_063_000),
+                ]
+            )
+            try await scene.expectBatchesToMatch(february, lines: 247)
+            try await scene.expectSumsToMatchLines()
             let closed = try await scene.everything(february)
-            expectEqual(scene.keys(in: .offlineGiftSums) + scene.keys(in: .dailyBookings), [])
-
-            scene.server.backend.level = 5
-            var backfills = Backfills(scene.services.database, capabilities: Capabilities.all)
-            var unvoided = gifts
-            while try await !backfills.step() {
-                if let gift = unvoided.popLast() { try await scene.void(gift) }
-                try await expectEqual(scene.everything(february), closed)
-            }
+            // The last three gifts are the two of the deposit, and one that was recorded after the closing.
+            for gift in try await scene.offlineGiftIDs().suffix(3) { try await scene.void(gift) }
             try await expectEqual(scene.everything(february), closed)
             try await scene.expectSumsToMatchLines()
         }
     }
 
-    @Test func theLedgersCheckpointChangesNoByteAndSparesTheScan() async throws {
+    @Test func theLedgersCheckpointChangesNoFigureAndSparesTheScan() async throws {
         try await TreasurerScene.run { scene in
             for (time, gifts) in [("03-20", 10), ("04-02", 10), ("04-20", 20), ("05-02", 1)] {
                 try await scene.advance(to: "2031-\(time)T12:00:00Z")
                 for _ in 0..<gifts { try await scene.give(1_000) }
             }
             try await scene.advance(to: "2031-05-03T12:00:00Z")
-            scene.server.backend.level = 4
-            let scanned = try await scene.everything(march) + scene.everything(TreasurerScene.april)
+            let scanned = try await [scene.figures(from: "2031-03-01"), scene.figures(from: "2031-04-01")]
             expectEqual(scene.keys(in: .ledgerCheckpoints), [])
-            scene.server.backend.level = 5
             try await scene.accounts(march)
             expectEqual(scene.keys(in: .ledgerSegments).count, 3)
-            try await expectEqual(scene.everything(march) + scene.everything(TreasurerScene.april), scanned)
+            try await expectEqual([scene.figures(from: "2031-03-01"), scene.figures(from: "2031-04-01")], scanned)
             try await expectEqual(
                 scene.accounts(TreasurerScene.april).first,
                 AccountSums(name: "online", opening: 9_900, debits: 30_000, credits: 300)
@@ -274,6 +266,12 @@ struct AccountSums: Equatable {
     let credits: Int
 }
 
+/// The summary and the lines of a month.
+private struct MonthFigures: Equatable {
+    let accounts: [BookSummary.Account]
+    let lines: [BookLine]
+}
+
 extension TreasurerScene {
     @discardableResult func importFile(_ file: String) async throws -> String {
         let id = try await create(uri + "/imports?eventId=\(event)", file)
@@ -304,21 +302,33 @@ extension TreasurerScene {
         }
     }
 
-    /// Compares the figures with those that readers add up from the records before the backfill.
+    /// Compares each day's stored sums with the lines that a scan of the gifts and bookings finds.
     func expectSumsToMatchLines() async throws {
-        func figures() async throws -> [String] {
-            var all = try await offlineDays().map { "\($0)" }
-            for query in ["from=2031-02-01", Self.march, "from=2027-06-15&to=2031-03-04"] {
-                all += try await everything(query)
-            }
-            return all
-        }
-        let stored = try await figures()
-        let backfill = Backfill.offlineSums
-        try await requireComparison(services.database.snapshot().state(of: backfill), ==, .readable)
-        server.backend.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: false)))
-        try await expectEqual(figures(), stored)
-        server.backend.damage(backfill.stateKey.bytes, .bytes(backfill.encodedState(isComplete: true)))
+        let id = try require(OrganizationID(organization))
+        let snapshot = try await services.database.snapshot()
+        let offline = try await OfflineLines(of: id, in: snapshot)
+        let days = 0...30_000
+        var scanned: [BookLine] = []
+        try await offline.scan(days, snapshot.eventIDs(of: id)) { scanned.append($0.line) }
+        var expected: [Int: BookTotals] = [:]
+        for line in scanned { expected[line.bookedOn.daysSince1970, default: BookTotals()].add(line) }
+        for (day, totals) in expected { expectEqual(offline.totals(of: day..<day + 1), totals, "day \(day)") }
+        expectEqual(offline.totals(of: Range(days)), expected.values.reduce(into: BookTotals(), +=))
+        var visited = 0
+        try await offline.visit(days, atLeast: .max, apartFrom: nil) { _ in visited += 1 }
+        expectEqual(visited, scanned.count)
+        try await expectEqual(breaches(), [])
+    }
+
+    /// Reads a month. Unlike a request, this does not store the ledger's segments.
+    fileprivate func figures(from firstDay: String) async throws -> MonthFigures {
+        let id = try require(OrganizationID(organization))
+        let day = try require(CalendarDate(firstDay))
+        let snapshot = try await services.database.snapshot()
+        let calendar = try await BookCalendar(of: id, from: day, in: snapshot)
+        let period = try await BookPeriod(of: id, days: day...day.lastOfMonth, calendar, snapshot)
+        var reader = BookLineReader(period, batchSize: 1_000)
+        return try await MonthFigures(accounts: BookSummary(of: period).accounts, lines: reader.next())
     }
 
     fileprivate func expectBatchesToMatch(_ query: String, lines count: Int) async throws {

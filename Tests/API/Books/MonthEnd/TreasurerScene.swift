@@ -29,7 +29,7 @@ struct TreasurerScene: ServerScene {
     var event = ""
 
     /// Runs a script, and then verifies the store.
-    static func run(isBackfilled: Bool = true, _ script: @Sendable (TreasurerScene) async throws -> Void) async throws {
+    static func run(_ script: @Sendable (TreasurerScene) async throws -> Void) async throws {
         let sandbox = SandboxWorld()
         let server = try await TestServer(.unthrottled, sandbox: sandbox)
         server.platform.registry[ClusterSettings.self].set(.feesBorneBy, to: "recipient")
@@ -42,7 +42,6 @@ struct TreasurerScene: ServerScene {
                 tess: client.user("tess"),
                 dora: client.user("dora")
             )
-            if isBackfilled { try await scene.backfill() }
             try await scene.advance(to: "2031-03-10T15:00:00Z")
             scene.organization = try await scene.create(
                 "/v1/organizations",
@@ -68,8 +67,6 @@ struct TreasurerScene: ServerScene {
 
     func breaches() async throws -> [String] { try await Verification(services.database).run().breaches.map(\.detail) }
 
-    func backfill() async throws { try await server.backfill() }
-
     /// Lets ten seconds pass, so that the jobs that start after a delay run too.
     func runDelayedJobs() async throws { try await runJobs(after: .seconds(10)) }
 
@@ -89,6 +86,21 @@ struct TreasurerScene: ServerScene {
     }
 
     func items(_ part: String) async throws -> [ReadJSON] { try await get(part).json["items"].array ?? [] }
+
+    /// Returns the id of the first item of a list.
+    func id(ofFirst path: String) async throws -> String {
+        try require(try await client.send(.get, path, as: tess).json["items"][0]["id"].string)
+    }
+
+    /// Returns the ids of all offline gifts, also of void ones, in the order in which they were recorded.
+    func offlineGiftIDs() async throws -> [String] {
+        let page = PageRequest(limit: PageRequest.limits.upperBound)
+        let gifts = try await services.database.snapshot().offlineGiftRecords(
+            of: require(OrganizationID(organization)),
+            page
+        )
+        return gifts.items.map(\.id.description)
+    }
 
     func put(_ part: String, _ body: String) async throws {
         let response = try await client.send(.put, uri + part, as: owner, body: body)

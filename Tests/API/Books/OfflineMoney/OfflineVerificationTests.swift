@@ -28,14 +28,10 @@ import Testing
 
     @Test func whatAnEarlierLevelLeftWrongIsAWarningUntilStaffCorrectIt() async throws {
         try await TreasurerScene.run { scene in
-            scene.server.backend.level = 5
-            let order = try await partlyPaidOrder(scene)
-            let gift = try await scene.cheque(200)
+            try await scene.server.migrate("wrong-offline-refunds-of-level-5")
+            let order = try await scene.id(ofFirst: "/v1/events/\(scene.event)/sales")
+            let gift = try await scene.offlineGiftIDs()[0]
             let day = #""date": "2031-03-06""#
-            try await scene.create("/v1/events/\(scene.event)/offline-sales/\(order)/return", "{\(day)}")
-            try await scene.create(scene.uri + "/offline-gifts/\(gift)/refunds", #"{"amount": 50, \#(day)}"#)
-            try await scene.void(gift)
-            scene.server.backend.level = .newest
             try await expectEqual(warnings(scene), ["order-balance", "unbooked-refund"])
 
             let corrections = [

@@ -83,7 +83,6 @@ import Testing
 
     @Test func endingTicketsWithoutARefundDoesNotRaiseTheDeduction() async throws {
         try await PaymentScene.run(in: "US") { scene in
-            scene.world.server.backend.level = 8
             try await scene.buy(Self.table, PaymentScene.card, as: scene.user)
             try await expectEqual(scene.deductions(), [Deduction(status: "valid", eligible: 180_000)])
             let id = try require(try await scene.world.get(scene.event + "/sales").json["items"][0]["id"].string)

@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
@@ -70,11 +71,14 @@ extension CharityScene {
         }
     }
 
-    /// Runs the backfill, which must change no document, mail nobody and leave the store consistent.
-    func upgrade() async throws {
+    /// Runs the migration `outdated-documents`, which must change no document, mail nobody and leave the store
+    /// consistent.
+    ///
+    /// - Parameter rows: The name of the ``FrozenRows`` that first replace the store's contents.
+    func upgrade(from rows: String? = nil) async throws {
+        if let rows { try server.load(rows) }
         let documents = try await register()
         let mails = sentMails.count
-        server.backend.level = .newest
         let database = server.platform.services.database
         // The scene has completed it on an empty store.
         let backfill = OutdatedDocuments.receiptScan.backfill

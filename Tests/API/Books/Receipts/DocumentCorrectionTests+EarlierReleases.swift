@@ -18,19 +18,15 @@ extension DocumentCorrectionTests {
     ) async throws {
         try await PaymentScene.run(in: "US") { scene in
             let world = scene.world
-            world.server.backend.level = 5
-            let order = try await scene.order(Self.table, Self.byInvoice)
-            for (date, amount) in [(day, 2_000_00), ("2026-01-20", 400_00)] {
-                try await scene.post(
-                    order + "/offline-payment",
-                    #"{"method": "cheque", "date": "\#(date)", "amount": \#(amount)}"#
-                )
-            }
-            let issued = try await world.get(order + "/receipt").bytes
-            try await world.upgrade()
+            try await world.upgrade(from: day < "2026" ? "installments-in-two-years" : "installments-in-one-year")
             guard day < "2026" else {
                 try await expectEqual(world.corrections(), [])
-                try await expectEqual(world.get(order + "/receipt").bytes, issued)
+                let issued = try await world.register()
+                let order = try require(try await world.get(scene.event + "/sales").json["items"][0]["id"].string)
+                let text = try await world.get("/v1/reservations/\(order)/receipt").pdfText
+                text.expect(has: "R-000001", "20 January 2026")
+                expect(!text.contains("2,000.00"), "\(text)")
+                try await expectEqual(world.register(), issued)
                 return
             }
             try await world.sendCorrections()
@@ -97,15 +93,7 @@ extension DocumentCorrectionTests {
 
     @Test func aReceiptInASeparatedDonorsNameAndASilentCancellationAreListed() async throws {
         try await CharityScene.runWithRegister { world in
-            world.server.backend.level = 5
-            let separate = try await Self.recordWhileMerged(world)
-            try await world.rewriteRegister { $0.addressee = nil }
-            try await separate()
-            let (gift, otto) = try await world.recordCheque(300, from: Self.otto)
-            try await world.runJobs()
-            try await world.rewriteRegister { if $0.donor?.description == otto { $0.delivery = .post } }
-            try await world.create(world.uri + "/offline-gifts/\(gift)/void", "")
-            try await world.upgrade()
+            try await world.upgrade(from: "wrong-receipts-of-level-5")
             try await expectEqual(
                 world.corrections(),
                 [

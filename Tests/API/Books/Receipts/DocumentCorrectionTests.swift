@@ -206,9 +206,15 @@ import Testing
     @Test(arguments: [false, true])
     func anImportThatIsUndoneAndRepeatedAfterTheYearEndCertifiesItsGiftOnce(isFromLevel5: Bool) async throws {
         try await CharityScene.runWithRegister { world in
-            if isFromLevel5 { world.server.backend.level = 5 }
-            try await world.choose(country: "US")
-            let first = try await world.importAndDeliver()
+            if isFromLevel5 {
+                try await world.upgrade(from: "certified-import-of-level-5")
+            } else {
+                try await world.choose(country: "US")
+                _ = try await world.importAndDeliver()
+            }
+            let first = try await "/v1/imports/" + world.get(world.uri + "/imports").json["items"][0]["id"].plain
+            let sent = try await world.mails("yearly-statement", to: "ben").count
+            expectEqual(sent, isFromLevel5 ? 0 : 1)
             let documents = try await world.register()
             expectEqual(
                 documents,
@@ -217,13 +223,12 @@ import Testing
                     RegisterRow(number: "R-000002", status: "valid", total: 30_000),
                 ]
             )
-            if isFromLevel5 { try await world.upgrade() }
             try await expectComparison(world.post(first + "/undo", "").status, <, 300)
             try await world.runJobs()
             try await expectEqual(world.get(first).json["keptCount"].int, 1)
             _ = try await world.importAndDeliver()
             try await expectEqual(world.register(), documents)
-            try await expectEqual(world.mails("yearly-statement", to: "ben").count, 1)
+            try await expectEqual(world.mails("yearly-statement", to: "ben").count, sent)
             try await expectEqual(world.corrections(), [])
         }
     }
@@ -258,9 +263,7 @@ import Testing
     @Test func aMovedEventReplacesTheInvoicesThatStateItsDay() async throws {
         try await PaymentScene.run(in: "US") { scene in
             let world = scene.world
-            world.server.backend.level = 5
-            try await scene.order(Self.table, Self.byInvoice)
-            try await world.upgrade()
+            try await world.upgrade(from: "invoice-of-level-5")
             try await scene.order(Self.table, Self.byInvoice)
             for day in ["2090-06-09", "2090-06-10"] {
                 try await world.edit(scene.event, #"{"startsAt": "\#(day)T18:00:00Z"}"#)

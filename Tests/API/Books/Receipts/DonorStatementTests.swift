@@ -6,7 +6,9 @@ import TestAssertions
 import Testing
 
 @testable import API
+@testable import APISiteServices
 @testable import APITestSupport
+@testable import DomainCharities
 
 @Suite struct DonorStatementTests {
     private static func give(
@@ -128,18 +130,26 @@ import Testing
         }
     }
 
-    @Test func belowLevelFourTheCountOmitsAnonymousDonorsToo() async throws {
+    @Test func aMailingFromBelowLevelFourOmitsAnonymousDonorsFromItsCountToo() async throws {
         try await CharityScene.run { scene in
-            scene.server.backend.level = .realMoney
             try await expectComparison(scene.client.send(.post, scene.uri + "/approve").status, <, 300)
             try await scene.give(100, as: scene.client.user("berta"))
             try await scene.give(200, as: scene.client.user("carl"), anonymous: true)
             try await scene.recordCheque(300)
-            try await expectEqual(scene.mailStatements(), 2)
+            let path = scene.uri + "/statement-mailings"
+            try await requireComparison(scene.post(path, #"{"year": 2025}"#).status, ==, 202)
+            let key = try StatementMailing.key(require(OrganizationID(scene.organization)), year: 2025)
+            _ = try await scene.server.platform.services.database.transact { txn in
+                var mailing = try require(try await txn.record(StatementMailing.self, at: key)).record
+                mailing.isByDonorRecord = false
+                mailing.author = nil
+                txn.put(mailing, at: key)
+            }
+            try await scene.runJobs(after: .seconds(2), steps: 2)
+            try await expectEqual(scene.get(path).json["items"][0]["sent"].int, 2)
             for (name, total) in [("berta", "1.00"), ("carl", "2.00"), ("grace", "3.00")] {
                 try await scene.attachedTexts("yearly-statement", to: name).joined().expect(has: total)
             }
-            try await expectEqual(scene.register(), [])
         }
     }
 

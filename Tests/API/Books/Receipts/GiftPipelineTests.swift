@@ -152,11 +152,7 @@ import Testing
 
     @Test func jobsFromBeforeAnUpgradeShareBatchesWithNewOnesAndMailOnce() async throws {
         try await CharityScene.runWithRegister { scene in
-            scene.server.backend.level = 4
-            try await Self.give(0..<3, scene)
-            try await Self.runPartition(scene, only: ["donation-settled"])
-            try await Self.give(3..<6, scene)
-            scene.server.backend.level = .newest
+            try await scene.server.migrate("gift-jobs-of-level-4")
             try await Self.give(6..<9, scene)
             try await Self.runPartition(scene)
             try await Self.expectNumbers(9, scene)
@@ -164,15 +160,12 @@ import Testing
         }
     }
 
-    /// A node of level 4 would end a `gifts-received` job without releasing its mails.
-    @Test(arguments: [false, true]) func aMailWaitsForItsNumberOnlyAfterTheUpgrade(isUpgraded: Bool) async throws {
+    @Test func aMailWaitsForItsNumber() async throws {
         try await CharityScene.runWithRegister { scene in
-            if !isUpgraded { scene.server.backend.level = 4 }
             try await Self.give(0..<2, scene)
             let earlier = try await Self.jobs("mail", scene).count
             try await Self.commit(Self.jobs("donation-settled", scene), scene)
-            try await expectEqual(Self.jobs("mail", scene).count - earlier, isUpgraded ? 0 : 2)
-            scene.server.backend.level = .newest
+            try await expectEqual(Self.jobs("mail", scene).count, earlier)
             try await Self.runPartition(scene)
             expectEqual(Self.receiptMails(scene), 2)
         }

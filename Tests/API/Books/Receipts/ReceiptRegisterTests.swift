@@ -185,20 +185,14 @@ import Testing
 
     @Test func aReceiptOfAnEarlierReleaseKeepsItsNumber() async throws {
         try await CharityScene.run(sandbox: SandboxWorld()) { scene in
-            let level = scene.server.backend.level
-            scene.server.backend.level = .realMoney
             let berta = try await scene.client.user("berta")
-            let donation = try await scene.give(1_000, as: berta)
-            let uri = "/v1/donations/\(donation)/receipt"
-            try await scene.get(uri, as: berta).pdfText.expect(has: "Number \(donation)")
+            scene.server.advance(seconds: 1)
+            try await scene.server.migrate("donation-of-level-3")
+            let donation = try await scene.get("/v1/users/me/donations", as: berta).json["items"][0]["id"].plain
             try await expectEqual(scene.register(), [])
-            try await expectEqual(scene.put("/receipt-settings", "{}").code, "upgrade-not-finished")
-            let taxed = scene.cardGift(500, CharityScene.taxDetails)
-            try await expectEqual(scene.post("/v1/donations", taxed, as: berta).code, "upgrade-not-finished")
-
-            scene.server.backend.level = level
-            try await scene.beginSeries()
-            try await scene.get(uri, as: berta).pdfText.expect(has: "Number \(donation)")
+            try await scene.get("/v1/donations/\(donation)/receipt", as: berta).pdfText.expect(
+                has: "Number \(donation)"
+            )
             try await scene.refund(100, ofDonation: donation)
             try await expectEqual(
                 scene.register(),

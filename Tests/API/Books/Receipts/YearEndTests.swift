@@ -259,13 +259,7 @@ import Testing
 
     @Test func whatAnEarlierReleaseHasMailedIsNotSentAgain() async throws {
         try await CharityScene.runWithRegister { scene in
-            scene.server.backend.level = 4
-            try await scene.recordCheque(200)
-            try await scene.advance(to: "2026-01-10T12:00:00Z")
-            try await expectEqual(scene.mailStatements(), 1)
-            let check = #"{"year": 2025, "task": "check"}"#
-            try await expectEqual(scene.post(scene.uri + "/year-end", check).code, "upgrade-not-finished")
-            scene.server.backend.level = .newest
+            try await scene.server.migrate("statement-mailed-at-level-4")
             try await expectEqual(scene.yearEnd("issue"), ["donors": 1])
         }
     }

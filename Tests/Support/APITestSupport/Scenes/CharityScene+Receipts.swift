@@ -22,24 +22,17 @@ extension CharityScene {
         "postalCode": "89073"}
         """
 
-    /// Runs a script for an approved organization with a profile, whose series has begun.
+    /// Runs a script for an approved organization with a profile.
     static func runWithRegister(
         sandbox: SandboxWorld = SandboxWorld(),
         _ script: @Sendable (CharityScene) async throws -> Void
     ) async throws {
         try await run(sandbox: sandbox) { scene in
-            try await scene.beginSeries()
             try await scene.put("/profile", profile)
             try await requireComparison(scene.client.send(.post, scene.uri + "/approve").status, <, 300)
             try await script(scene)
             try await expectEqual(scene.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
         }
-    }
-
-    func beginSeries() async throws {
-        try await runJobs(after: .seconds(1))
-        try await server.backfill()
-        try await runJobs(after: .seconds(1))
     }
 
     /// - Parameter signed: Whether to upload a signature if the country needs one.

@@ -23,11 +23,9 @@ struct DonorScene: ServerScene {
 
     var root: String { "/v1/organizations/\(organization)" }
 
-    static func run(level: FeatureLevel? = nil, _ script: @Sendable (DonorScene) async throws -> Void) async throws {
+    static func run(_ script: @Sendable (DonorScene) async throws -> Void) async throws {
         let outside = SimulatedOutbound(seed: 1)
         let server = try await TestServer(.unthrottled, hasMail: true, outside: outside)
-        if let level { server.backend.level = level }
-        try await server.backfill([DonorsCapability.self])
         try await server.test { client async throws in
             let tess = try await client.user("tess")
             let made = try await client.send(.post, "/v1/organizations", as: tess, body: #"{"name": "Wells"}"#)

@@ -24,7 +24,6 @@ struct GiftAidScene {
         let sandbox = SandboxWorld()
         try await CharityScene.run(sandbox: sandbox) { world in
             try await world.advance(to: "2026-06-10T12:00:00Z")
-            try await world.beginSeries()
             try await world.put("/profile", CharityScene.profile)
             try await world.choose(country: "GB")
             let cause = #"{"name": "Boats", "currency": "GBP", "organizationId": "\#(world.organization)"}"#
