@@ -110,6 +110,7 @@ import Testing
     @Test func aRestoreCanBeginBeforeTheNodeHasReadTheState() async throws {
         let backup = try await Self.backup()
         let server = try await TestServer()
+        server.backend.replaceContents(with: [], elapsedNanoseconds: 0)
         server.advance(seconds: 100)
         server.platform.restoreGate.close(expectsRestore: true)
         try await server.test { client async throws in
