@@ -21,8 +21,8 @@ import Testing
             try await scene.close("2031-02")
             let closed = try await scene.everything("from=2031-02-01")
             let tess = try await scene.browser()
-            let page = "/organizations/\(scene.organization)/offline-gifts/\(gift)"
-            let move = try await tess.send(tess.open(page + "/cause").form(), ["purpose": "gift-" + wells])
+            let page = "/organizations/\(scene.organization)/offline-payments/\(gift)"
+            let move = try await tess.send(tess.open(page + "/correct").form(), ["purpose": "gift-" + wells])
             expect(try await tess.send(move.form(), ["step": "confirm"]).text.contains("for Wells"))
             try await scene.runDelayedJobs()
             let form = try await tess.open(page + "/refund").form()
@@ -49,7 +49,7 @@ import Testing
             try await expectEqual(scene.items("/receipts").count, 3, "each change replaces the receipt")
             try await scene.expectSumsToMatchLines()
 
-            let correction = try await tess.open(page + "/remove-refund").form()
+            let correction = try await tess.open(page + "/correct").form()
             let early = try await tess.send(correction, ["refunds-0-date": "2031-01-01"])
             expectContains(early.html, "refunds-0-date-error")
             _ = try await tess.send(tess.send(correction, ["refunds-0-amount": ""]).form(), ["step": "confirm"])
