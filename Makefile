@@ -26,7 +26,7 @@ CHAOS_PACKAGES = iproute2 nftables faketime
 .PHONY: help packages python lint reference programs check mutations-apply run stop clean-data local-cluster \
 	demo demo-failover package test test-programs tools typecheck-tools kills \
 	server-tests router-tests computing-tests smoke etcd-answers allocations disk-space releases \
-	released-data released-library deployment nightly trial conformance pages-pictures pages-programs \
+	released-data deployment nightly trial conformance pages-pictures pages-programs \
 	harness explore sim mutants crash chaos chaos-all chaos-programs chaos-packages fuzz example example-client papers
 
 # Lists the targets that are described with `##`.
@@ -59,6 +59,7 @@ lint: python ## check formats, types, translations, templates and the manual
 	python3 Tests/Lint/checks.py
 	SWIFT='$(SWIFT)' python3 Tests/Lint/versions.py
 	python3 Tests/Lint/safeguards.py
+	python3 Tests/Lint/levels.py
 	python3 Tests/Lint/translations.py
 	python3 Tests/Lint/glossary.py
 	@command -v tidy >/dev/null || $(MAKE) --no-print-directory packages MORE_PACKAGES=tidy
@@ -117,7 +118,7 @@ test: MORE_PACKAGES = $(TEST_PACKAGES)
 test: packages ## lint, build, and run everything that CI runs
 	@MAKE='$(MAKE)' Tests/phases.sh programs:lint,mutations-apply,local-cluster \
 		test-programs:released-data,deployment,smoke,etcd-answers,allocations,disk-space \
-		server-tests router-tests computing-tests:released-library,typecheck-tools,kills
+		server-tests router-tests computing-tests:typecheck-tools,kills
 
 test-programs: # build the tests and the tools, on top of the programs
 	$(SWIFT_RELEASE) build --build-tests
@@ -162,20 +163,15 @@ allocations: python # compare the allocations of common requests with their budg
 disk-space: python # delete on full disks; skipped without root
 	$(TRIAL) disk-space --short $(OPTIONS)
 
-# `make test` omits the two oldest releases and the older backups. `make releases` checks them too.
+# `make test` omits the two oldest releases, the older backups and most kills. `make releases` checks them too.
 RELEASE_OPTIONS = --short
 releases: RELEASE_OPTIONS =
-releases: released-data released-library # check the programs built by `make test` against all earlier releases
+releases: released-data # check the programs built by `make test` against all earlier releases
 
-released-data: python # open the data of earlier releases, and repeat their requests
+released-data: python # migrate the data of earlier releases, and repeat their requests
 	@$(MAKE) --no-print-directory packages MORE_PACKAGES="curl faketime $(TEST_PACKAGES)"
 	Tests/Releases/test_comparisons.py
-	Tests/Releases/check.py --skip libraries $(RELEASE_OPTIONS)
-
-# The library products include KVStoreSamples, which only `test-programs` builds.
-released-library: # compare the public declarations, and run a program written against those of an earlier release
-	Tests/Releases/check.py --only libraries
-	.build/release/release-f683285-library
+	Tests/Releases/check.py $(RELEASE_OPTIONS)
 
 deployment: # check systemd units, containers, manifests, alerts and manuals against the built programs
 	@python3 -c 'import yaml' 2>/dev/null || $(MAKE) --no-print-directory packages MORE_PACKAGES="python3 python3-yaml"
@@ -196,7 +192,7 @@ trial: python ## test with real nodes: NAME=backup; no NAME lists them
 	@$(MAKE) --no-print-directory $(if $(filter package setup failover settings,$*),package,programs)
 	$(TRIAL) $* $(if $(SHORT),--short) $(if $(filter upgrade trials,$*),$(OLDER_RELEASES)) $(OPTIONS)
 
-OLDER_RELEASES = $(if $(OLD),--old "$(OLD)") $(if $(VIA),--via $(VIA))
+OLDER_RELEASES = $(if $(OLD),--old "$(OLD)") $(if $(EARLIER),--earlier $(EARLIER))
 
 conformance: conformance-trial
 

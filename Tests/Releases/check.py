@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
-"""Checks the current build against the data, responses, OpenAPI document and library API of earlier releases.
+"""Checks the current build against the data of all earlier releases, and against the API of the latest one.
 
 EXAMPLES
   Tests/Releases/check.py
   Tests/Releases/check.py --short
-  Tests/Releases/check.py --programs .build/debug --only openapi,libraries a32339c
+  Tests/Releases/check.py --programs .build/debug --only openapi,options 4c69735c
+  Tests/Releases/check.py --only kills --seed 7 f683285
 """
 import argparse
 import concurrent.futures
-import functools
+import contextlib
 import pathlib
 import signal
 import subprocess
@@ -26,7 +27,7 @@ from compatibility import (
     grants,
     homes,
     installations,
-    libraries,
+    migration,
     open_visits,
     openapi,
     order_books,
@@ -36,7 +37,6 @@ from compatibility import (
     site,
     split_series,
     surface,
-    symbols,
 )
 from compatibility.comparison import Comparison
 from compatibility.contents import play_all
@@ -54,6 +54,8 @@ STRICT_RELEASES = ["acea2bb1"]
 OLDEST_RELEASES = ["364f874", "f683285"]
 # It uses only these backups: the latest one without a key, and the latest encrypted one, which is of an earlier level.
 LATEST_BACKUPS = ["4c69735c", "acea2bb1"]
+# It kills nodes only during this migration, which has the most to do of those that it checks.
+KILLED_RELEASE = "a32339c"
 # What continues the series of meetings that a release has stored.
 STORED_SERIES = {split_series.RELEASE: split_series.results, dates.RELEASE: dates.results}
 
@@ -75,7 +77,7 @@ def differs(folder, player, comparison, part, step):
         response = player.play(step)
         known = dict(comparison.values)
         differences = [
-            (pointer, problem) for pointer, problem in comparison.differences(step["expected"], response)
+            (pointer, problem) for pointer, problem in comparison.differences(folder.expected(step), response)
             if not folder.is_corrected(label(step), pointer)
         ]
         if not differences or "error" in response or not changes_nothing(step) or time.monotonic() > end:
@@ -98,170 +100,132 @@ def changes_nothing(step):
 
 def report(folder, check, breaks):
     """Prints the breaks that are not deliberate, and returns their number."""
-    breaks = [each for each in breaks if not folder.is_corrected(*each[:2])]
+    breaks = [each for each in breaks if not folder.is_corrected(each[0], f"{each[1]}: {each[2]}")]
     for subject, location, change in breaks:
         print(f"[{folder.path.name} {check}] {subject}\n    {location}: {change}", flush=True)
     return len(breaks)
 
 
-def check_data(folder, programs):
+def check_data(folder, options):
     flags = ["--security-staff-logins", "strict"] if folder.path.name in STRICT_RELEASES else []
-    return replay(folder, folder.upgraded(programs, *flags))
+    return replay(folder, folder.upgraded(options.programs, *flags))
 
 
-def check_finalized(folder, programs):
-    return replay(folder, folder.finalized(programs))
+def check_kills(folder, options):
+    kills = migration.Kills(f"{options.seed} {folder.path.name}")
+    with folder.opened(options.programs, migrate=kills) as player:
+        changed, compared = replay(folder, contextlib.nullcontext((player, folder.parts("stored"))))
+        if folder.has(closed.FILE):
+            breaks = closed.changes(folder, player, "after the kills")
+            documents = f"{len(folder.read(closed.FILE))} files"
+        else:
+            breaks, documents = books.breaks(player, folder.unmigrated)
+        breaks += books.breaches(player)
+    changed += report(folder, "kills", breaks)
+    return changed, f"{compared}, {documents}; seed {options.seed} killed {', '.join(kills.moments)}"
 
 
-def check_backup(folder, programs):
-    return replay(folder, folder.restored(programs))
+def check_backup(folder, options):
+    return replay(folder, folder.restored(options.programs))
 
 
-def check_installations(folder, programs):
+def check_installations(folder, options):
     kinds = [Folder(folder.path / kind) for kind in installations.KINDS]
-    results = {kind.path.name: replay(kind, installations.started(kind, programs)) for kind in kinds}
+    results = {kind.path.name: replay(kind, installations.started(kind, options.programs)) for kind in kinds}
     compared = " and ".join(f"{steps} of {name}" for name, (_, steps) in results.items())
     return sum(differences for differences, _ in results.values()), compared
 
 
-def check_interrupted(folder, programs):
-    return replay(folder, folder.interrupted(programs))
+def check_interrupted(folder, options):
+    return replay(folder, folder.interrupted(options.programs))
+
+
+def check_options(folder, options):
+    recorded = folder.read("options.json.xz")
+    breaks = surface.breaks(recorded, surface.commands(options.programs))
+    return report(folder, "options", breaks), f"{len(recorded)} commands"
+
+
+# Each of the following returns its breaks, and a description of what it has compared.
 
 
 def check_books(folder, player):
-    stored, comparison = folder.steps("stored"), Comparison()
-    steps = [step for step in stored if books.is_kept(step)]
-    breaks, compared = yield from books.breaks(player, folder.unmigrated)
-    changed = sum(differs(folder, player, comparison, "books", step) for step in steps)
-    compared += f" and {len(steps)} steps"
+    breaks, compared = books.breaks(player, folder.unmigrated)
     if folder.path.name == homes.RELEASE:
         unexpected, costs = homes.breaks(player)
         breaks += unexpected
         compared += f"; {costs}"
-    verified = player.play(next(step for step in stored if step.get("run", [])[1:2] == ["verify"]))
-    if verified["status"]:
-        breaks.append(("galactl verify", "/status", verified["error"]))
-    return changed + report(folder, "books", breaks), compared
-
-
-def check_site(folder, player):
-    breaks, compared = yield from site.breaks(player, folder.unmigrated)
-    return report(folder, "site", breaks), compared
-
-
-def check_imports(folder, player):
-    breaks, compared = yield from reimports.breaks(player, folder.unmigrated)
-    return report(folder, "imports", breaks), compared
-
-
-def check_jobs(folder, player):
-    breaks, compared = yield from dispatch_jobs.breaks(player)
-    return report(folder, "jobs", breaks), compared
-
-
-def check_visits(folder, player):
-    breaks, compared = yield from open_visits.breaks(player)
-    return report(folder, "visits", breaks), compared
+    return breaks + books.breaches(player), compared
 
 
 def check_series(folder, player):
-    yield
     compared = list(STORED_SERIES[folder.path.name](player))
     breaks = [(name, "result", f"{found} instead of {wanted}") for name, found, wanted in compared if found != wanted]
-    return report(folder, "series", breaks), f"{len(compared)} results"
+    return breaks, f"{len(compared)} results"
 
 
-def check_payers(folder, player):
-    breaks, compared = yield from payers.breaks(player)
-    return report(folder, "payers", breaks), compared
-
-
-def check_sales(folder, player):
-    breaks, compared = yield from sales.breaks(player)
-    return report(folder, "sales", breaks), compared
-
-
-def check_closed(folder, player):
-    breaks, compared = yield from closed.breaks(folder, player)
-    return report(folder, "closed", breaks), compared
-
-
-def check_orders(folder, player):
-    breaks, compared = yield from order_books.breaks(player)
-    return report(folder, "orders", breaks), compared
-
-
-def check_continuous_backup(folder, player):
+def check_continuous_backup(_, player):
     with backups.following(player):
         histories = [each for each in (player.deployment.directory / "backups").iterdir() if each.is_dir()]
-    yield
     breaks = [("galactl backup follow", "histories", "does not continue the stored one")] if len(histories) > 1 else []
-    return report(folder, "continuous", breaks), "the continued history"
+    return breaks, "the continued history"
 
 
-def check_operator(folder, player):
+def check_operator(_, player):
     """With the recorded settings, none of the stricter rules for operators applies."""
-    yield
     login = {name: player.variables[f"admin.{name}"] for name in ("username", "password")}
     proxied = {"X-Forwarded-For": "192.0.2.1"}
     token = {"Authorization": "Bearer " + player.variables["root.token"]}
     responses = [player.deployment.send(1, "POST", "/v1/sessions", login, proxied)]
     responses += [player.deployment.send(1, "GET", path, None, proxied | token) for path in ("/metrics", "/v1/backup")]
     breaks = [(each.request, "/status", f"is {each.status}") for each in responses if each.status >= 300]
-    return report(folder, "operator", breaks), "the password and a token through a proxy"
+    return breaks, "the password and a token through a proxy"
 
 
 def check_openapi(folder, player):
     # The document depends on the settings, so it comes from a node that has the recorded ones.
     current = player.deployment.send(1, "GET", "/openapi.json").expect().json
-    yield
     recorded = folder.read("openapi.json.xz")
-    count = sum(map(len, recorded["paths"].values()))
-    return report(folder, "openapi", openapi.breaks(recorded, current)), f"{count} operations"
+    return list(openapi.breaks(recorded, current)), f"{sum(map(len, recorded['paths'].values()))} operations"
 
 
-def check_options(folder, programs):
-    recorded = folder.read("options.json.xz")
-    breaks = surface.breaks(recorded, surface.commands(programs))
-    return report(folder, "options", breaks), f"{len(recorded)} commands"
+def having(file):
+    return lambda folder: folder.has(file)
 
 
-@functools.cache
-def declarations(programs):
-    return symbols.declarations(programs)
+def of(*releases):
+    return lambda folder: folder.path.name in releases
 
 
-def check_libraries(folder, programs):
-    recorded = folder.read("libraries.json.xz")
-    breaks = libraries.breaks(recorded, declarations(programs))
-    return report(folder, "libraries", breaks), f"{sum(map(len, recorded.values()))} declarations"
+class Check(typing.NamedTuple):
+    run: typing.Callable
+    applies: typing.Callable[[Folder], bool]
 
 
-# Each check, and the file that a release needs for it.
+# Each of these starts its own nodes.
 SEPARATE = {
-    "backup": (check_backup, "restore.jsonl"),
-    "libraries": (check_libraries, "libraries.json.xz"),
-    "options": (check_options, "options.json.xz"),
-    "data": (check_data, "start.json"),
-    "finalized": (check_finalized, "start.json"),
-    "interrupted": (check_interrupted, "interrupted.tar.xz"),
-    "installations": (check_installations, "package"),
+    "backup": Check(check_backup, having("restore.jsonl")),
+    "options": Check(check_options, having("options.json.xz")),
+    "data": Check(check_data, having("start.json")),
+    "kills": Check(check_kills, of(*migration.RELEASES)),
+    "interrupted": Check(check_interrupted, having("interrupted.tar.xz")),
+    "installations": Check(check_installations, having("package")),
 }
-# These share one cluster, in this order. Each yields once, and continues when the upgrade has been finalized.
+# These share one cluster, in this order.
 SHARED = {
-    "openapi": (check_openapi, "openapi.json.xz"),
-    "continuous": (check_continuous_backup, "start.json"),
-    "operator": (check_operator, "options.json.xz"),
-    "books": (check_books, "start.json"),
-    "imports": (check_imports, "start.json"),
-    "orders": (check_orders, closed.FILE),
-    "sales": (check_sales, "start.json"),
-    "closed": (check_closed, closed.FILE),
-    "series": (check_series, "start.json"),
-    "jobs": (check_jobs, "start.json"),
-    "visits": (check_visits, "start.json"),
-    "payers": (check_payers, "start.json"),
-    "site": (check_site, "tables.json"),
+    "openapi": Check(check_openapi, having("openapi.json.xz")),
+    "continuous": Check(check_continuous_backup, lambda folder: folder.has_additions),
+    "operator": Check(check_operator, lambda folder: folder.has_additions),
+    "books": Check(check_books, lambda folder: "donors" in folder.unmigrated),
+    "imports": Check(lambda folder, player: reimports.breaks(player, folder.unmigrated), of(*reimports.RELEASES)),
+    "orders": Check(lambda _, player: order_books.breaks(player), of(order_books.RELEASE)),
+    "sales": Check(lambda _, player: sales.breaks(player), of(sales.RELEASE)),
+    "closed": Check(closed.breaks, having(closed.FILE)),
+    "series": Check(check_series, of(*STORED_SERIES)),
+    "jobs": Check(lambda _, player: dispatch_jobs.breaks(player), of(dispatch_jobs.RELEASE)),
+    "visits": Check(lambda _, player: open_visits.breaks(player), of(open_visits.RELEASE)),
+    "payers": Check(lambda _, player: payers.breaks(player), of(payers.RELEASE)),
+    "site": Check(lambda folder, player: site.breaks(player, folder.unmigrated), of(site.RELEASE)),
 }
 CHECKS = SEPARATE | SHARED
 
@@ -271,76 +235,48 @@ class Job(typing.NamedTuple):
 
     folder: Folder
     names: list[str]
-    programs: str
-
-
-def applies(folder, name):
-    if name == "finalized":
-        return folder.start.get("sameWhenFinalized", False)
-    if name == "orders":
-        return folder.path.name == order_books.RELEASE
-    if name == "jobs":
-        return folder.path.name == dispatch_jobs.RELEASE
-    if name == "visits":
-        return folder.path.name == open_visits.RELEASE
-    if name == "series":
-        return folder.path.name in STORED_SERIES
-    if name == "payers":
-        return folder.path.name == payers.RELEASE
-    if name == "sales":
-        return folder.path.name == sales.RELEASE
-    if name == "imports":
-        return folder.path.name in reimports.RELEASES
-    # Only a record of additions has a continuous backup, and its books need no backfill.
-    excluded = "books" if folder.has_additions else "continuous"
-    return name != excluded and folder.has(CHECKS[name][1])
+    options: argparse.Namespace
 
 
 def short_selection(folder, selected):
     """Returns those of the selected checks that repeat nothing which a later release's checks cover."""
     if folder.path.name in OLDEST_RELEASES:
         return []
-    if folder.path.name in LATEST_BACKUPS:
-        return selected
-    return [name for name in selected if name not in ("backup", "continuous")]
+    omitted = [] if folder.path.name in LATEST_BACKUPS else ["backup", "continuous"]
+    omitted += [] if folder.path.name == KILLED_RELEASE else ["kills"]
+    return [name for name in selected if name not in omitted]
 
 
-def jobs_of(folder, selected, programs):
-    names = [name for name in CHECKS if name in selected and applies(folder, name)]
+def jobs_of(folder, selected, options):
+    names = [name for name, check in CHECKS.items() if name in selected and check.applies(folder)]
     groups = [*([name] for name in names if name in SEPARATE), [name for name in names if name in SHARED]]
-    return [Job(folder, group, programs) for group in groups if group]
+    return [Job(folder, group, options) for group in groups if group]
 
 
-def outcomes(folder, names, programs):
+def outcomes(folder, names, options):
     """Yields each check's number of differences, and what it has compared."""
     if names[0] in SEPARATE:
-        yield SEPARATE[names[0]][0](folder, programs)
+        yield SEPARATE[names[0]].run(folder, options)
         return
-    with folder.signed_in(programs) as player:
+    with folder.signed_in(options.programs) as player:
         if folder.has_additions:
             # While effects are held, imports wait, and a continuous backup takes the cluster for a copy.
             story = Story()
             (grants.release_calls if folder.path.name == grants.RELEASE else administration.run_effects)(story)
             play_all(player, story)
-        checks = [SHARED[name][0](folder, player) for name in names]
-        for check in checks:
-            next(check)
-        books.Books(player).upgrade()
-        for check in checks:
-            try:
-                next(check)
-            except StopIteration as end:
-                yield end.value
+        for name in names:
+            breaks, compared = SHARED[name].run(folder, player)
+            yield report(folder, name, breaks), compared
 
 
-def passes(folder, names, programs):
+def passes(folder, names, options):
     begun, differences = time.monotonic(), 0
 
     def show(name, result):
         print(f"release {folder.path.name}, {name} ({time.monotonic() - begun:.0f} s): {result}", flush=True)
 
     try:
-        for name, (broken, total) in zip(names, outcomes(folder, names, programs), strict=True):
+        for name, (broken, total) in zip(names, outcomes(folder, names, options), strict=True):
             show(name, f"{broken} differences in {total}")
             differences += broken
     except (OSError, Failed, subprocess.TimeoutExpired) as failure:
@@ -363,7 +299,8 @@ def main():
     parser.add_argument("--programs", default=usual, help="the build directory (default: %(default)s)")
     parser.add_argument("--only", default=",".join(CHECKS), help="which checks (default: %(default)s)")
     parser.add_argument("--skip", action="append", default=[], choices=CHECKS, help="omit a check; may be repeated")
-    parser.add_argument("--short", action="store_true", help="omit the two oldest releases, and the older backups")
+    parser.add_argument("--short", action="store_true", help="omit the two oldest releases, and what is repeated")
+    parser.add_argument("--seed", type=int, default=1, help="chooses when `kills` kills (default: %(default)s)")
     options = parser.parse_args()
     names = [name for name in options.only.split(",") if name not in options.skip]
     if unknown := (set(options.releases) - set(releases)) | (set(names) - set(CHECKS)):
@@ -371,12 +308,12 @@ def main():
     folders = [Folder(HERE / release) for release in options.releases]
     jobs = []
     for folder in folders:
-        jobs += jobs_of(folder, short_selection(folder, names) if options.short else names, options.programs)
+        jobs += jobs_of(folder, short_selection(folder, names) if options.short else names, options)
     if not jobs:
         parser.error("these releases have none of these checks")
     # A restore idles for a minute, so each runs beside the other checks. So do the checks of a single node, in turn.
     restores = [[job] for job in jobs if job.names == ["backup"]]
-    light = [job for job in jobs if job.folder.has_additions and job.names[0] not in ("backup", "libraries")]
+    light = [job for job in jobs if job.folder.has_additions and job.names != ["backup"]]
     with concurrent.futures.ThreadPoolExecutor() as pool:
         beside = [pool.submit(all_pass, each) for each in (*restores, light)]
         results = [all_pass(job for job in jobs if job.names != ["backup"] and job not in light)]

@@ -35,7 +35,6 @@ from compatibility import (
 )
 from compatibility.accounts import PASSWORD
 from compatibility.actor import read_clock
-from compatibility.books import Books
 from compatibility.comparison import Comparison, Expectations
 from compatibility.contents import play_all
 from compatibility.deployment import deployed
@@ -149,7 +148,6 @@ def make_added_data(folder, programs):
     with deployed(programs, nodes) as deployment:
         player = prepare(deployment)
         start_at(player, WEEK_BEFORE)
-        Books(player).await_backfills()
         folder.save("openapi.json.xz", deployment.send(1, "GET", "/openapi.json").expect().json)
         # Their idempotency keys have expired by the time of the kill.
         repeated = [step for step in play_all(player, topics.december()) if "restored" in step]
@@ -170,7 +168,7 @@ def make_added_data(folder, programs):
         folder.write("stored", [*contents.log_ins(STORED_USERS), *repeated])
         pack(deployment.directory, folder.path / "data.tar.xz", "node1", "gateway")
         pack(deployment.directory, folder.path / "backup.tar.xz", "backups")
-    save_start(folder, player, nodes=nodes, additions=True, sameWhenFinalized=True)
+    save_start(folder, player, nodes=nodes, additions=True)
 
 
 def save_start(folder, player, **start):

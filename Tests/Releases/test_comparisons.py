@@ -1,14 +1,11 @@
 #!/usr/bin/env python3
-"""Plants changes in an OpenAPI document and in a Swift module, and checks which of them are reported."""
+"""Plants changes in an OpenAPI document, and checks which of them are reported."""
 import copy
 import json
 import pathlib
-import shutil
-import subprocess
-import tempfile
 import unittest
 
-from compatibility import libraries, openapi, symbols, texts
+from compatibility import openapi, texts
 from compatibility.folder import Folder
 
 REMOVED = object()
@@ -19,7 +16,7 @@ EVENT = "/post/responses/201/content/json/schema"
 class OpenAPITests(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        document = Folder(pathlib.Path(__file__).parent / "a32339c").read("openapi.json.xz")
+        document = Folder(pathlib.Path(__file__).parent / "4c69735c").read("openapi.json.xz")
         events = openapi.resolved(document["paths"]["/v1/events"], document)
         # Without a slash, the media type can be part of a pointer.
         cls.events = json.loads(json.dumps(events).replace("application/json", "json"))
@@ -73,49 +70,16 @@ class OpenAPITests(unittest.TestCase):
             with self.subTest(pointer):
                 self.assertEqual("", self.changes(pointer, value))
 
+    def test_only_the_temporary_code_may_go(self):
+        def document(*codes):
+            schema = {"type": "object", "properties": {"code": {"type": "string"}}}
+            conflict = {"x-problem-codes": list(codes), "content": {"application/problem+json": {"schema": schema}}}
+            return {"paths": {"/": {"post": {"operationId": "a", "responses": {"409": conflict} if codes else {}}}}}
 
-# The released source, the current one, and the path that must be reported.
-SWIFT_CHANGES = (
-    ("public func gone() {}", "", "gone()"),
-    ("public func hidden() {}", "package func hidden() {}", "hidden()"),
-    ("public func testable() {}", "func testable() {}", "testable()"),
-    ("public func typed(a: Int) {}", "public func typed(a: UInt) {}", "typed(a:)"),
-    ("public func labelled(a: Int) {}", "public func labelled(b a: Int) {}", "labelled(a:)"),
-    ("public func failing() {}", "public func failing() throws {}", "failing()"),
-    ("public func strict(a: Int = 1) {}", "public func strict(a: Int) {}", "strict(a:)"),
-    ("public func longer() {}", "public func longer(a: Int) {}", "longer()"),
-    ("public struct A { public var a = 1 }", "public struct A { public internal(set) var a = 1 }", "A.a"),
-    ("public struct B: Equatable {}", "public struct B {}", "B"),
-    ("public enum C { case a }", "public enum C { case a, b }", "C.b"),
-    ("public protocol D {}", "public protocol D { func a() }", "D.a()"),
-    ("public protocol E {}", "public protocol E: Hashable {}", "E"),
-    ("public protocol F { func a() }; extension F { public func a() {} }", "public protocol F { func a() }", "F.a()"),
-    ("public protocol G {}", "public protocol G { func a() }; extension G where Self: Error { public func a() {} }",
-     "G.a()"),
-    ("public protocol H {}", "public protocol H { func a() }; extension H { public func a() {} }", None),
-    ("public struct I { public let a = 1 }", "public struct I: Hashable { public var a = 1 }", None),
-    ("public struct J { public let a: [J] }", "public struct K { public let a: [K] }; public typealias J = K", None),
-    ("public func wider(_ a: Int = 1) {}", "public func wider(_ b: Int = 1 << 2, c: () -> Int = { 1 }) {}", None),
-    ("", "public enum L { case a }; public protocol M { func a() }", None),
-)
-
-
-class LibraryTests(unittest.TestCase):
-    def declarations(self, **modules):
-        compiler = shutil.which("swiftc")
-        target = json.loads(subprocess.check_output([compiler, "-print-target-info"]))["target"]["triple"]
-        with tempfile.TemporaryDirectory() as directory:
-            for name, source in modules.items():
-                options = ["-emit-module", "-module-name", name, "-package-name", "sample", "-enable-testing", "-I."]
-                subprocess.run([compiler, *options, "-"], input=source, text=True, cwd=directory, check=True)
-            command = {"executable": compiler, "importPath": directory, "otherArguments": ["-target", target]}
-            return {"Shop": symbols.of_graphs(symbols.extract({**command, "moduleName": "Shop"}, modules), modules)}
-
-    def test_only_breaks_are_reported_when_all_moves_to_a_reexported_module(self):
-        before, after, paths = zip(*SWIFT_CHANGES, strict=True)
-        old = self.declarations(Shop="\n".join(before))
-        new = self.declarations(Core="\n".join(after), Shop="@_exported import Core")
-        self.assertEqual(set(paths) - {None}, {path for _, path, _ in libraries.breaks(old, new)})
+        both = (openapi.TEMPORARY_CODE, "sold-out")
+        for before, after, count in ((both[:1], (), 0), (both, both[1:], 0), (both, both[:1], 1), (both, (), 1)):
+            with self.subTest(before=before, after=after):
+                self.assertEqual(count, len(list(openapi.breaks(document(*before), document(*after)))))
 
 
 if __name__ == "__main__":

@@ -42,17 +42,14 @@ def change_the_past(books):
     send("PUT", trust + "/books/first-day", {"firstDay": "2079-11-15"})
 
 
+def changes(folder, player, stage):
+    recorded = folder.read(FILE) | folder.unmigrated.get("closed", {})
+    current = contents(Books(player), recorded)
+    return [(path, stage, "has changed") for path in recorded if current[path] != recorded[path]]
+
+
 def breaks(folder, player):
-    """Yields for the upgrade. Returns what has changed, and a description of what was compared."""
-    books, recorded = Books(player), folder.read(FILE)
-    recorded |= folder.unmigrated.get("closed", {})
-
-    def changes(stage):
-        current = contents(books, recorded)
-        return [(path, stage, "has changed") for path in recorded if current[path] != recorded[path]]
-
-    found = changes("before finalizing")
-    yield
-    found += changes("after finalizing")
-    change_the_past(books)
-    return found + changes("after corrections"), f"{len(recorded)} files at 3 stages"
+    """Returns what has changed, and a description of what was compared."""
+    found = changes(folder, player, "after the upgrade")
+    change_the_past(Books(player))
+    return found + changes(folder, player, "after corrections"), f"{len(folder.read(FILE))} files at 2 stages"

@@ -140,7 +140,7 @@ class Comparison:
                 yield pointer, f"expected a list, found {shown(found)}"
                 return
             for wanted in expected.get(WITH, []):
-                if not any(not list(self.differences(wanted, each)) for each in found):
+                if not any(self.matches(wanted, each) for each in found):
                     yield pointer, f"lacks {shown(wanted)}"
             if EACH not in expected:
                 return
@@ -154,6 +154,14 @@ class Comparison:
                     yield from self.differences(wanted, found[name], f"{pointer}/{name}")
                 else:
                     yield f"{pointer}/{name}", f"is missing; expected {shown(wanted)}"
+
+    def matches(self, expected, found):
+        """Remembers the values of symbols only if there is no difference."""
+        known = dict(self.values)
+        if not any(self.differences(expected, found)):
+            return True
+        self.values = known
+        return False
 
     def of_form(self, expected, found):
         """What is wrong with a value of which the form is known; None where nothing is."""

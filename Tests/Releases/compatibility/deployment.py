@@ -61,12 +61,14 @@ class Deployment:
         self.sandbox.arguments = definitions.get(SANDBOX, {}).get("arguments")
         self.variables["endpoints"] = self.cluster.endpoints()
 
-    def start(self, *flags, clock=None, **options):
-        """`clock` is the time that the nodes' clocks show at the start."""
+    def start(self, *flags, clock=None, preload=(), **options):
+        """`clock` is the time that the nodes' clocks show at the start, and `preload` has further libraries."""
         if self.sandbox.arguments and not self.sandbox.process:
             self.sandbox.start()
-        library = cached_scrypt.library()
-        prefix = ["TZ=UTC", *faketime(self.host, "@" + clock, [library])] if clock else [f"LD_PRELOAD={library}"]
+        libraries = [cached_scrypt.library(), *preload]
+        prefix = ["LD_PRELOAD=" + ":".join(map(str, libraries))]
+        if clock:
+            prefix = ["TZ=UTC", *faketime(self.host, "@" + clock, libraries)]
         for node in self.cluster:
             node.prefix = ["env", *prefix]
         self.cluster.start(*flags, **options)

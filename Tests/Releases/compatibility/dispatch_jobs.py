@@ -44,10 +44,9 @@ def effects(books, variables):
 
 
 def breaks(player):
-    """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
+    """Returns what is wrong, and a description of what was compared."""
     books = Books(player)
     stored = waiting(books, TIMERS)
-    yield
     run_early(books, stored)
     wait_for(lambda: not waiting(books, OUTBOX), "the notices are sent")
     results = [("the stored timers", set(stored.values()), set(TIMERS)), *effects(books, player.variables)]

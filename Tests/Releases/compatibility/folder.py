@@ -1,13 +1,17 @@
 """The folder of a release. ../README.md lists its files."""
 import contextlib
+import copy
 import fnmatch
+import functools
 import json
 import lzma
 import pathlib
 import secrets
 import tarfile
 
-from .books import Books, is_login
+from . import migration, texts
+from .books import is_login
+from .comparison import WITH
 from .deployment import deployed
 from .player import Player
 
@@ -27,7 +31,7 @@ class Folder:
 
     @property
     def unmigrated(self):
-        """What release 4c69735c has read from this data before it finalized the upgrade."""
+        """What release 4c69735c has read from this data at its original level."""
         return self.read("unmigrated.json") if self.has("unmigrated.json") else {}
 
     def has(self, name):
@@ -48,51 +52,70 @@ class Folder:
         lines = [json.dumps(step, ensure_ascii=False) + "\n" for step in steps]
         (self.path / f"{part}.jsonl").write_text("".join(lines))
 
+    @functools.cached_property
+    def corrections(self):
+        return self.read("corrections.json") if self.has("corrections.json") else []
+
     def is_corrected(self, label, pointer):
         """Whether a difference is deliberate."""
-        corrections = self.read("corrections.json") if self.has("corrections.json") else []
-        return any(fnmatch.fnmatchcase(f"{label} {pointer}", each["what"]) for each in corrections)
+        patterns = (each["what"] for each in self.corrections if "grows" not in each)
+        return any(fnmatch.fnmatchcase(f"{label} {pointer}", pattern) for pattern in patterns)
+
+    def expected(self, step):
+        """Returns the recorded response, in which the lists that corrections name may have further elements."""
+        expected = copy.deepcopy(step["expected"])
+        for each in self.corrections:
+            if "grows" in each and fnmatch.fnmatchcase(label(step), each["what"]):
+                path, _, name = each["grows"].rpartition("/")
+                if name in (parent := texts.at(expected, path) or {}):
+                    parent[name] = {WITH: parent[name]}
+        return expected
 
     def unpack(self, name, directory):
         with tarfile.open(next(self.path.glob(name + ".tar.*"))) as archive:
             archive.extractall(directory)
 
+    @property
+    def needs_migration(self):
+        return self.path.name in migration.RELEASES
+
+    def parts(self, *names):
+        """Returns each step with its part. The first release had no jobs, and so has no pending steps."""
+        return [(part, step) for part in names if self.has(part + ".jsonl") for step in self.steps(part)]
+
     @contextlib.contextmanager
-    def upgraded(self, programs, *flags, archive="data"):
-        """Starts the programs on the stored data. Yields a player, and each step with its part."""
-        nodes = self.start["nodes"]
-        # The first release had no jobs.
-        parts = ["stored", *(["pending"] if "sandbox" in nodes else []), "routes", "commands"]
-        with deployed(programs, nodes) as deployment:
+    def opened(self, programs, *flags, archive="data", migrate=migration.confirm):
+        """Starts the programs on the stored data, and migrates it if it is old. Yields a player."""
+        with deployed(programs, self.start["nodes"]) as deployment:
             self.unpack(archive, deployment.directory)
             if "restore" in self.start:
                 self.unpack("backup", deployment.directory)
-            deployment.start(*flags)
+            if self.needs_migration and migrate:
+                migrate(deployment, self.start["variables"], *flags)
+            else:
+                deployment.start(*flags)
             # `run` is part of every new name, so that none collides with a stored one.
-            variables = {**self.start["variables"], "run": "r" + secrets.token_hex(4)}
-            yield Player(deployment, variables), [(part, step) for part in parts for step in self.steps(part)]
+            yield Player(deployment, {**self.start["variables"], "run": "r" + secrets.token_hex(4)})
 
     @contextlib.contextmanager
-    def signed_in(self, programs, archive="data"):
-        """Starts the programs on the stored data. Yields a player that has the stored users' tokens."""
-        with self.upgraded(programs, archive=archive) as (player, _):
-            for step in filter(is_login, self.steps("stored")):
-                player.play(step)
-            yield player
-
-    @contextlib.contextmanager
-    def finalized(self, programs):
-        """Finalizes the upgrade. Yields a player, and the steps that read and continue the stored data."""
-        with self.signed_in(programs) as player:
-            Books(player).upgrade()
-            yield player, [("finalized", step) for step in self.steps("stored") + self.steps("pending")]
+    def upgraded(self, programs, *flags):
+        """Yields a player on the stored data, and all steps."""
+        with self.opened(programs, *flags) as player:
+            yield player, self.parts("stored", "pending", "routes", "commands")
 
     @contextlib.contextmanager
     def interrupted(self, programs):
-        """Like `finalized`, for the data of nodes that were killed during the backfills."""
-        with self.signed_in(programs, "interrupted") as player:
-            Books(player).await_backfills()
-            yield player, [("interrupted", step) for step in self.steps("stored") + self.steps("pending")]
+        """Like `upgraded`, for nodes that an earlier program left in their backfills. They need no confirmation."""
+        with self.opened(programs, archive="interrupted", migrate=None) as player:
+            yield player, self.parts("stored", "pending")
+
+    @contextlib.contextmanager
+    def signed_in(self, programs):
+        """Yields a player that has the stored users' tokens."""
+        with self.opened(programs) as player:
+            for step in filter(is_login, self.steps("stored")):
+                player.play(step)
+            yield player
 
     @contextlib.contextmanager
     def restored(self, programs):

@@ -28,6 +28,12 @@ class Cost(typing.NamedTuple):
 
 
 class Donors(Books):
+    @property
+    def users(self):
+        """The recorded `saved.NAME.token` are not sessions of users."""
+        logins = (re.fullmatch(r"(\w+)\.token", name) for name in self.player.variables)
+        return sorted({login[1] for login in logins if login} - {"root"})
+
     def post(self, user, path, body):
         headers = {
             "Authorization": "Bearer " + self.player.variables[user + ".token"],
@@ -71,7 +77,7 @@ class Donors(Books):
 
 
 def breaks(player):
-    """Needs a finalized upgrade, and changes balances. Returns the unexpected costs, and a description of all."""
+    """Changes balances. Returns the unexpected costs, and a description of all."""
     donors = Donors(player)
     donors.drain()
     users = donors.one_per_partition()

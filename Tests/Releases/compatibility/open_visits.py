@@ -33,8 +33,7 @@ def effects(books, variables):
 
 
 def breaks(player):
-    """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
-    yield
+    """Returns what is wrong, and a description of what was compared."""
     results = list(effects(Books(player), player.variables))
     wrong = [(name, "result", f"{found} instead of {wanted}") for name, found, wanted in results if found != wanted]
     return wrong, f"{len(results)} effects of stored timers"

@@ -7,9 +7,13 @@ import json
 import math
 import re
 
+from . import texts
+
 LOWER_BOUNDS = ("minimum", "exclusiveMinimum", "minLength", "minItems")
 UPPER_BOUNDS = ("maximum", "exclusiveMaximum", "maxLength", "maxItems")
 ALL_TYPES = ("array", "boolean", "null", "number", "object", "string")
+# An operation has it only while it needs a newer feature level than a serving cluster may have.
+TEMPORARY_CODE = "upgrade-not-finished"
 TEMPLATE = re.compile(r"\{(\w+)\}")
 
 
@@ -64,11 +68,16 @@ def of_operation(old, new):
     for status, before in old["responses"].items():
         after = new["responses"].get(status)
         if after is None:
-            yield status, "was removed"
+            if problem_codes(before) != [TEMPORARY_CODE]:
+                yield status, "was removed"
             continue
         for header in sorted(before.get("headers", {}).keys() - after.get("headers", {}).keys()):
             yield f"{status} header {header}", "was removed"
         yield from of_content(before, after, status, of_output)
+
+
+def problem_codes(response):
+    return texts.at(response.get("content", {}).get("application/problem+json"), "/schema/properties/code/enum")
 
 
 def needs_token(operation):
@@ -175,7 +184,7 @@ def of_keywords(names, old, new, location):
 
 def of_parts(old, new, location, compare):
     for value in old.get("enum", []):
-        if value not in new.get("enum", [value]):
+        if value not in new.get("enum", [value]) and value != TEMPORARY_CODE:
             yield location, f"has lost the value {json.dumps(value)}"
     for name, before in old.get("properties", {}).items():
         if name in new.get("properties", {}):

@@ -77,16 +77,14 @@ def misclassified(books, stage):
 
 
 def breaks(player):
-    """Yields for the upgrade. Returns what has changed, and a description of what was compared."""
+    """Returns what has changed, and a description of what was compared."""
     books, recorded = Books(player), json.loads(FILE.read_text())
 
     def changes(stage):
         current = figures(books)
         return [(name, stage, "has changed") for name in recorded if not keeps(current.get(name, {}), recorded[name])]
 
-    found = changes("before finalizing")
-    yield
-    found += changes("after finalizing") + misclassified(books, "after finalizing")
+    found = changes("after the migration") + misclassified(books, "after the migration")
     books.send("root", RECONCILIATION, "POST").expect()
     found += changes("after reconciling") + misclassified(books, "after reconciling")
-    return found, f"{len(recorded)} records at 3 stages, and the first open day"
+    return found, f"{len(recorded)} records at 2 stages, and the first open day"

@@ -33,8 +33,7 @@ def upload(page, lines):
 
 
 def breaks(player):
-    """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
-    yield
+    """Returns what is wrong, and a description of what was compared."""
     page = BankPage(player)
     upload(page, [*LINES, *LATER_LINES])
     rows = page.rows()

@@ -1,10 +1,10 @@
-"""Checks that an upgrade mails nobody, and that the stored imports can then be repeated and undone."""
+"""Checks that a migration mails nobody, and that the stored imports can then be repeated and undone."""
 import collections
 import json
 
 from harness import wait_for
 
-from .books import Books
+from .books import Books, breaches
 from .treasury import DECEMBER
 
 RELEASES = ("a25f5083", "acea2bb1")
@@ -71,13 +71,10 @@ def repeat_and_undo(tess):
 
 
 def breaks(player, before):
-    """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
-    yield
+    """Returns what is wrong, and a description of what was compared."""
     tess, known = Treasurer(player), collections.Counter(before["deliveries"])
-    found = [("the upgrade", kind, "is sent") for kind in collections.Counter(tess.deliveries().values()) - known]
+    found = [("the migration", kind, "is sent") for kind in collections.Counter(tess.deliveries().values()) - known]
     for step, result, expected in repeat_and_undo(tess):
         if result != expected:
             found.append((step, "result", f"{result} instead of {expected}"))
-    if not tess.books.send("root", "/v1/verify", "POST").expect().json["holds"]:
-        found.append(("POST /v1/verify", "/holds", "is false"))
-    return found, f"{known.total()} deliveries, and the stored imports"
+    return found + breaches(player), f"{known.total()} deliveries, and the stored imports"

@@ -39,8 +39,7 @@ def continue_sales(story):
 
 
 def breaks(player):
-    """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
-    yield
+    """Returns what is wrong, and a description of what was compared."""
     story = Story()
     continue_sales(story)
     play_all(player, story)
