@@ -22,8 +22,12 @@ class Part:
     short: list[str]
 
 
-# The upgrade trial needs a feature level to finalize.
-TRIALS = 'old=${OLD:-$(Tests/Nightly/previous-release.sh --earlier-level)} && make trial NAME=trials OLD="$old"'
+# The upgrade trial needs the previous release, and those of levels 2, 4 and 7. Each is built only once.
+TRIALS = (
+    "build=Tests/Nightly/previous-release.sh && old=${OLD:-$($build)} && "
+    'earlier="$($build f683285) $($build f016da67) $($build 22e23611)" && '
+    'make trial NAME=trials OLD="$old" EARLIER="$earlier"'
+)
 LONG_TESTS = "GALA_LONG_TESTS=1 make test"
 RELEASES = ["make programs test-programs", "make releases"]
 BUILDS = ["make tools", "make bench-build", "make example", "make example-client"]

@@ -121,13 +121,6 @@ class Charity:
         # The node may have closed the idle connection meanwhile. The next request opens a new one.
         self.connection.close()
 
-    def wait_for_backfills(self):
-        def are_complete():
-            backfills = self.cluster.operator.must("GET", "/v1/cluster/backfills")["items"]
-            return all(backfill["state"] == "readable" for backfill in backfills)
-
-        wait_for(are_complete, "the backfills are complete")
-
     # The measured requests. They share a connection, so that they do not include the cost of opening one.
 
     def send(self, method, path, headers, body=None):

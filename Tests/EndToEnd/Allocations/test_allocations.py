@@ -88,7 +88,6 @@ def measure(charity):
         samples["emailed gift"].append(sample_burst(charity, lambda: charity.give(charity.cause)))
         samples["emailed ticket sale"].append(sample_burst(charity, charity.buy_ticket))
 
-    charity.wait_for_backfills()
     charity.wait_for_jobs()
     summary = f"/organize/{charity.cause}"
     donors = f"/organizations/{charity.organization}/donors"

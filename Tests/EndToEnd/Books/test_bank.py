@@ -2,12 +2,10 @@
 
 from Books.site_charity import NODE_SETTINGS, SiteCharity
 from harness import Cluster, Sandbox
-from Receipts.charities import await_backfills
 
 
 def test_the_bank_account_has_the_gateways_payouts_and_the_deposits_and_transfers(own_host):
     cluster = Cluster(own_host, size=1).configure(NODE_SETTINGS, sandbox=Sandbox(own_host)).bootstrap()
-    await_backfills(cluster)
     charity = SiteCharity(cluster)
     # The account was in use before the site.
     cluster.sandbox.dashboard("top-up", currency="usd", amount=5_000)

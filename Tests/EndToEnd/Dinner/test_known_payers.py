@@ -6,7 +6,6 @@ import pytest
 from Dinner.test_standing_orders import HEADER, decide
 from Dinner.test_statement import WIDTHS, upload
 from Pages.sample import Person
-from Receipts.charities import await_backfills
 
 LABEL = "Ada Alder (ada@example.org)"
 
@@ -31,8 +30,6 @@ def add_ada(olga, event, quantity):
 
 @pytest.mark.parametrize("width", WIDTHS)
 def test_a_suggested_donor_pays_two_invoices_at_once(scene, cluster, width):
-    # Suggestions need the index of donors, which a new cluster builds first.
-    await_backfills(cluster)
     owner = Person(cluster, f"knowing{width}", "Olga")
     organization = owner.post("/v1/organizations", {"name": f"Heron Trust {width}"})["id"]
     home = f"/organizations/{organization}"

@@ -12,10 +12,10 @@ PLACES = 100
 
 
 class Load:
-    """Two donors and two ticket buyers, who each send a request every 20 ms. The buyers wait for `sells_tickets`."""
+    """Two donors and two ticket buyers, who each send a request every 20 ms."""
 
-    def __init__(self, cluster, sells_tickets=True):
-        self.cluster, self.sells_tickets = cluster, sells_tickets
+    def __init__(self, cluster):
+        self.cluster = cluster
         self.is_over = threading.Event()
         cluster.host.cleanup.callback(self.is_over.set)
         self.keys = itertools.count()
@@ -25,6 +25,8 @@ class Load:
         self.users = users = [self.sign_up(f"user{number}") for number in range(4)]
         self.cause = self.send(users[0], "/v1/events", {"name": "A well", "currency": "USD"})["id"]
         self.organizer, self.sales = users[0], {}
+        # Each user holds theirs during a request.
+        self.locks = {user.name: threading.Lock() for user in users}
         actions = zip([self.give, self.give, self.buy, self.buy], users, strict=True)
         self.threads = [threading.Thread(target=self.repeat, args=pair, daemon=True) for pair in actions]
         for thread in self.threads:
@@ -53,8 +55,6 @@ class Load:
         return {"eventId": event, "items": [{"ticketTypeId": kind, "quantity": 1}]}
 
     def buy(self, user):
-        if not self.sells_tickets:
-            return
         order = self.sales.get(user.name)
         if not order or len(self.tickets[order["eventId"]]) == PLACES:
             order = self.sales[user.name] = self.open_sale()
@@ -65,9 +65,28 @@ class Load:
     def repeat(self, action, user):
         try:
             while not self.is_over.wait(0.02):
-                action(user)
+                with self.locks[user.name]:
+                    action(user)
         except Failed as failure:
             self.errors.append(str(failure))
+
+    def await_more(self, count):
+        """Waits for that many further donations, and as many tickets."""
+
+        def counts():
+            return len(self.gifts), sum(map(len, list(self.tickets.values())))
+
+        gifts, tickets = (each + count for each in counts())
+        wait_for(lambda: self.errors or counts()[0] >= gifts and counts()[1] >= tickets, "donations and sales", 300)
+        assert not self.errors, str(self.errors)
+
+    @contextlib.contextmanager
+    def paused(self):
+        """Sends nothing during the block, in which the cluster may be down."""
+        with contextlib.ExitStack() as held:
+            for lock in self.locks.values():
+                held.enter_context(lock)
+            yield
 
     @contextlib.contextmanager
     def step(self, name, retries=1):

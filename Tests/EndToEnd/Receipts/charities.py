@@ -4,7 +4,7 @@ import datetime
 import uuid
 from typing import Any
 
-from harness import Client, Cluster, gift, wait_for
+from harness import Client, Cluster, gift
 
 CARD = {"type": "card", "token": "tok_ok"}
 # The name, currency, time zone, address and number of each charity.
@@ -87,15 +87,6 @@ class Charity:
         """Issues the receipt of a gift, and returns the path of its PDF file."""
         number = self.owner.must("GET", f"{self.api}/gifts/{gift_id}/receipt")["number"]
         return f"{self.api}/receipts/{number}/paper"
-
-
-def await_backfills(cluster: Cluster) -> None:
-    """Receipts get serial numbers only afterwards."""
-
-    def states() -> set[str]:
-        return {each["state"] for each in cluster.operator.must("GET", "/v1/cluster/backfills")["items"]}
-
-    wait_for(lambda: states() == {"readable"}, "the backfills")
 
 
 def download(user: Client, path: str) -> bytes:

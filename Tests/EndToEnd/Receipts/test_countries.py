@@ -8,7 +8,7 @@ import zlib
 
 import pytest
 from harness import Cluster, Sandbox, wait_for
-from Receipts.charities import CHARITIES, HOMES, NODE_SETTINGS, RECENTLY, Charity, await_backfills, download
+from Receipts.charities import CHARITIES, HOMES, NODE_SETTINGS, RECENTLY, Charity, download
 
 EXPECTED = {
     "US": ["Acknowledgment of your contribution", "Springfield IL 62701", "no goods or services"],
@@ -21,9 +21,7 @@ EXPECTED = {
 
 @pytest.fixture(scope="session")
 def cluster(host):
-    cluster = Cluster(host, size=1).configure(NODE_SETTINGS, sandbox=Sandbox(host), balancer=True).bootstrap()
-    await_backfills(cluster)
-    return cluster
+    return Cluster(host, size=1).configure(NODE_SETTINGS, sandbox=Sandbox(host), balancer=True).bootstrap()
 
 
 def scribble(loops):

@@ -1,11 +1,12 @@
 """The receipts, statements and Gift Aid claim that a release has issued keep their bytes after an upgrade.
 
-A charity of each country issues them on one node. They are compared before and after the upgrade is finalized.
+A charity of each country issues them on one node.
 """
 
 import pytest
 from harness import Cluster, Sandbox, say, wait_for
-from Receipts.charities import CARD, CHARITIES, NODE_SETTINGS, RECENTLY, Charity, await_backfills, download
+from Receipts.charities import CARD, CHARITIES, NODE_SETTINGS, RECENTLY, Charity, download
+from Upgrade.steps import await_backfills, programs_of, upgrade
 
 REGISTER_LEVEL = 4
 
@@ -51,22 +52,13 @@ def issue(charity, level):
     return [(charity.owner, path) for path in [*papers, statement]] + [(charity.donor, path) for path in own]
 
 
-def test_issued_documents_keep_their_bytes(own_host, options):
-    old = [options.old, *options.via][-1]
+@pytest.mark.parametrize("level", [None, 7, REGISTER_LEVEL], ids=["previous", "level-7", "level-4"])
+def test_issued_documents_keep_their_bytes(own_host, options, level):
+    old = programs_of(level, own_host, options) if level else options.old
     cluster = Cluster(own_host, size=1, programs=old).configure(NODE_SETTINGS, sandbox=Sandbox(own_host)).bootstrap()
-    level = cluster.operator.must("GET", "/v1/cluster").get("level", 1)
-    if level < REGISTER_LEVEL:
-        pytest.skip("this release has no register")
     await_backfills(cluster)
     issued = [each for country in CHARITIES for each in issue(Charity(cluster, country), level)]
     originals = [download(*each) for each in issued]
-
-    def changed():
-        return [each[1] for each, original in zip(issued, originals, strict=True) if download(*each) != original]
-
-    cluster[1].restart(options.programs)
-    assert changed() == []
-    wait_for(lambda: cluster.operator.send("POST", "/v1/cluster/upgrade/finalize").status == 204, "the upgrade")
-    await_backfills(cluster)
-    assert changed() == []
+    upgrade(cluster)
+    assert [each[1] for each, original in zip(issued, originals, strict=True) if download(*each) != original] == []
     say(f"{len(issued)} downloads have kept their bytes")

@@ -1,4 +1,4 @@
-"""Leases, locks and watches last through a rolling upgrade, a rollback and the finalization.
+"""Leases, locks and watches last through a rolling upgrade and its rollback.
 
 A holder renews a short lease, and writes under its lock's token. A second lease waits for that lock, two others take
 turns at another, and one watcher follows the writes through each node.
@@ -11,7 +11,7 @@ import time
 
 from harness import Cluster, say, wait_for
 from Namespaces.application import Application, encoded, fenced
-from Upgrade.test_rolling_upgrade import feature_level, finalize, switch_back_and_forth
+from Upgrade.test_rolling_upgrade import finalize, has_newer_level, switch_back_and_forth
 
 TTL_SECONDS = 10
 
@@ -96,17 +96,17 @@ class LiveApplication:
 
 
 def test_leases_locks_and_watches_outlast_an_upgrade(own_host, options):
-    old, new = [options.old, *options.via][-1], options.programs
-    cluster = Cluster(own_host, programs=old).configure(certificates=True).bootstrap()
+    cluster = Cluster(own_host, programs=options.old).configure(certificates=True).bootstrap()
     live = LiveApplication(cluster)
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         tasks = live.start(pool)
         try:
             live.await_progress(tasks)
-            switch_back_and_forth(cluster, old, new)
+            switch_back_and_forth(cluster, options)
             live.await_progress(tasks)
-            finalize(cluster, feature_level(own_host, new))
-            live.await_progress(tasks)
+            if has_newer_level(own_host, options):
+                finalize(cluster)
+                live.await_progress(tasks)
         finally:
             live.is_over.set()
     for task in tasks:

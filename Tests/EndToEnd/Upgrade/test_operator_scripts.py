@@ -4,7 +4,7 @@ import json
 
 from harness import Client, Cluster, eventually
 from Namespaces.application import Application
-from Upgrade.test_rolling_upgrade import feature_level
+from Upgrade.steps import upgrade
 
 SCRIPT = """
     set -e
@@ -20,7 +20,7 @@ SCRIPT = """
 
 
 def test_scripts_tokens_and_the_continuous_backup_outlast_an_upgrade(own_host, options):
-    old, new = [options.old, *options.via][-1], options.programs
+    old, new = options.old, options.programs
     settings = {"store": {"partitions": 2}, "http": {"metrics": "token", "trustedProxies": ["127.0.0.1"]}}
     cluster = Cluster(own_host, programs=old).configure(settings, certificates=True).bootstrap()
     app = Application.create(cluster, "shop")
@@ -47,10 +47,7 @@ def test_scripts_tokens_and_the_continuous_backup_outlast_an_upgrade(own_host, o
 
     await_checkpoint()
     warnings = old_warnings()
-    for node in cluster:
-        node.restart(new)
-    level = feature_level(own_host, new)
-    eventually(lambda: cluster.run("galactl upgrade finalize", code=None).code == 0, f"level {level} is reached")
+    upgrade(cluster)
     await_checkpoint()
     assert old_warnings() <= warnings, "the upgrade makes the old doctor warn"
 

@@ -1,14 +1,12 @@
-"""Tests a rolling upgrade of a real three-node cluster under donation load: upgrade, roll back, upgrade, finalize.
+"""Follows "From level 8" of docs/operating/upgrade.md with three nodes under load: upgrade, roll back, upgrade.
 
-Bootstraps a cluster with the old binaries, switches it node by node to the new ones and back, and finally raises the
-cluster's feature level. Donors donate throughout: each request is sent once, and retried once on another node if the
-first does not respond. The trial checks that:
+Donors donate throughout: each request is sent once, and retried once on another node if the first does not respond.
 
-  - no request needs a third attempt, and each donation counts exactly once, as seen through every node;
-  - jobs of the old release are pending at the first restart, and all its mail until the level is raised. Each donation
-    is mailed once, and the receipts' numbers have no gap;
-  - while a node is old or down, `galactl upgrade finalize` fails with exit code 1 and changes nothing;
-  - after finalizing, the old binary refuses to open the data, and the new one continues with it.
+  - No request needs a third attempt, and each donation counts exactly once, as seen through every node.
+  - Jobs of the old release are pending at the first restart, and all its mail until the end. Each donation is mailed
+    once, and the receipts' numbers have no gap.
+  - If the new programs have a newer level, `galactl upgrade finalize` changes nothing while a node is old or down.
+    Afterwards, the old program refuses the data.
 """
 
 import collections
@@ -21,6 +19,7 @@ import time
 
 from Backup.test_plans import answer
 from harness import Client, Cluster, Sandbox, gift, say, wait_for
+from Upgrade.steps import OLDEST_LEVEL, await_backfills, feature_level
 
 
 def donate(donor, cause, is_over):
@@ -32,16 +31,6 @@ def donate(donor, cause, is_over):
         response = donor.ask("POST", "/v1/donations", body, key=key, nodes=nodes, timeout=10).expect(201)
         assert len(response.failures) <= 1, f"{key} of {donor.name} needed a third attempt"
     return amounts
-
-
-def feature_level(host, programs):
-    """The first release predates levels, and reports none."""
-    found = re.search(r"feature level (\d+)", host.run([programs / "gala", "--version"]).stdout)
-    return int(found[1]) if found else 1
-
-
-def is_backfilled(cluster):
-    return all(item["state"] == "readable" for item in cluster.operator.must("GET", "/v1/cluster/backfills")["items"])
 
 
 def pending_jobs(cluster, kind):
@@ -74,17 +63,23 @@ def check_receipts(cluster, sandbox, organizer, organization, count):
     assert (len(mailed), set(mailed.values())) == (count, {1})
 
 
-def switch_back_and_forth(cluster, old, new):
+def has_newer_level(host, options):
+    return feature_level(host, options.programs) > feature_level(host, options.old)
+
+
+def switch_back_and_forth(cluster, options):
+    old, new = options.old, options.programs
     for programs in (new, old, new):
         for node in cluster:
             node.restart(programs)
             time.sleep(1)
             say(f"node {node.id} runs {programs}")
-            if programs == new and node.id < 3:
+            if programs == new and node.id < 3 and has_newer_level(cluster.host, options):
                 cluster.run("galactl upgrade finalize", code=1, words="runs a program that knows levels up to")
 
 
-def finalize(cluster, level):
+def finalize(cluster):
+    level = feature_level(cluster.host, cluster.host.programs)
     cluster[2].stop()
     time.sleep(2)
     cluster.run("galactl upgrade finalize", code=1, words="node 2 is down")
@@ -94,7 +89,7 @@ def finalize(cluster, level):
     assert "A rollback is then impossible." in screen and "nothing was changed" in screen, screen
     cluster.run("galactl upgrade status", words=f"level {level} is available: galactl upgrade finalize")
     began = time.monotonic()
-    cluster.run("galactl upgrade finalize")
+    cluster.run("galactl upgrade finalize --yes")
     say(f"finalized in {time.monotonic() - began:.1f} s")
     cluster.run("galactl upgrade finalize")
     assert json.loads(cluster.run("galactl upgrade status --output json").stdout)["level"] == level
@@ -110,10 +105,9 @@ def refuse_old_program(cluster, old, new):
         time.sleep(1)
 
 
-def test_upgrade_rollback_and_finalization_lose_no_gift(own_host, options):
-    old, new = [options.old, *options.via][-1], options.programs
-    level = feature_level(own_host, new)
-    assert feature_level(own_host, old) == level - 1, "the last of --old and --via must have the previous feature level"
+def test_an_upgrade_and_its_rollback_lose_no_gift(own_host, options):
+    old, new = options.old, options.programs
+    assert feature_level(own_host, old) >= OLDEST_LEVEL, "programs of an earlier level belong in --earlier"
     sandbox = Sandbox(own_host).start("--keep", "1000000")
     mail = {name: sandbox.settings[name] for name in ("mail", "notifications")}
     cluster = Cluster(own_host, programs=old).configure(mail, certificates=True).bootstrap()
@@ -124,7 +118,7 @@ def test_upgrade_rollback_and_finalization_lose_no_gift(own_host, options):
     organization = organizer.must("POST", "/v1/organizations", {"name": "Wells"})["id"]
     event = {"name": "A well", "currency": "USD", "organizationId": organization}
     cause = organizer.must("POST", "/v1/events", event)["id"]
-    wait_for(lambda: is_backfilled(cluster), "the backfills, from which on receipts are numbered")
+    await_backfills(cluster)
     donors = [client.sign_up(f"donor-{number}") for number in range(options.donors)]
     for donor in donors:
         money = {"amount": 90_000_000, "currency": "USD", "source": "tok_ok"}
@@ -135,11 +129,12 @@ def test_upgrade_rollback_and_finalization_lose_no_gift(own_host, options):
         giving = [pool.submit(donate, donor, cause, is_over) for donor in donors]
         try:
             await_pending_jobs(cluster)
-            switch_back_and_forth(cluster, old, new)
-            finalize(cluster, level)
+            switch_back_and_forth(cluster, options)
+            if has_newer_level(own_host, options):
+                finalize(cluster)
+                refuse_old_program(cluster, old, new)
             assert not receipt_mails(sandbox), "the old release's mail must stay pending through the upgrade"
             cluster.run("galactl config set effects run")
-            refuse_old_program(cluster, old, new)
         finally:
             is_over.set()
 

@@ -1,11 +1,9 @@
 """Follows docs/operating/upgrade.md and then "Grow a cluster" of docs/operating/scaling.md, under load.
 
-Three nodes of an older release take donations, ticket sales and operator keys. They are upgraded to each later release
-in turn, and grow into five. The partitions that the oldest release wrote are then split, a replica is moved, and every
-acknowledged donation, ticket and key is read through every node. Tickets are sold from feature level 2 on.
+Three nodes of level 2 take donations, ticket sales and operator keys. They migrate their data, and grow into five. The
+partitions that level 2 wrote are then split, a replica is moved, and every acknowledged donation, ticket and key is
+read through every node.
 """
-
-import json
 
 from harness import say, wait_for
 from Nodes.load import Load
@@ -15,17 +13,11 @@ from Nodes.procedures import (
     data_partitions,
     join,
     move_by_order,
-    view,
 )
+from Upgrade.steps import migrate, programs_of
 
 FOUNDERS, NEWCOMERS = (1, 2, 3), (4, 5)
 KEYS = [f"old-{number:02}" for number in range(40)]
-TICKETS_LEVEL = 2
-
-
-def level(cluster):
-    """The first release predates levels, and reports none."""
-    return view(cluster).get("level", 1)
 
 
 def write_keys(cluster):
@@ -33,35 +25,6 @@ def write_keys(cluster):
         cluster.operator.must(
             "PUT", f"/v1/kv/{key}", key.encode(), headers={"Content-Type": "application/octet-stream"}
         )
-
-
-def count_tickets(load):
-    return sum(map(len, list(load.tickets.values())))
-
-
-def take_load(cluster, load, count):
-    """Waits until the running release has written its share of the data."""
-    current = level(cluster)
-    load.sells_tickets = current >= TICKETS_LEVEL
-    gifts, tickets = len(load.gifts) + count, count_tickets(load) + count * load.sells_tickets
-    wait_for(lambda: load.errors or len(load.gifts) >= gifts and count_tickets(load) >= tickets, "donations and sales")
-    assert not load.errors, str(load.errors)
-    say(f"at feature level {current}: {len(load.gifts)} donations and {count_tickets(load)} tickets")
-
-
-def can_finalize(cluster, programs):
-    status = cluster.galactl("upgrade", "status", "--output", "json", programs=programs)
-    available = json.loads(status.stdout).get("upgrade")
-    return available and not available["obstacles"]
-
-
-def upgrade(cluster, programs):
-    before = level(cluster)
-    for node in FOUNDERS:
-        cluster[node].restart(programs)
-    wait_for(lambda: can_finalize(cluster, programs), "a newer level")
-    cluster.galactl("upgrade", "finalize", programs=programs)
-    wait_for(lambda: level(cluster) > before, "the new level")
 
 
 def holder(cluster, key):
@@ -127,14 +90,14 @@ def expect_all_data(cluster, load):
 
 
 def test_an_upgraded_cluster_grows_and_splits_its_old_partitions(own_host, options):
-    cluster = configure_three(own_host, {"store": {"partitions": options.partitions}}, options.old).bootstrap()
+    old = programs_of(2, own_host, options)
+    cluster = configure_three(own_host, {"store": {"partitions": options.partitions}}, old).bootstrap()
     write_keys(cluster)
-    load = Load(cluster, sells_tickets=False)
-    take_load(cluster, load, options.count)
-    for programs in [*options.via, options.programs]:
-        with load.step(f"all nodes are upgraded to {programs}, and finalized"):
-            upgrade(cluster, programs)
-        take_load(cluster, load, options.count)
+    load = Load(cluster)
+    load.await_more(options.count)
+    with load.step("the data is migrated"), load.paused():
+        migrate(cluster)
+    load.await_more(options.count)
     with load.step("three nodes grow into five"):
         for node in NEWCOMERS:
             join(cluster, node)
