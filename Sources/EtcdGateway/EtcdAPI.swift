@@ -116,6 +116,8 @@ package final class EtcdAPI: Sendable {
     }
 
     func checkNotRestoring() throws {
-        guard gate.isOpen else { throw EtcdError(.unavailable, "gala: the node is starting, or waits for a restore") }
+        guard gate.isOpen else {
+            throw EtcdError(.unavailable, "gala: the node is starting, or waits for a restore or a migration")
+        }
     }
 }

@@ -61,18 +61,20 @@ import Testing
     }
 
     @Test func aRepeatedCommandWaitsForTheMigration() async throws {
-        let open = #"{"cluster":"c","answeredBy":"1","nodes":[],"partitions":[],"level":8"#
+        let raised = #"{"cluster":"c","answeredBy":"1","nodes":[],"partitions":[],"level":8}"#
         let polls = Mutex(0)
         let node = try ScriptedNode { request in
-            guard request == "GET /v1/cluster" else { return (404, "{}") }
+            guard request.hasPrefix("GET /readyz") else {
+                return request == "GET /v1/cluster" ? (200, raised) : (404, "{}")
+            }
             let count = polls.withLock { count in
                 count += 1
                 return count
             }
-            return (200, open + (count < 4 ? #","migration":"step \#(count)"}"# : "}"))
+            return count < 3 ? (503, "[-] migrating: \(count) of 25 steps are complete\n") : (200, "ready\n")
         }
         try await finalize(node)
-        expectEqual(polls.withLock { $0 }, 4)
+        expectEqual(polls.withLock { $0 }, 3)
     }
 
     @Test func aRejectionIsReportedImmediately() async throws {

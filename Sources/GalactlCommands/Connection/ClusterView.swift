@@ -45,10 +45,12 @@ struct ClusterView: Codable, Equatable {
     let answeredBy: String
     let nodes: [Node]
     let partitions: [Partition]
-    /// The cluster's feature level; nil from a first-release node, which predates levels.
-    var level: Int?
+    /// The cluster's feature level.
+    var level = 0
     /// Nil if no node supports a newer level.
     var upgrade: Upgrade?
+    /// The progress of migrating an earlier release's data, or what it waits for. Nil if no migration is pending.
+    var migration: String?
     /// `run`, or `hold` if outbound effects are held. Fetched by a separate request.
     var effects: String?
     /// The changes of nodes and replicas, and their problems.

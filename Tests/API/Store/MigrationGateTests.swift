@@ -29,6 +29,7 @@ import Testing
             gate.close(expectsRestore: false)
             let refused: [(HTTPRequest.Method, String)] = [
                 (.get, "/v1/users"), (.get, "/v1/kv/a?consistency=stale"), (.put, "/v1/kv/a"), (.post, "/v1/verify"),
+                (.get, "/v1/cluster/checks"),
             ]
             for (method, path) in refused {
                 let response = try await client.send(method, path)
@@ -36,6 +37,7 @@ import Testing
                 expectEqual(response.headers[.retryAfter], "30")
             }
             try await expectEqual(client.send(.get, "/v1/cluster/backfills").status, 200)
+            try await expectComparison(client.send(.get, "/assets/gala.css").status, !=, 503)
             let login = #"{"username": "admin", "password": "secret"}"#
             let length: HTTPFields = [.contentLength: "\(login.utf8.count)"]
             try await expectComparison(client.send(.post, "/v1/sessions", length, body: login).status, <, 300)
@@ -66,15 +68,24 @@ import Testing
         }
     }
 
-    @Test func theGateOpensOnlyAfterItsPreparationHasSucceeded() async throws {
-        let gate = try await TestServer().platform.restoreGate
+    @Test func afterAMigrationTheGateOpensOnlyOnceItsPreparationHasSucceeded() async throws {
+        let gate = try await unmigratedServer().platform.restoreGate
         let succeeds = Mutex(false)
-        gate.close(expectsRestore: false) {
+        let prepare: RestoreGate.Preparation = {
             guard succeeds.withLock({ $0 }) else { throw NotPrepared() }
         }
+        gate.close(expectsRestore: false, prepare: prepare)
+        try await gate.refresh()
+        try await gate.backfills.complete()
         await expectThrows(NotPrepared.self) { try await gate.refresh() }
         expect(!gate.isOpen)
         succeeds.withLock { $0 = true }
+        try await gate.refresh()
+        expect(gate.isOpen)
+
+        // An ordinary start does not depend on the preparation, which may read every partition.
+        succeeds.withLock { $0 = false }
+        gate.close(expectsRestore: false, prepare: prepare)
         try await gate.refresh()
         expect(gate.isOpen)
     }

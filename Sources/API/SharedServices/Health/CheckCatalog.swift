@@ -82,7 +82,8 @@ package enum CheckCatalog {
     /// This list does not decide what is in a response's `advice`; ``newSettings`` does.
     package static let advice = [
         "client-addresses", "common-passwords", "feature-level", "listing", "metrics", "namespace-waiting",
-        "pooling", "ready-membership", "ready-restore", "second-factor", "site-owner", "test-money", "time-zones",
+        "pooling", "ready-data", "ready-membership", "ready-migrating", "ready-restore", "second-factor", "site-owner",
+        "test-money", "time-zones",
     ]
 
     /// Checks of settings that an upgrade does not turn on. Earlier releases of `galactl doctor --strict` fail on every

@@ -68,7 +68,7 @@ package final class RestoreGate: Sendable {
     ///
     /// - Parameters:
     ///   - expectsRestore: Whether the node was started with `--restore`.
-    ///   - prepare: Runs on the migrated data just before the gate opens. It must be safe to repeat.
+    ///   - prepare: Runs just before the gate opens after a migration. It must be safe to repeat.
     package func close(expectsRestore: Bool, prepare: @escaping Preparation = {}) {
         preparation.withLock { $0 = prepare }
         position.store(expectsRestore ? .restoring : .unknown, ordering: .releasing)
@@ -89,7 +89,7 @@ package final class RestoreGate: Sendable {
             guard before == .unknown || state.phase == .complete else { throw ClusterInUse() }
         }
         guard try await backfills.areMigrationsComplete() else { return move(from: before, to: .migrating) }
-        try await preparation.withLock { $0 }()
+        if before == .migrating { try await preparation.withLock { $0 }() }
         position.store(.open, ordering: .releasing)
     }
 
@@ -115,7 +115,7 @@ package final class RestoreGate: Sendable {
 package struct RestoreMiddleware: RouterMiddleware {
     package typealias Context = APIContext
 
-    private static let servedPaths = ["/livez", "/readyz", "/metrics", "/v1/cluster", "/v1/restore"]
+    private static let servedPaths = ["/livez", "/readyz", "/metrics", "/v1/cluster", "/v1/restore", "/assets"]
     private static let loginBytesLimit = 16 << 10
 
     private let gate: RestoreGate
@@ -129,6 +129,8 @@ package struct RestoreMiddleware: RouterMiddleware {
     package func handle(_ request: Request, context: APIContext, next: NextResponder) async throws -> Response {
         if gate.isOpen { return try await next(request, context) }
         let path = request.uri.path
+        // The checks of the set-up read the site's records, and each would wait for its timeout.
+        if path == "/v1/cluster/checks", gate.migration != nil { throw Problem.migrating }
         if Self.servedPaths.contains(where: { path == $0 || path.hasPrefix($0 + "/") }) {
             return try await next(request, context)
         }
@@ -179,6 +181,7 @@ extension Problem {
         status: .serviceUnavailable,
         code: "migrating",
         title: "The cluster is converting the data of an earlier release.",
+        detail: "An operator sees its progress, or what it waits for, with galactl upgrade status.",
         headers: [.retryAfter: "30"]
     )
 }

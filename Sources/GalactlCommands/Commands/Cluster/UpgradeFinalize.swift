@@ -49,7 +49,7 @@ extension UpgradeCommands {
         func run() async throws {
             let result = try await connection.withCluster(defaultTimeout: Self.timeoutSeconds) { cluster in
                 let level = try await raise(cluster)
-                try await cluster.awaitMigration(report: printProgress)
+                try await ReadinessWait(cluster: cluster, say: printProgress).run()
                 return await outcome(at: level, cluster)
             }
             switch connection.output {
@@ -73,7 +73,7 @@ extension UpgradeCommands {
                     return view.level
                 }
                 if attempt == 0 {
-                    try confirmation.ask(question(view))
+                    try confirm(view)
                     printProgress("raising the cluster from feature level \(view.level) to \(upgrade.level)")
                 }
                 guard let found = try await finalize(cluster) else { return upgrade.level }
@@ -83,10 +83,13 @@ extension UpgradeCommands {
             throw Failure.failed("not active yet: \(reason); see `galactl upgrade status` and retry")
         }
 
-        private func question(_ view: ClusterView) -> String {
+        private func confirm(_ view: ClusterView) throws {
             let losses = lost.map { " Node \($0) can never start again." }.joined()
-            guard view.awaitsMigration else { return "Finalize the upgrade? A rollback is then impossible.\(losses)" }
-            return "Migrate the data? Only a copy of the data directories can then undo the upgrade.\(losses)"
+            guard view.awaitsMigration else {
+                return try confirmation.ask("Finalize the upgrade? A rollback is then impossible.\(losses)")
+            }
+            // A script that was written for rolling upgrades has made no copy, so it must not pass without `--yes`.
+            try confirmation.require("Migrate the data? Only a copy of the data directories can undo that.\(losses)")
         }
 
         private func outcome(at level: Int, _ cluster: ClusterConnection) async -> Outcome {
