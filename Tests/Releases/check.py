@@ -23,7 +23,9 @@ from compatibility import (
     closed,
     dates,
     dispatch_jobs,
+    grants,
     homes,
+    installations,
     libraries,
     open_visits,
     openapi,
@@ -51,7 +53,7 @@ STRICT_RELEASES = ["acea2bb1"]
 # `--short` omits the two oldest releases, because a32339c has every capability that they have.
 OLDEST_RELEASES = ["364f874", "f683285"]
 # It uses only these backups: the latest one without a key, and the latest encrypted one, which is of an earlier level.
-LATEST_BACKUPS = ["22e23611", "acea2bb1"]
+LATEST_BACKUPS = ["4c69735c", "acea2bb1"]
 # What continues the series of meetings that a release has stored.
 STORED_SERIES = {split_series.RELEASE: split_series.results, dates.RELEASE: dates.results}
 
@@ -115,10 +117,21 @@ def check_backup(folder, programs):
     return replay(folder, folder.restored(programs))
 
 
+def check_installations(folder, programs):
+    kinds = [Folder(folder.path / kind) for kind in installations.KINDS]
+    results = {kind.path.name: replay(kind, installations.started(kind, programs)) for kind in kinds}
+    compared = " and ".join(f"{steps} of {name}" for name, (_, steps) in results.items())
+    return sum(differences for differences, _ in results.values()), compared
+
+
+def check_interrupted(folder, programs):
+    return replay(folder, folder.interrupted(programs))
+
+
 def check_books(folder, player):
     stored, comparison = folder.steps("stored"), Comparison()
     steps = [step for step in stored if books.is_kept(step)]
-    breaks, compared = yield from books.breaks(player)
+    breaks, compared = yield from books.breaks(player, folder.unmigrated)
     changed = sum(differs(folder, player, comparison, "books", step) for step in steps)
     compared += f" and {len(steps)} steps"
     if folder.path.name == homes.RELEASE:
@@ -132,12 +145,12 @@ def check_books(folder, player):
 
 
 def check_site(folder, player):
-    breaks, compared = yield from site.breaks(player)
+    breaks, compared = yield from site.breaks(player, folder.unmigrated)
     return report(folder, "site", breaks), compared
 
 
 def check_imports(folder, player):
-    breaks, compared = yield from reimports.breaks(player)
+    breaks, compared = yield from reimports.breaks(player, folder.unmigrated)
     return report(folder, "imports", breaks), compared
 
 
@@ -231,6 +244,8 @@ SEPARATE = {
     "options": (check_options, "options.json.xz"),
     "data": (check_data, "start.json"),
     "finalized": (check_finalized, "start.json"),
+    "interrupted": (check_interrupted, "interrupted.tar.xz"),
+    "installations": (check_installations, "package"),
 }
 # These share one cluster, in this order. Each yields once, and continues when the upgrade has been finalized.
 SHARED = {
@@ -305,7 +320,7 @@ def outcomes(folder, names, programs):
         if folder.has_additions:
             # While effects are held, imports wait, and a continuous backup takes the cluster for a copy.
             story = Story()
-            administration.run_effects(story)
+            (grants.release_calls if folder.path.name == grants.RELEASE else administration.run_effects)(story)
             play_all(player, story)
         checks = [SHARED[name][0](folder, player) for name in names]
         for check in checks:

@@ -1,31 +1,33 @@
 #!/usr/bin/env python3
-"""Records a release in a new folder beside this program. It needs Debian's package faketime.
+"""Records a release in a new folder beside this program. It needs root, and Debian's package faketime.
 
 EXAMPLES
   Tests/Releases/record.py $(git rev-parse --short HEAD) --programs .build/release
   Tests/Releases/record.py $(git rev-parse --short HEAD) --additions
 """
 import argparse
+import functools
 import os
 import pathlib
 import shutil
 import signal
+import subprocess
 import sys
 import tarfile
+import tempfile
 import time
 
 from compatibility import (
     backups,
-    bookings,
     closed,
     commands,
     contents,
     coverage,
-    payers,
+    grants,
+    installations,
     pending,
     starting,
     surface,
-    symbols,
     tables,
     tolerances,
     topics,
@@ -53,6 +55,7 @@ ADMIN = {"admin.username": "admin", "admin.password": PASSWORD}
 OPERATOR_FILES = ("accounts.json", "token-keys.json")
 DIRECTIONS = ("form", "omit", "succeeds", "reread", "repeat")
 LAG_SECONDS = 5
+STORED_USERS = (*USERS, "bounce")
 
 
 def prepare(deployment):
@@ -156,15 +159,15 @@ def make_added_data(folder, programs):
         (deployment.directory / "backups").mkdir()
         with backups.following(player):
             repeated += play_all(player, topics.january())
-            repeated += payers.decide(player)
-        last = Story()
-        read_clock(last)
-        bookings.leave_due(last)
-        play_all(player, last)
+        play_all(player, topics.story_of_parts(grants.hold_calls))
+        # After a restart, no node remembers that calls were allowed.
+        deployment.cluster.stop()
+        deployment.start()
+        play_all(player, topics.story_of_parts(grants.leave_calls, read_clock))
         deployment.cluster.kill()
         deployment.sandbox.kill()
         repeated.sort(key=lambda step: "restored" not in step)
-        folder.write("stored", [*contents.log_ins(USERS), *repeated])
+        folder.write("stored", [*contents.log_ins(STORED_USERS), *repeated])
         pack(deployment.directory, folder.path / "data.tar.xz", "node1", "gateway")
         pack(deployment.directory, folder.path / "backup.tar.xz", "backups")
     save_start(folder, player, nodes=nodes, additions=True, sameWhenFinalized=True)
@@ -177,7 +180,7 @@ def save_start(folder, player, **start):
     folder.save("start.json", {**start, "restore": restore, "variables": ADMIN | saved})
 
 
-def pack(directory, file, *names):
+def pack(directory, file, *names, operator=OPERATOR_FILES):
     def without_diagnostics(entry):
         name = os.path.basename(entry.name)
         entry.uid = entry.gid = entry.mtime = 0
@@ -185,7 +188,7 @@ def pack(directory, file, *names):
         return None if name.startswith("LOG") or name == "LOCK" else entry
 
     with tarfile.open(file, "w:xz") as archive:
-        for name in (*OPERATOR_FILES, *names):
+        for name in (*operator, *names):
             archive.add(directory / name, name, filter=without_diagnostics)
 
 
@@ -236,9 +239,34 @@ def record_additions(folder, programs):
     folder.write("pending", topics.resumed())
     folder.write("routes", topics.added_routes())
     folder.write("commands", backups.history_commands())
-    folder.write("restore", backups.steps("backups", contents.log_ins(USERS)))
+    folder.write("restore", backups.steps("backups", contents.log_ins(STORED_USERS)))
     record_responses(folder, programs)
     closed.record(folder, programs)
+
+
+def record_installation(folder, programs, files):
+    """`files` is the folder that the installation has written."""
+    kind = folder.path.name
+    nodes = installations.definitions(files, installations.KINDS[kind][0])
+    with deployed(programs, nodes) as deployment:
+        shutil.copytree(files, deployment.directory, dirs_exist_ok=True)
+        deployment.start(*(["--bootstrap"] if kind == "compose" else []))
+        variables = installations.use(deployment, kind)
+        deployment.cluster.stop()
+        deployment.sandbox.kill()
+        folder.path.mkdir()
+        pack(deployment.directory, folder.path / "data.tar.xz", "gateway", *sorted(os.listdir(files)), operator=())
+    folder.save("start.json", {"nodes": nodes, "clock": installations.now(), "variables": variables})
+    folder.write("stored", installations.steps(kind))
+    expect(folder, *play_twice(functools.partial(installations.started, folder), programs))
+
+
+def record_installations(folder, programs):
+    with tempfile.TemporaryDirectory(prefix="gala-release-") as written:
+        subprocess.run(["sh", installations.SCRIPT, programs, written], check=True)
+        for kind in installations.KINDS:
+            say(f"recording the installation by {kind}")
+            record_installation(Folder(folder.path / kind), programs, pathlib.Path(written, kind))
 
 
 def record_everything(folder, programs):
@@ -267,14 +295,14 @@ def main():
         sys.exit(f"{folder.path} is there already; nothing was recorded")
     folder.path.mkdir()
     try:
-        folder.save("libraries.json.xz", symbols.declarations(options.programs))
         folder.save("options.json.xz", surface.commands(options.programs))
+        record_installations(folder, options.programs)
         say("storing data")
         (record_additions if options.additions else record_everything)(folder, options.programs)
-    except (OSError, Failed) as failure:
+    except (OSError, Failed, subprocess.CalledProcessError) as failure:
         shutil.rmtree(folder.path)
         sys.exit(f"nothing was recorded: {failure}")
-    size = sum(file.stat().st_size for file in folder.path.iterdir())
+    size = sum(file.stat().st_size for file in folder.path.rglob("*"))
     print(f"{folder.path}: {size >> 10} KiB")
 
 

@@ -64,10 +64,3 @@ class BankPage:
         """Returns the preselected decision and the donor of each undecided line, oldest first."""
         fields = self.fields(self.path)
         return [(fields["decision-" + line], fields.get("donor-" + line)) for line in fields.get("lines", "").split()]
-
-    def confirm(self, answers):
-        """`answers` has the fields to change in each row, such as `{"decision": "gift"}`."""
-        fields = self.fields(self.path) | {"step": "decide"}
-        for line, answer in zip(fields["lines"].split(), answers, strict=True):
-            fields |= {f"{name}-{line}": value for name, value in answer.items()}
-        self.post(self.path, urllib.parse.urlencode(fields), FORM)

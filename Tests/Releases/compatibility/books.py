@@ -66,10 +66,10 @@ class Books:
             raise Failed("the data has no donor")
         return found
 
-    def is_indexed(self, user, path, donor):
+    def is_indexed(self, user, path, donor, name):
         """After the backfill, a search finds only stored records."""
-        merged = self.send(user, f"{path}/{donor['id']}").expect().json["donor"]["id"]
-        hits = self.items(user, f"{path}?prefix=true&q={urllib.parse.quote(donor['name'])}")
+        merged = self.send(user, f"{path}/{donor}").expect().json["donor"]["id"]
+        hits = self.items(user, f"{path}?prefix=true&q={urllib.parse.quote(name)}")
         return any(row["donor"]["id"] == merged for row in hits)
 
     def receipts(self):
@@ -88,13 +88,11 @@ class Books:
         return set(re.findall(r"\d{15,}|\d+[.,]\d\d\b|" + re.escape(name), text))
 
 
-def breaks(player):
+def breaks(player, before):
     """Yields for the upgrade. Returns what was lost, and a description of what was compared."""
-    books = Books(player)
-    donors = books.donors()
-    receipts = {receipt: books.facts(*receipt) for receipt in books.receipts()}
     yield
-    found = [(each[1], each[2]["id"], "has no record") for each in donors if not books.is_indexed(*each)]
-    for receipt, before in receipts.items():
-        found += [(receipt[1], fact, "is no longer shown") for fact in sorted(before - books.facts(*receipt))]
+    books, donors, receipts = Books(player), before["donors"], before["receipts"]
+    found = [(each[1], each[2], "has no record") for each in donors if not books.is_indexed(*each)]
+    for user, path, facts in receipts:
+        found += [(path, fact, "is no longer shown") for fact in sorted(set(facts) - books.facts(user, path))]
     return found, f"{len(donors)} donors, {len(receipts)} receipts"

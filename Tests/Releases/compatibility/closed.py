@@ -45,7 +45,7 @@ def change_the_past(books):
 def breaks(folder, player):
     """Yields for the upgrade. Returns what has changed, and a description of what was compared."""
     books, recorded = Books(player), folder.read(FILE)
-    recorded |= contents(books, [path for path, text in recorded.items() if text is None])
+    recorded |= folder.unmigrated.get("closed", {})
 
     def changes(stage):
         current = contents(books, recorded)

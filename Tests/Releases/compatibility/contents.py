@@ -37,7 +37,7 @@ def play_all(player, story):
         request = texts.filled(step.get("request", {"headers": {}}), player.variables)
         answer = player.play(step)
         if "error" in answer:
-            raise Failed(f"{step['name']}: {request.get('path')}: {answer}")
+            raise Failed(f"{step['name']}: {request.get('path')}: {answer['error']}: {answer.get('body')}")
         body = request.get("body")
         has_key = "Idempotency-Key" in request["headers"]
         has_key |= isinstance(body, dict) and request["path"].endswith("/transactions") and "id" in body

@@ -25,6 +25,11 @@ class Folder:
         """Whether it records only what earlier releases lack, on one node."""
         return self.start.get("additions", False)
 
+    @property
+    def unmigrated(self):
+        """What release 4c69735c has read from this data before it finalized the upgrade."""
+        return self.read("unmigrated.json") if self.has("unmigrated.json") else {}
+
     def has(self, name):
         return (self.path / name).exists()
 
@@ -53,13 +58,13 @@ class Folder:
             archive.extractall(directory)
 
     @contextlib.contextmanager
-    def upgraded(self, programs, *flags):
+    def upgraded(self, programs, *flags, archive="data"):
         """Starts the programs on the stored data. Yields a player, and each step with its part."""
         nodes = self.start["nodes"]
         # The first release had no jobs.
         parts = ["stored", *(["pending"] if "sandbox" in nodes else []), "routes", "commands"]
         with deployed(programs, nodes) as deployment:
-            self.unpack("data", deployment.directory)
+            self.unpack(archive, deployment.directory)
             if "restore" in self.start:
                 self.unpack("backup", deployment.directory)
             deployment.start(*flags)
@@ -68,9 +73,9 @@ class Folder:
             yield Player(deployment, variables), [(part, step) for part in parts for step in self.steps(part)]
 
     @contextlib.contextmanager
-    def signed_in(self, programs):
+    def signed_in(self, programs, archive="data"):
         """Starts the programs on the stored data. Yields a player that has the stored users' tokens."""
-        with self.upgraded(programs) as (player, _):
+        with self.upgraded(programs, archive=archive) as (player, _):
             for step in filter(is_login, self.steps("stored")):
                 player.play(step)
             yield player
@@ -81,6 +86,13 @@ class Folder:
         with self.signed_in(programs) as player:
             Books(player).upgrade()
             yield player, [("finalized", step) for step in self.steps("stored") + self.steps("pending")]
+
+    @contextlib.contextmanager
+    def interrupted(self, programs):
+        """Like `finalized`, for the data of nodes that were killed during the backfills."""
+        with self.signed_in(programs, "interrupted") as player:
+            Books(player).await_backfills()
+            yield player, [("interrupted", step) for step in self.steps("stored") + self.steps("pending")]
 
     @contextlib.contextmanager
     def restored(self, programs):

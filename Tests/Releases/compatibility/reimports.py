@@ -1,4 +1,5 @@
 """Checks that an upgrade mails nobody, and that the stored imports can then be repeated and undone."""
+import collections
 import json
 
 from harness import wait_for
@@ -69,15 +70,14 @@ def repeat_and_undo(tess):
     yield "an undo of all imports", tess.gifts(), [12000]
 
 
-def breaks(player):
+def breaks(player, before):
     """Yields for the upgrade. Returns what is wrong, and a description of what was compared."""
-    tess = Treasurer(player)
-    before = tess.deliveries()
     yield
-    found = [("the upgrade", kind, "is sent") for key, kind in tess.deliveries().items() if key not in before]
+    tess, known = Treasurer(player), collections.Counter(before["deliveries"])
+    found = [("the upgrade", kind, "is sent") for kind in collections.Counter(tess.deliveries().values()) - known]
     for step, result, expected in repeat_and_undo(tess):
         if result != expected:
             found.append((step, "result", f"{result} instead of {expected}"))
     if not tess.books.send("root", "/v1/verify", "POST").expect().json["holds"]:
         found.append(("POST /v1/verify", "/holds", "is false"))
-    return found, f"{len(before)} deliveries, and the stored imports"
+    return found, f"{known.total()} deliveries, and the stored imports"

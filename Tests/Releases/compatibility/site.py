@@ -1,8 +1,6 @@
 """Checks that an upgrade without new settings leaves the site a platform, and that its public links still work."""
 import html
 
-from .books import Books
-
 
 def visit(player, path):
     return player.send(1, {"method": "GET", "path": path}, {}, None)
@@ -36,10 +34,9 @@ def differences(player, expected, stage):
             yield path, stage, f"does not show {name!r}"
 
 
-def breaks(player):
+def breaks(player, before):
     """Yields for the upgrade. Returns what has changed, and a description of what was compared."""
-    books = Books(player)
-    expected = links(books)
+    expected = before["links"]
     found = list(differences(player, expected, "before finalizing"))
     yield
     found += differences(player, expected, "after finalizing")

@@ -2,24 +2,24 @@
 from . import (
     accounts,
     administration,
-    bookings,
     charities,
     commands,
-    dates,
     debts,
     dispatch,
     donors,
+    grants,
     guests,
     meetings,
     money,
     notifications,
+    old_encodings,
     operations,
-    outcomes,
-    payers,
     payments,
+    recurring,
     reports,
-    sales,
+    saved_queries,
     security,
+    staff_orders,
     store,
     support,
     tickets,
@@ -32,9 +32,9 @@ from .story import Story
 EARLIER = (accounts, money, payments, tickets, notifications, store)
 LATER = (charities, guests, donors, meetings, support, dispatch, reports, security, debts, administration)
 # What `record.py --additions` records. They need none of the others, and the full backup comes between their two parts.
-ADDED_IN_DECEMBER = (sales, bookings)
-ADDED_IN_JANUARY = (sales, bookings, dates, outcomes, payers)
-ADDED_RESUMED = (sales, bookings, dates, payers, treasury)
+ADDED_IN_DECEMBER = (staff_orders, grants, recurring, saved_queries)
+ADDED_IN_JANUARY = (staff_orders, grants, recurring, old_encodings)
+ADDED_RESUMED = (grants, saved_queries, staff_orders, recurring, old_encodings, treasury)
 
 
 def story_of(*topics):
@@ -44,12 +44,19 @@ def story_of(*topics):
     return story
 
 
+def story_of_parts(*parts):
+    story = Story()
+    for part in parts:
+        part(story)
+    return story
+
+
 def december():
     story = story_of(treasury)
     for topic in ADDED_IN_DECEMBER:
         topic.december(story)
     # The books get the gateway's fees and its balance.
-    sales.reconcile(story)
+    Actor(story, "root")("a reconciliation", "POST " + debts.RECONCILIATION, until={"/differences": []})
     return story
 
 
@@ -72,8 +79,6 @@ def added_routes():
     """The routes that no earlier record has. They continue the stored data."""
     story = Story()
     administration.finalize(story, nodes=[1])
-    bookings.routes(story)
-    treasury.routes(story)
     return story.steps
 
 

@@ -1,7 +1,6 @@
 """Steps for the books of a British charity that owns the site, up to a closed month with a bounced cheque.
 
-They create the users of the other added topics too: tess is the treasurer, dora a client, max a colleague who leaves,
-and abe, eli and vic are associates.
+They create the users of the other added topics too: tess is the treasurer, and the others are donors.
 """
 from .actor import Actor
 
@@ -9,7 +8,7 @@ TRUST = "/v1/organizations/${saved.trust}"
 OWNED = {"organizationId": "${saved.trust}"}
 NOVEMBER = "?from=2079-11-01&to=2079-11-30"
 DECEMBER = "?from=2079-12-01&to=2079-12-31"
-USERS = ("tess", "dora", "max", "abe", "eli", "vic")
+USERS = ("tess", "dora", "max", "abe")
 
 
 def steps(story):
@@ -69,8 +68,3 @@ def resume(story):
     record_gift(tess, "late", 1500, "2079-12-28", donor={"name": "Owen Price"})
     for period in (NOVEMBER, DECEMBER):
         read_month(tess, period)
-
-
-def routes(story):
-    correction = {"date": "2079-11-25", "reference": "Slip 17", "giftIds": ["${saved.second}", "${saved.third}"]}
-    Actor(story, "tess")("a deposit is corrected", f"POST {TRUST}/deposits/${{saved.deposit}}/correct", correction)
