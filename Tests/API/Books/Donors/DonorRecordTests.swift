@@ -16,6 +16,8 @@ import Testing
         try await DonorScene.run { scene in
             let leeds = try await scene.cheque(500, "John Smith", address: "1 High St, Leeds")
             try await expectEqual(scene.cheque(1, "john smith"), leeds)
+            // A pair has its older donor first, by the millisecond.
+            scene.server.advance(seconds: 1)
             let york = try await scene.cheque(20, "John Smith", address: "9 Low Rd, York")
             try await expectEqual(scene.cheque(2, "John Smith", address: "1 high st Leeds"), leeds)
             try await expectEqual(
