@@ -50,7 +50,7 @@ def decline_migration(cluster, load, old):
         cluster.stop()
         start_waiting(cluster)
         cluster.run("galactl upgrade status", words=FINALIZE)
-        _, screen = answer(cluster, FINALIZE, "no")
+        screen = "".join(answer(cluster, FINALIZE, "no"))
         assert "Migrate the data?" in screen and "nothing was changed" in screen, screen
         go_back(list(cluster), old)
     load.await_more(20)
