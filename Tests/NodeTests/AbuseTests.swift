@@ -27,7 +27,14 @@ struct AbuseTests {
         versions: ClosedRange<UInt8> = 1...1,
         traffic: TrafficClass = .consensus
     ) -> Hello {
-        Hello(versions: versions, cluster: ClusterID(cluster), node: NodeID(node), incarnation: 7, traffic: traffic)
+        Hello(
+            versions: versions,
+            cluster: ClusterID(cluster),
+            node: NodeID(node),
+            incarnation: 7,
+            traffic: traffic,
+            levels: NodeLevels(program: .newest, log: .newest, cluster: .newest)
+        )
     }
 
     /// The node still serves: a well-behaved peer is greeted.

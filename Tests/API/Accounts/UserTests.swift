@@ -168,12 +168,13 @@ import Testing
     @Test(arguments: bad)
     func signUpErrorsNameTheirField(body: String, status: Int, code: String, pointer: String?) async throws {
         let server = try await TestServer()
+        let before = server.backend.contents
         try await server.test { client async throws in
             let answer = try await client.send(.post, "/v1/users", [.authorization: ""], body: body)
             expectEqual(answer.status, status)
             expectEqual(answer.code, code)
             expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
-            expectEmpty(server.backend.contents)
+            expectEqual(server.backend.contents, before)
         }
     }
 

@@ -145,12 +145,13 @@ import Testing
     @Test(arguments: bad)
     func validationErrorsNameTheirField(body: String, pointer: String) async throws {
         let server = try await TestServer()
+        let before = server.backend.contents
         try await server.test { client async throws in
             let answer = try await client.send(.post, Self.uri, body: body)
             expectEqual(answer.status, 422)
             expectEqual(answer.code, "invalid")
             expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
-            expectEmpty(server.backend.contents)
+            expectEqual(server.backend.contents, before)
         }
     }
 
@@ -188,6 +189,7 @@ import Testing
 
     @Test func limitErrorsNameTheirField() async throws {
         let server = try await TestServer()
+        let before = server.backend.contents
         try await server.test { client async throws in
             let tooMuch = [UInt8](repeating: 0, count: KeyValueLimits.valueBytes + 1)
             let value = String(decoding: Base64.encode(tooMuch), as: UTF8.self)
@@ -207,7 +209,7 @@ import Testing
             let whole = try await client.send(.post, Self.uri, body: body)
             expectEqual(whole.status, 413)
             expectEqual(whole.code, "body-too-large")
-            expectEmpty(server.backend.contents)
+            expectEqual(server.backend.contents, before)
             let most = (0..<1_000).map { #"{"key": "n\#($0)", "delta": 1}"# }.joined(separator: ",")
             try await expectEqual(client.send(.post, Self.uri, body: #"{"adds": [\#(most)]}"#).status, 200)
             // The id's record does not count towards the limit.

@@ -27,6 +27,7 @@ import Testing
         )
         _ = try await platform.services.database.transact { txn in
             try await txn.insert(admin)
+            txn.updateAgentIndex(admin)
             try txn.insert(Credentials(passwordHash: "hash"), at: .credentials(TestDomain.donor))
         }
         _ = try await platform.node.registry[PersonalData.self].beginErasure(of: TestDomain.donor, by: admin.id)

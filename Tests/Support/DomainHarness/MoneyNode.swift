@@ -60,7 +60,21 @@ package struct MoneyNode: Sendable {
             refunds: Refunds(services, payments: payments, organizers: NoOrganizers()),
             notifications: settings
         )
-        let handlers = JobHandlers(notifications.handlers + self.tickets.handlers)
+        // A settled gift schedules jobs of other capabilities, such as the one that enrols its donor.
+        let registry = ServiceRegistry(
+            services,
+            organizers: NoOrganizers(),
+            secrets: NoSecrets(),
+            outside: outside,
+            bodies: NoBodies(),
+            signer: PlainSigner(),
+            notifications: settings,
+            payments: PaymentSettings(gateway: nil, builtInGateway: gateway),
+            tickets: tickets
+        )
+        let own = notifications.handlers + self.tickets.handlers
+        let ownKinds = Set(own.map(\.kind))
+        let handlers = JobHandlers(own + registry.jobHandlers.filter { !ownKinds.contains($0.kind) })
         let effects = Effects(services, cluster: "harness")
         workers = JobWorkers(services, handlers, .init(sleep: sleep), effects: effects)
         jobs = Jobs(services, handlers, effects: effects)

@@ -53,7 +53,7 @@ import Testing
             expectEqual(receipt.headers[.contentDisposition], "inline; filename=\"receipt-\(donation).pdf\"")
             expectEqual(receipt.headers[.cacheControl], "no-store")
             expect(receipt.bytes.starts(with: Array("%PDF-".utf8)))
-            expect(Self.has(receipt, "Receipt for your gift \(donation)"))
+            expect(Self.has(receipt, "Receipt for your gift R-000001"))
             expect(Self.has(receipt, "/Lang (en)"))
             try await expectEqual(client.send(.get, uri, as: donor).bytes, receipt.bytes)
             // Pages are 595 × 842 points for euros, and 612 × 792 on request.

@@ -144,6 +144,7 @@ import Testing
     ])
     func validationErrorsNameTheirField(body: String, pointer: String) async throws {
         let server = try await TestServer.withOperators()
+        let before = server.backend.contents
         try await server.testAsOperators { client async throws in
             for key in [nil, "e"] {
                 let answer = try await client.send(.post, "/v1/events", as: .organizer, key: key, body: body)
@@ -151,7 +152,7 @@ import Testing
                 expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
             }
         }
-        expectEmpty(server.backend.contents)
+        expectEqual(server.backend.contents, before)
     }
 
     @Test func allEventsAreListedNewestFirst() async throws {

@@ -106,12 +106,13 @@ import Testing
     ])
     func validationErrorsNameTheirField(body: String, pointer: String) async throws {
         let server = try await TestServer.withOperators()
+        let before = server.backend.contents
         try await server.testAsOperators { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
             expectEqual(answer.status, 422)
             expectEqual(answer.json["errors"].array?.first?["pointer"].string, pointer)
         }
-        expectEmpty(server.backend.contents)
+        expectEqual(server.backend.contents, before)
     }
 
     @Test(arguments: [
@@ -121,12 +122,13 @@ import Testing
     ])
     func malformedJSONIsRefused(body: String) async throws {
         let server = try await TestServer.withOperators()
+        let before = server.backend.contents
         try await server.testAsOperators { client async throws in
             let answer = try await client.send(.post, "/v1/wallet/top-ups", key: "a", body: body)
             expectEqual(answer.status, 400)
             expectEqual(answer.code, "malformed-json")
         }
-        expectEmpty(server.backend.contents)
+        expectEqual(server.backend.contents, before)
     }
 
     @Test func invalidUTF8IsRefused() throws {

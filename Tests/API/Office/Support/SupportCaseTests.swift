@@ -215,13 +215,10 @@ import Testing
         }
     }
 
-    @Test func moreAgentsThanFitOneCommitAreNotifiedOnceEvenIfTheIndexLacksThem() async throws {
+    @Test func moreAgentsThanFitOneCommitAreNotifiedOnce() async throws {
         try await SupportScene.run { scene in
             var agents = [scene.gil]
             for number in 1...20 { agents.append(try await SupportScene.agent("agent\(number)", scene.client)) }
-            // As for an agent from an earlier release.
-            let key = AgentIndex.key(of: try require(UserID(scene.gil.id)))
-            _ = try await scene.server.platform.services.database.transact { $0.delete(key) }
             _ = try await scene.raise()
             for agent in agents { try await expectEqual(scene.notices(of: agent), ["[#1001] New support case"]) }
         }

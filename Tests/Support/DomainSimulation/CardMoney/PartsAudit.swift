@@ -164,12 +164,20 @@ struct PartsAudit {
         of payment: Payment,
         _ charge: CardMoneyAudit.Charge
     ) async throws -> String? {
-        let facts = "the parts \(parts.map(\.gross)) of payment \(payment.id) have returned \(parts.map(\.returned))"
+        let facts = """
+            the parts \(parts.map(\.gross)) of payment \(payment.id) have refunded \(parts.map(\.refunded)) and \
+            charged back \(parts.map(\.chargedBack)); the gateway has refunded \(charge.intent.refunded), and has \
+            disputes of \(charge.disputes.map(\.amount)) of which \(charge.disputes.map(\.returned)) came back
+            """
         try require(parts.allSatisfy { (0...$0.gross).contains($0.returned) }, facts)
         let refunds = sandbox.with { $0.refunds(of: charge.intent.id, at: 0) }
         guard refunds.count + charge.disputes.count == 1, payment.refunded == charge.intent.refunded,
             refunds.allSatisfy({ $0.metadata["refund"] == nil && $0.failure == nil }), charge.returned > 0
         else { return nil }
+        // A refund that Gala began is a second return even if the gateway refused it, because it had claimed a share.
+        let booked = try await node.database.snapshot().refunds(to: payment.payer).collect().map(\.record)
+        let hasRefusedRefund = booked.contains { $0.payment == payment.id && !$0.isExternal }
+        if hasRefusedRefund, !refunds.isEmpty { return nil }
         let withdrawn = charge.disputes.first?.amount ?? charge.returned
         let matches = parts.filter { $0.gross == withdrawn }
         var isExact = payment.giftPart != nil && matches.count == 1
