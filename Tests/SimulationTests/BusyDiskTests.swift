@@ -7,7 +7,7 @@ import Testing
 
 /// Leadership and writers on disks that are busy or stalled.
 @Suite struct BusyDiskTests {
-    private let cluster = ScriptedCluster(nodes: 3) {
+    private let cluster = ScriptedCluster(nodes: 3, seed: 2) {
         $0.clients = 0
         $0.loop.store.raft.quiesceTicks = 200
         $0.loop.log.segmentBytes = 1 << 20

@@ -123,6 +123,8 @@ import Testing
             try crashFirstNode()
         case .crashWithLongerLog:
             cluster.run(seconds: 3)
+            // The balancer may have moved the leadership meanwhile.
+            if leader != 1 { cluster.lead(partition, at: 1) }
             cluster.world.network.cut(NodeID(1), NodeID(3))
             first.execute(on: partition, patience: .seconds(1)) { _ in
             } operations: { _ in
@@ -216,6 +218,9 @@ import Testing
         let loop = try cluster.loop(1)
         loop.scan(KeyRange(keys[0], keys[100]), at: time, limit: ScanLimit(entries: 100), patience: .seconds(5)) { _ in
         }
+        cluster.run { loop.readPool.runningCount > 0 }
+        // Only the scan is slow. Any other read of this length, such as one for a periodic entry, is a stall.
+        cluster[1].coldRows?.readMicroseconds = 100...100
         cluster.run(seconds: 3.5)
         expectComparison(loop.readPool.runningCount, >, 0)
         expect(!loop.isStalled)

@@ -105,7 +105,10 @@ struct Manifest {
     init(bytes: [UInt8], identity: UInt64, segment: UInt64) {
         self.bytes = bytes
         seed = ManifestRecord.seed(identity: identity, segment: segment)
-        if let header = FileHeader.decode(Array(bytes.prefix(FileHeader.bytes)), kind: .manifest).header,
+        // The catalog has already refused a log whose level this program does not support.
+        let anyLevel = FeatureLevel(.max)
+        if let header = FileHeader.decode(Array(bytes.prefix(FileHeader.bytes)), kind: .manifest, upTo: anyLevel)
+            .header,
             header.identity == identity, header.first == segment
         {
             firstSequence = header.third
