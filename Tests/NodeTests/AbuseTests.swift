@@ -9,6 +9,8 @@ import Testing
 /// Abuse of the peer port.
 @Suite(.serialized, .timeLimit(.minutes(2)))
 struct AbuseTests {
+    private static let levels = NodeLevels(program: .newest, log: .newest, cluster: .newest)
+
     /// One node of two, without TLS, so that a raw socket reaches the handshake.
     private func openNode(_ adjust: @escaping (inout TransportOptions) -> Void = { _ in }) async throws -> TestCluster {
         let cluster = try TestCluster(2)
@@ -33,7 +35,7 @@ struct AbuseTests {
             node: NodeID(node),
             incarnation: 7,
             traffic: traffic,
-            levels: NodeLevels(program: .newest, log: .newest, cluster: .newest)
+            levels: Self.levels
         )
     }
 
@@ -216,7 +218,7 @@ struct AbuseTests {
         } failed: { _, failure in
             failures.withLock { $0.append(failure) }
         } levels: {
-            .first
+            Self.levels
         }
         _ = try await transport.start(NodeAddress(host: "127.0.0.1", port: 0), incarnation: 1, events: events)
         let chunk = StoreMessage.snapshot(
