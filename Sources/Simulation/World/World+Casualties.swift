@@ -52,10 +52,8 @@ extension World {
         guard nodes.casualty == nil else { return }
         let machine = anyMachine()
         let kind = chance.pick(Casualty.Kind.allCases)
-        if levelInForce < .simulatedNewest {
-            if options.upgrade != nil, machines.count >= 3, kind == .dead { strike(machine, .dead) }
-            return
-        }
+        // A node that loses its disk restarts with the newer program, so only a death fits into an upgrade.
+        guard levelInForce >= .simulatedNewest || (options.upgrade != nil && kind == .dead) else { return }
         guard let topology = nodes.topology, topology.isSteady, topology.node(machine.id)?.state == .up,
             topology.groups.allSatisfy({ $0.members.count { $0.role == .voter } >= 3 }), isDetectable(kind, on: machine)
         else { return }
