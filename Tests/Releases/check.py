@@ -129,6 +129,12 @@ def check_backup(folder, options):
     return replay(folder, folder.restored(options.programs))
 
 
+def check_restore_kills(folder, options):
+    kills = migration.RestoreKills(f"{options.seed} {folder.path.name}")
+    changed, compared = replay(folder, folder.restored(options.programs, kills))
+    return changed, f"{compared}; seed {options.seed} killed {', '.join(kills.moments)}"
+
+
 def check_installations(folder, options):
     kinds = [Folder(folder.path / kind) for kind in installations.KINDS]
     results = {kind.path.name: replay(kind, installations.started(kind, options.programs)) for kind in kinds}
@@ -208,6 +214,7 @@ SEPARATE = {
     "options": Check(check_options, having("options.json.xz")),
     "data": Check(check_data, having("start.json")),
     "kills": Check(check_kills, of(*migration.RELEASES)),
+    "restore-kills": Check(check_restore_kills, of(*migration.RESTORED_RELEASES)),
     "interrupted": Check(check_interrupted, having("interrupted.tar.xz")),
     "installations": Check(check_installations, having("package")),
 }
@@ -242,7 +249,8 @@ def short_selection(folder, selected):
     """Returns those of the selected checks that repeat nothing which a later release's checks cover."""
     if folder.path.name in OLDEST_RELEASES:
         return []
-    omitted = [] if folder.path.name in LATEST_BACKUPS else ["backup", "continuous"]
+    omitted = ["restore-kills"]
+    omitted += [] if folder.path.name in LATEST_BACKUPS else ["backup", "continuous"]
     omitted += [] if folder.path.name == KILLED_RELEASE else ["kills"]
     return [name for name in selected if name not in omitted]
 
@@ -300,7 +308,7 @@ def main():
     parser.add_argument("--only", default=",".join(CHECKS), help="which checks (default: %(default)s)")
     parser.add_argument("--skip", action="append", default=[], choices=CHECKS, help="omit a check; may be repeated")
     parser.add_argument("--short", action="store_true", help="omit the two oldest releases, and what is repeated")
-    parser.add_argument("--seed", type=int, default=1, help="chooses when `kills` kills (default: %(default)s)")
+    parser.add_argument("--seed", type=int, default=1, help="chooses when nodes are killed (default: %(default)s)")
     options = parser.parse_args()
     names = [name for name in options.only.split(",") if name not in options.skip]
     if unknown := (set(options.releases) - set(releases)) | (set(names) - set(CHECKS)):
@@ -312,11 +320,11 @@ def main():
     if not jobs:
         parser.error("these releases have none of these checks")
     # A restore idles for a minute, so each runs beside the other checks. So do the checks of a single node, in turn.
-    restores = [[job] for job in jobs if job.names == ["backup"]]
-    light = [job for job in jobs if job.folder.has_additions and job.names != ["backup"]]
+    restores = [job for job in jobs if job.names[0] in ("backup", "restore-kills")]
+    light = [job for job in jobs if job.folder.has_additions and job not in restores]
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        beside = [pool.submit(all_pass, each) for each in (*restores, light)]
-        results = [all_pass(job for job in jobs if job.names != ["backup"] and job not in light)]
+        beside = [pool.submit(all_pass, each) for each in (*([job] for job in restores), light)]
+        results = [all_pass(job for job in jobs if job not in restores and job not in light)]
         results += [each.result() for each in beside]
     sys.exit(0 if all(results) else 1)
 

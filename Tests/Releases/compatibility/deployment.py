@@ -1,8 +1,11 @@
 """Runs a release's recorded command lines on the end-to-end harness."""
 import contextlib
+import datetime
 import json
+import math
 import ssl
 import tempfile
+import time
 
 from harness import Cluster, Host, Node, Response, Sandbox, faketime, request, reserve_port, write_json
 from harness.transport import connect
@@ -68,7 +71,9 @@ class Deployment:
         libraries = [cached_scrypt.library(), *preload]
         prefix = ["LD_PRELOAD=" + ":".join(map(str, libraries))]
         if clock:
-            prefix = ["TZ=UTC", *faketime(self.host, "@" + clock, libraries)]
+            # With an offset, the clock does not go back when a node is launched again.
+            offset = datetime.datetime.fromisoformat(clock + "Z").timestamp() - time.time()
+            prefix = ["TZ=UTC", *faketime(self.host, f"{math.ceil(offset):+d}", libraries)]
         for node in self.cluster:
             node.prefix = ["env", *prefix]
         self.cluster.start(*flags, **options)

@@ -118,15 +118,17 @@ class Folder:
             yield player
 
     @contextlib.contextmanager
-    def restored(self, programs):
+    def restored(self, programs, kills=None):
         """Starts an empty node beside the backup. Yields a player, and the steps that restore and read it."""
         restore = self.start["restore"]
         with deployed(programs, restore["nodes"]) as deployment:
             self.unpack("backup", deployment.directory)
-            deployment.start("--bootstrap", "--restore", clock=restore["clock"], probe="/livez")
+            preload = [migration.slow_sync(deployment)] if kills else []
+            deployment.start("--bootstrap", "--restore", clock=restore["clock"], preload=preload, probe="/livez")
             steps = [("restore", step) for step in self.steps("restore")]
             steps += [("restored", {**step, "node": 1}) for step in self.steps("stored") if step.get("restored")]
-            yield Player(deployment, self.start["variables"]), steps
+            with kills.beside_restore(deployment, self.start["variables"]) if kills else contextlib.nullcontext():
+                yield Player(deployment, self.start["variables"]), steps
 
 
 def label(step):

@@ -9,6 +9,8 @@ from harness import Failed, wait_for
 
 # The records whose data waits for a confirmation.
 RELEASES = ("364f874", "f683285", "a32339c", "f016da67", "a25f5083", "acea2bb1", "22e23611")
+# Those with a backup whose restore has backfills to run.
+RESTORED_RELEASES = RELEASES[1:-1]
 COMMAND = "galactl upgrade finalize"
 # One request for each way into a node: the router, the pages, the fast path, and verification.
 REFUSED = (("GET", "/v1/events"), ("GET", "/"), ("GET", "/v1/kv/key"), ("POST", "/v1/verify"))
@@ -31,18 +33,28 @@ def readiness(node):
         return node.send("GET", "/readyz", timeout=5)
 
 
+def slow_sync(deployment):
+    """Returns a library that makes a small migration last long enough for kills."""
+    source, library = pathlib.Path(__file__).with_name("slow_sync.c"), deployment.directory / "slow_sync.so"
+    deployment.host.run(["clang", "-shared", "-fPIC", source, "-o", library])
+    return library
+
+
 class Operator:
     def __init__(self, deployment, variables):
         self.deployment, self.cluster = deployment, deployment.cluster
         self.login = {name: variables["admin." + name] for name in ("username", "password")}
         self.token = None
 
+    def log_in(self):
+        self.token = self.cluster[1].send("POST", "/v1/sessions", self.login).expect().json["accessToken"]
+
     def find_nodes_waiting(self):
         """Checks that each node says what it waits for, and serves only the operator."""
         for node in self.cluster:
             wait_for(lambda node=node: COMMAND in getattr(readiness(node), "text", ""), f"node {node.id} waits")
             readiness(node).expect(503)
-        self.token = self.cluster[1].send("POST", "/v1/sessions", self.login).expect().json["accessToken"]
+        self.log_in()
         for node in self.cluster:
             for method, path in REFUSED:
                 response = self.send(node, method, path).expect(503)
@@ -93,27 +105,31 @@ class Kills:
         self.operator = self.cluster = None
 
     def __call__(self, deployment, variables):
-        source, library = pathlib.Path(__file__).with_name("slow_sync.c"), deployment.directory / "slow_sync.so"
-        deployment.host.run(["clang", "-shared", "-fPIC", source, "-o", library])
-        deployment.start(preload=[library], probe="/livez")
+        deployment.start(preload=[slow_sync(deployment)], probe="/livez")
         self.operator, self.cluster = Operator(deployment, variables), deployment.cluster
         self.operator.find_nodes_waiting()
         self.kill_while_confirming()
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
             pool.submit(self.request_until_confirmed)
-            pending = wait_for(self.backfills, "the states of the backfills", TIMEOUT_SECONDS, interval=0.01)
-            pending = [name for name, percent in pending.items() if percent < 100]
+            pending = self.pending_backfills()
             if pending:
                 self.kill_during_backfills(pending)
         # The rest needs no slow disk.
-        logged = {node: node.log.stat().st_size for node in self.cluster}
+        logged = self.log_sizes()
         self.cluster.kill()
         deployment.start(probe="/livez")
         self.operator.await_peers()
         self.operator.finalize()
-        # What is complete stays so. So if these nodes had work left, every kill came before the end.
+        if pending:
+            self.require_work_since(logged)
+
+    def log_sizes(self):
+        return {node: node.log.stat().st_size for node in self.cluster}
+
+    def require_work_since(self, logged):
+        """What is complete stays so. So if the last start had work left, every kill came before the end."""
         logs = b"".join(node.log.read_bytes()[size:] for node, size in logged.items()).decode()
-        require(not pending or COMPLETION in logs, f"the last of the kills came too late: {self.moments}", logs)
+        require(COMPLETION in logs, f"the last of the kills came too late: {self.moments}", logs)
 
     def request(self):
         """Returns whether node 1 has confirmed the new level."""
@@ -141,6 +157,10 @@ class Kills:
                     return {each["name"]: each["percent"] for each in response.json["items"]}
         return None
 
+    def pending_backfills(self):
+        found = wait_for(self.backfills, "the states of the backfills", TIMEOUT_SECONDS, interval=0.01)
+        return [name for name, percent in found.items() if percent < 100]
+
     def await_share(self, pending, wanted):
         """Returns the percentage of the work that is done."""
         def reached():
@@ -163,3 +183,28 @@ class Kills:
             self.moments.append(f"{len(victims)} of {len(nodes)} at {done:.0f} %")
             for node in [] if is_last else victims:
                 node.launch()
+
+
+class RestoreKills(Kills):
+    """Kills the node three times while it migrates a restored backup. `galactl backup restore` keeps waiting."""
+
+    @contextlib.contextmanager
+    def beside_restore(self, deployment, variables):
+        self.operator, self.cluster = Operator(deployment, variables), deployment.cluster
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            kills = pool.submit(self.kill_and_restart)
+            yield
+            self.require_work_since(kills.result())
+
+    def kill_and_restart(self):
+        """Returns the sizes of the logs before the last start."""
+        def is_migrating():
+            return "migrating" in getattr(readiness(self.cluster[1]), "text", "")
+
+        wait_for(is_migrating, "the migration begins", TIMEOUT_SECONDS, interval=0.05)
+        self.operator.log_in()
+        self.kill_during_backfills(self.pending_backfills())
+        logged = self.log_sizes()
+        # The earlier starts were without these flags. An operator may use either form.
+        self.cluster.start("--bootstrap", "--restore", probe="/livez")
+        return logged
