@@ -7,7 +7,7 @@ import Testing
 
 /// Leadership and writers on disks that are busy or stalled.
 @Suite struct BusyDiskTests {
-    private let cluster = ScriptedCluster(nodes: 3, seed: 2) {
+    private let cluster = ScriptedCluster(nodes: 3) {
         $0.clients = 0
         $0.loop.store.raft.quiesceTicks = 200
         $0.loop.log.segmentBytes = 1 << 20
@@ -105,12 +105,15 @@ import Testing
     }
 
     @Test func onlyTheHeavyWriterWaits() throws {
-        let follower = try require(leader) % 3 + 1
+        let partition = try require(cluster.loop(1).routing.partition(of: key(0)))
+        let leader = try require(cluster.world.leader(of: partition)).0.node.rawValue
+        let follower = leader % 3 + 1
         setBacklogs(WriteBacklog(maxBytesPerSecond: 10_000))
         cluster.run(seconds: 0.1)
         let heavy = try (0..<4).map { try write(key($0), bytes: 10_000, at: follower) }
         cluster.run(seconds: 0.2)
-        let late = try write(key(9), at: follower, seconds: 1)
+        let late = try write(key(9), at: leader, seconds: 1)
+        let forwarded = try write(key(10), at: follower, seconds: 1)
         let light = try (0..<3).map { try write(key($0, inNamespace: 2)) }
         let site = try (0..<3).map { try write([KeySpace.domain, 0, 0, $0], bytes: 5_000) }
         cluster.run(seconds: 0.2)
@@ -120,5 +123,8 @@ import Testing
         expectAll(heavy) { $0.isCommitted }
         expectEqual(late.result, .failure(.overloaded))
         try expectNil(cluster.get(key(9)))
+        // A follower sends a waiting write again, and then cannot know that every copy was refused.
+        expectEqual(forwarded.result, .failure(.unknown))
+        try expectNil(cluster.get(key(10)))
     }
 }
