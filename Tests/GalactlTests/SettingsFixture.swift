@@ -13,7 +13,7 @@ final class SettingsFixture {
     let policies: [String: [String: SettingsFile.Value]] = [
         "security": [
             "accounts": .text("/etc/gala/accounts.json"), "tokenKeys": .text("/etc/gala/token-keys.json"),
-            "staffLogins": .text("strict"), "secondFactor": .text("admins"),
+            "declinesPerUser": .number(5), "declinesPerAddress": .number(20),
         ],
         "twilio": ["secrets": .text("/etc/gala/twilio.json")], "future": ["policy": .flag(true)],
     ]

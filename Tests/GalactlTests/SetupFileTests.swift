@@ -98,25 +98,6 @@ import Testing
         try expectEqual(StripeAccess.saved(in: second)?.secrets, move.stripe.secrets)
     }
 
-    @Test(arguments: [true, false]) func policiesChangeOnlyBeforeRealMoney(isNewLedger: Bool) throws {
-        let installation = try Machine().installation
-        var access = move.stripe
-        access.isNewLedger = isNewLedger
-        try access.save(in: installation)
-        let settings = try installation.settings()
-        expectEqual(settings["payments", "feesBorneBy"]?.argument, isNewLedger ? "recipient" : nil)
-        expectEqual(settings["security", "secondFactor"]?.argument, isNewLedger ? "admins" : nil)
-    }
-
-    @Test(arguments: [true, false]) func onlyANewSiteGetsTheStricterRules(isNew: Bool) throws {
-        let first = try Machine().installation
-        let second = try Machine(node: 2).installation
-        if !isNew { try first.changeState { $0.https = .caddy } }
-        try NewSiteSettings.apply(to: first)
-        try SharedSettings(of: first).apply(to: second)
-        try expectEqual(second.settings()["security", "operatorLogin"]?.argument, (isNew ? "direct" : nil))
-    }
-
     @Test(arguments: ["2.6.2": true, "v2.7.6 h1:x": true, "": true, "v2.8.0 h1:x": false, "v2.11.1": false])
     func onlyAnOldCaddyIsLimitedToHTTP1(version: String, isLimited: Bool) {
         let caddy = Caddy(installation: Installation { _ in (true, version) })

@@ -67,10 +67,7 @@ struct AddressStep: ParsableArguments {
         }
         try installation.changeState { $0.https = provider }
         try Machines(installation).trust(proxies, isServed: served != nil, say: dialogue.say)
-        try installation.changeSettings {
-            $0["site", "url"] = .text(url)
-            $0["http", "metrics"] = settings["http", "metrics"] ?? .text("token")
-        }
+        try installation.changeSettings { $0["site", "url"] = .text(url) }
         dialogue.say(skipAddressCheck ? "\(url) was not checked." : "ok \(url) responds, with a valid certificate.")
         return (url, served)
     }

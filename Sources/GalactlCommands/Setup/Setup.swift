@@ -130,7 +130,6 @@ struct Setup: AsyncParsableCommand {
         let hosts = Machines.hosts(in: view, from: response.endpoint, try installation.settings())
         try installation.changeState { $0.hosts = hosts }
         let hasSite = try await purpose.run(dialogue, installation)
-        try NewSiteSettings.apply(to: installation)
 
         let site = try await dialogue.step("1. Address") { try await address.run(dialogue, installation) }
         guard hasSite else { return try await finishWithoutSite(at: site, hasPeers: hasPeers, dialogue, installation) }
@@ -158,9 +157,7 @@ struct Setup: AsyncParsableCommand {
                 ? "\nThe site takes real money. `sudo galactl doctor --strict` lists what is left to do."
                 : "\nThe site is a rehearsal: no real money moves. To go live, run this command again with a live key."
         )
-        if try installation.settings()["security", "secondFactor"] == .text("admins") {
-            dialogue.say("Admins need an authenticator app, which they add when they sign in.")
-        }
+        if access.isLive { dialogue.say("Admins need an authenticator app, which they add when they sign in.") }
         dialogue.say(try await lastStep(at: site.url, for: admin, installation))
     }
 

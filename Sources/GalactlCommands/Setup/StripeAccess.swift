@@ -13,7 +13,7 @@ struct StripeAccess: Codable, Equatable {
     var currencies: String?
     /// Nil if the operator has created the endpoint.
     var endpoint: String?
-    /// Whether the ledger has no real money yet. Only then do policies get new defaults.
+    /// Whether the ledger has no real money yet.
     var isNewLedger = false
 
     var isLive: Bool { secrets.apiKey.dropFirst(2).hasPrefix("_live_") }
@@ -35,11 +35,6 @@ struct StripeAccess: Codable, Equatable {
             settings["gateway", "url"] = .text(url)
             settings["gateway", "secrets"] = .text(Self.secretsFile)
             settings["gateway", "currencies"] = currencies.map { .text($0) }
-            guard isNewLedger else { return }
-            if settings["payments", "feesBorneBy"] == nil { settings["payments", "feesBorneBy"] = .text("recipient") }
-            if isLive, settings["security", "secondFactor"] == nil {
-                settings["security", "secondFactor"] = .text("admins")
-            }
         }
     }
 }
