@@ -82,13 +82,33 @@ replace_node() {
     echo "The service node$1 is ready to start, as a new node."
 }
 
-hand_out_secrets() {
+install_backup_key() {
     if [ ! -e $key ]; then
         if [ -e /etc/gala/backup/key ]; then cp /etc/gala/backup/key $key; else random_digits 32 >$key; fi
         chown --reference /project $key
         echo "Wrote backup.key. Keep a copy on another machine: without it, nobody can read the backup."
+    elif [ -e /etc/gala/backup/key ] && ! cmp -s $key /etc/gala/backup/key; then
+        replaced=backup.key.replaced-$(random_digits 4)
+        cp /etc/gala/backup/key "/project/$replaced"
+        chown --reference /project "/project/$replaced"
+        echo "backup.key has changed. Earlier backups need the previous key, which is kept as $replaced."
     fi
     install -D -m 600 $key /etc/gala/backup/key
+}
+
+# /etc/gala/secrets has what the previous run has handed out. A node cannot start without the files of new-cluster, so
+# those stay even if they came from there.
+withdraw_deleted_secrets() {
+    for file in /etc/gala/secrets/*; do
+        name=${file##*/}
+        case $name in node.* | ca.pem | accounts.json | token-keys.json) continue ;; esac
+        if [ ! -f "/project/secrets/$name" ]; then rm -f /settings/*/"$name"; fi
+    done
+}
+
+hand_out_secrets() {
+    install_backup_key
+    withdraw_deleted_secrets
     rm -rf /etc/gala/secrets /etc/gala/settings.env
     mkdir /etc/gala/secrets
     if [ -f /project/settings.env ]; then cp /project/settings.env /etc/gala; fi

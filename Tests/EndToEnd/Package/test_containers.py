@@ -16,12 +16,12 @@ import containers
 import kubernetes
 import pytest
 from containers import NETWORK, Engine, Operator
-from harness import ROOT, eventually, random_key, say, write_json
+from harness import PASSWORD, ROOT, eventually, profile, random_key, say, write_json
 from machine import do, make_base
 from node_api import Site
 from pages import blocks
 
-SETTINGS = "GALA_HTTP_METRICS=token\nGALA_INBOUND_SECRETS=/etc/gala/inbound.json\n"
+SETTINGS = "GALA_SECURITY_TOKEN_SECONDS=1800\nGALA_INBOUND_SECRETS=/etc/gala/inbound.json\n"
 SECRET = {"secrets": [random_key()]}
 
 
@@ -57,7 +57,9 @@ def check_settings(operator, sites):
     assert json.loads((operator.place / "secrets/inbound.json").read_text()) == SECRET
     assert stat.S_IMODE((operator.place / "secrets/inbound.json").stat().st_mode) == 0o600
     # A node does not start if it cannot read a secret file that its settings name.
-    assert [site.ask("GET", "/metrics")["status"] for site in sites] == [401] * 3
+    sites[0].ask("POST", "/v1/users", profile("sam"))
+    login = {"username": "sam", "password": PASSWORD}
+    assert [site.ask("POST", "/v1/sessions", login)["expiresIn"] for site in sites] == [1800] * 3
     say("settings and secrets reach every node")
 
 

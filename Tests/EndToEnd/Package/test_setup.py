@@ -452,7 +452,9 @@ def test_backups(own_host, base, package, weed):
 
         do(machine, "galactl setup --second-backup /srv/one && apt-get purge --yes gala")
         left = do(machine, "find /etc -name 'gala*'; systemctl list-units --state active --no-legend 'gala*@*'")
-        check(not left, "a purge leaves no unit", left)
+        check(left.split() == ["/etc/gala"], "a purge leaves no unit", left)
+        kept = do(machine, "find /etc/gala ! -type d").split()
+        check(kept == ["/etc/gala/backup/key"], "it keeps only the backups' key", kept)
     finally:
         machine.end()
 
