@@ -111,7 +111,7 @@ def replace(cluster: Cluster, load: LightLoad) -> None:
         # The order is refused while the node appears to be running.
         time.sleep(OUTAGE_SECONDS)
         files = ["--directory", cluster.directory / f"join{new}", "--security", cluster.directory / "security"]
-        cluster.galactl("node", "replace", lost, *files, "--settings", cluster.directory / "node1.json")
+        cluster.galactl("node", "replace", lost, "--yes", *files, "--settings", cluster.directory / "node1.json")
         (cluster.directory / f"data{lost}").rename(cluster.directory / "scratch/lost")
         cluster.nodes.append(new)
         cluster.configure(new)

@@ -97,7 +97,7 @@ class Payer:
         rebuilt = report["gap"]["rebuiltPayments"]
         check(rebuilt > 0, f"{rebuilt} payments are rebuilt, and {len(cases)} are listed", report)
         for case in cases:
-            cluster.run(f"galactl ledger refund {case['id']}")
+            cluster.run(f"galactl ledger refund {case['id']} --yes")
         cluster.run(release)
         listed = collections.Counter(case["amount"] for case in cases)
 

@@ -98,7 +98,7 @@ def test_two_destinations_are_expected_side_by_side(cluster):
 
     nas.run("prune", "--keep 1 --dry-run", words="would remove 2 full backups")
     before = windows(cluster, nas.folder)[0]["from"]
-    nas.run("prune", "--keep 1", words="Removed 2 full backups")
+    nas.run("prune", "--keep 1 --yes", words="Removed 2 full backups")
     claim = nas.await_read_back()
     is_intact = nas.verified(f"--at {claim}") == claim and not nas.has_reported_damage()
     check(is_intact and windows(cluster, nas.folder)[0]["from"] > before, "`prune` works beside a continuous backup")

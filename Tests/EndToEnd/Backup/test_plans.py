@@ -61,6 +61,7 @@ def test_a_restore_asks_for_the_erased_users(own_host):
     source, folder = single_node(own_host), own_host.directory / "backup"
     user = Client(source).sign_up("ada").must("GET", "/v1/users/me")["id"]
     source.run(f"galactl backup create {folder}")
+    source.run("echo no | galactl user erase ada", code=2, words="add --yes")
     for word, result in (("no", "nothing was changed"), ("yes", "is erased")):
         shown = "".join(answer(source, "galactl user erase ada", word))
         check(result in shown, f"after {word}: {result}", shown)

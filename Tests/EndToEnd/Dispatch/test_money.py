@@ -144,7 +144,7 @@ def check_books(scene):
     payout = scene.associate.call("POST", "/v1/associates/me/payouts", body)["id"]
     assert payout in scene.cluster.galactl("payout", "list").stdout, "galactl does not list the payout"
     scene.cluster.galactl("payout", "approve", payout)
-    scene.cluster.galactl("payout", "pay", payout, "--reference", "SEPA-1")
+    scene.cluster.galactl("payout", "pay", payout, "--reference", "SEPA-1", "--yes")
     assert scene.balance() == 0, "the payout has left a balance"
 
     report = {"report": "orders", "format": "json", "organizationId": scene.manager.path.rsplit("/", 1)[1]}

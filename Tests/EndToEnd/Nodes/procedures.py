@@ -59,7 +59,7 @@ def replace(cluster, old, new):
     wait_for(lambda: " down " in cluster.run("galactl status").stdout, f"node {old} to be down")
     time.sleep(1)
     cluster.add_node(new)
-    follow(cluster, manual("Replace a node", {"replace 2": f"replace {old}", "node4": f"node{new}"}))
+    follow(cluster, manual("Replace a node", {"replace 2": f"replace {old} --yes", "node4": f"node{new}"}))
 
 
 def await_health(cluster):

@@ -147,10 +147,10 @@ def test_an_admin_and_their_keys_are_removed_at_the_reserve(cluster):
     key = admin.must("POST", "/v1/api-keys", {"name": "deploy", "scopes": ["cluster"]})
     program = Client(cluster, key["secret"])
     reach("reserve", 220, *cluster)
-    for command in ("role ada donor", "sign-out ada", "block ada", "erase ada"):
+    for command in ("role ada donor", "sign-out ada", "block ada", "erase ada --yes"):
         cluster.run(f"galactl user {command}", words="deploy")
     program.must("GET", "/v1/cluster")
-    cluster.run(f"galactl user erase {ada.id} --revoke-keys", words=f"API key {key['id']} is revoked")
+    cluster.run(f"galactl user erase {ada.id} --yes --revoke-keys", words=f"API key {key['id']} is revoked")
     wait_for(lambda: program.send("GET", "/v1/cluster").status == 401, "the key is refused")
 
 

@@ -112,7 +112,7 @@ def test_three_nodes_grow_into_six_under_load(host, options):
     with load.step("a node is killed for good"):
         cluster[2].kill()
         wait_for(lambda: is_rebuilt(cluster, "2"), "node 2's replicas to come back elsewhere", seconds=600)
-        cluster.run("galactl node decommission 2")
+        cluster.run("galactl node decommission 2 --yes")
         await_calm(cluster)
     say(cluster.run("galactl top").stdout)
     for feed in feeds:

@@ -52,7 +52,7 @@ def refuse_wrong_directories(cluster):
 
 
 def replace_wiped_disk(cluster):
-    cluster.run("galactl node replace 2 --directory early --security security", code=1, words="is running")
+    cluster.run("galactl node replace 2 --yes --directory early --security security", code=1, words="is running")
     cluster.run(f"cd security && galactl status --endpoint {cluster[1].url}", code=1, words="var/admin.json")
     cluster[2].kill()
     shutil.rmtree(cluster[2].data)
@@ -62,7 +62,7 @@ def replace_wiped_disk(cluster):
 
 def leave(cluster, node):
     cluster[node].retire()
-    follow(cluster, manual("Remove a node", {"decommission 3": f"decommission {node}"}))
+    follow(cluster, manual("Remove a node", {"decommission 3": f"decommission {node} --yes"}))
     cluster[node].expect_exit(2, "is gone")
     cluster[node].expect_refusal("is gone", "--bootstrap")
 
@@ -85,7 +85,7 @@ def test_nodes_join_leave_and_are_replaced_under_load(cluster, options):
         cluster[3].kill()
         replace(cluster, 3, 5)
     with load.step("a fourth and a fifth node join"):
-        cluster.run("galactl node decommission 1", code=1, words="needs 3 replicas")
+        cluster.run("galactl node decommission 1 --yes", code=1, words="needs 3 replicas")
         join(cluster, 6)
         join(cluster, 7)
     with load.step("two nodes leave"):

@@ -103,7 +103,7 @@ def test_a_long_history_is_listed_pruned_and_restored(host, cache, package, weed
     with donors.giving(pause=0.1):
         backup.await_checkpoint()
     stop(backup)
-    prune = f"galactl backup prune {DESTINATION} {key} --keep 1"
+    prune = f"galactl backup prune {DESTINATION} {key} --keep 1 --yes"
     say(check_paging(requests, "it is pruned", lambda: cluster.run(prune)).stdout)
     start = len(requests)
     [pruned] = windows(cluster, DESTINATION)

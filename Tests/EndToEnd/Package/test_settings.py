@@ -222,7 +222,8 @@ class Operator:
         self.main = self.fleet[2]
         wait_for(lambda: " down " in self.main.call("galactl status").stdout, "node 1 is down")
         self.await_nodes()
-        order, _ = documented("Replace a node", {"replace 2": "replace 1", "--security security": "--security cluster"})
+        names = {"replace 2": "replace 1 --yes", "--security security": "--security cluster"}
+        order, _ = documented("Replace a node", names)
         self.start_new_node(1, order)
         self.repeat_set_up()
 

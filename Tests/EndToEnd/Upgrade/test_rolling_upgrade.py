@@ -75,14 +75,14 @@ def switch_back_and_forth(cluster, options):
             time.sleep(1)
             say(f"node {node.id} runs {programs}")
             if programs == new and node.id < 3 and has_newer_level(cluster.host, options):
-                cluster.run("galactl upgrade finalize", code=1, words="runs a program that knows levels up to")
+                cluster.run("galactl upgrade finalize --yes", code=1, words="runs a program that knows levels up to")
 
 
 def finalize(cluster):
     level = feature_level(cluster.host, cluster.host.programs)
     cluster[2].stop()
     time.sleep(2)
-    cluster.run("galactl upgrade finalize", code=1, words="node 2 is down")
+    cluster.run("galactl upgrade finalize --yes", code=1, words="node 2 is down")
     cluster[2].start()
     time.sleep(1)
     _, screen = answer(cluster, "galactl upgrade finalize", "no")

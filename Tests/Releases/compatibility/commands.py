@@ -110,10 +110,10 @@ def jobs(story):
     operations.find_job(story, "ben")
     listing = "galactl jobs list --status waiting --kind password-reset-over --limit 1 "
     story.run("waiting jobs", listing + CONNECTION, form=["/body"], looks=True)
-    story.run("a job is dropped", "galactl jobs drop ${job} " + CONNECTION)
+    story.run("a job is dropped", "galactl jobs drop ${job} --yes " + CONNECTION)
     operations.find_job(story, "cleo")
     story.run("a job runs early", "galactl jobs replay ${job} " + CONNECTION)
-    for verb in ("replay", "drop"):
+    for verb in ("replay", "drop --yes"):
         story.run("all failed jobs of a kind", f"galactl jobs {verb} --all --kind webhook " + CONNECTION)
 
 
@@ -123,7 +123,7 @@ def administration(story):
     story.run("one setting", "galactl config get effects " + CONNECTION)
     story.run("the ledger as a journal", "galactl ledger export --format hledger --at ${moment} " + CONNECTION)
     story.run("feature levels", "galactl upgrade status " + CONNECTION, form=["/body"], looks=True)
-    story.run("the upgrade is finalized", "galactl upgrade finalize " + CONNECTION, form=["/body"])
+    story.run("the upgrade is finalized", "galactl upgrade finalize --yes " + CONNECTION, form=["/body"])
 
 
 def galactl(story, *lines, **more):
@@ -140,28 +140,28 @@ def settings(story):
 
 def moderation(story):
     galactl(story, "event list --listing hidden --limit 1")
-    galactl(story, *(f"event {verb} ${{dubious}}" for verb in ("show", "hide", "close", "cancel")))
+    galactl(story, *(f"event {verb} ${{dubious}}" for verb in ("show", "hide", "close --yes", "cancel --yes")))
     galactl(story, "organizer approve hal-${run}", "organizer list", "organizer unapprove hal-${run}", "user blocked")
     verbs = ("unblock", "block", "second-factor show", "second-factor reset")
     galactl(story, *(f"user {verb} sam-${{run}}" for verb in verbs))
-    galactl(story, "user export sam-${run}", "user erase sam-${run}", **BY_SECTIONS)
+    galactl(story, "user export sam-${run}", "user erase sam-${run} --yes", **BY_SECTIONS)
 
 
 def payouts(story):
     flagged = "${saved.flaggedPayout}"
     galactl(story, "payout list --status requested --limit 1", f"payout show {flagged}",
-            f"payout approve {flagged} --override", f"payout pay {flagged} --reference B-20 --override")
+            f"payout approve {flagged} --override", f"payout pay {flagged} --reference B-20 --override --yes")
     for name in ("rejected", "failed"):
         payout = {"from": "gifts", "amount": 100, "bankAccount": IBAN}
         Actor(story, "mia")("a payout", "POST /v1/events/${roof}/payouts", payout, name, save=name)
     galactl(story, "payout reject ${rejected} --reason Typo", "payout approve ${failed}",
             "payout fail ${failed} --reason Closed")
     for verb in ("write-off", "repay"):
-        galactl(story, f"debt {verb} --event ${{indebted}} --amount 1.50 --reason Agreed --key {verb}",
-                f"debt {verb} --user ${{dex}} --currency USD --amount 2 --reason Agreed")
+        galactl(story, f"debt {verb} --event ${{indebted}} --amount 1.50 --reason Agreed --key {verb} --yes",
+                f"debt {verb} --user ${{dex}} --currency USD --amount 2 --reason Agreed --yes")
     galactl(story, "debt list", "ledger test-money")
     galactl(story, "ledger reconcile --accept ${saved.unmatched}", **BY_FORM)
-    galactl(story, "ledger test-money --accept", "ledger test-money --write-off", fails=True)
+    galactl(story, "ledger test-money --accept --yes", "ledger test-money --write-off --yes", fails=True)
 
 
 def mail(story):
@@ -181,15 +181,15 @@ def partitions(story):
     # Three healthy nodes refuse these with 1. An unknown command or option would give another exit code.
     galactl(story, "partition move 2 --from 1 --to 2", "partition recover --lost 2,3 --confirm no",
             "clock confirm 2001-01-01", fails=True)
-    galactl(story, "upgrade finalize --lost 77", fails=True)
+    galactl(story, "upgrade finalize --lost 77 --yes", fails=True)
 
 
 def membership(story):
     files = "--directory joined --security made-${run} --host 127.0.0.1 --settings node1.json"
     files += " --installed --http ${alone}"
-    galactl(story, f"node replace 2 {files}", fails=True)
+    galactl(story, f"node replace 2 --yes {files}", fails=True)
     galactl(story, f"node join {files} --listen ${{alone-peer}} --zone zone4")
-    galactl(story, "node decommission 4 --cancel", "node decommission 4")
+    galactl(story, "node decommission 4 --cancel", "node decommission 4 --yes")
     await_changes(Actor(story, "root"))
 
 

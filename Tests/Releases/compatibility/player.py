@@ -31,7 +31,7 @@ import json
 import re
 import time
 
-from . import documents, sandbox, texts
+from . import confirmations, documents, sandbox, texts
 
 # A change of leader can delay a job by a minute, until its claim expires.
 REPEAT_SECONDS = 180
@@ -218,7 +218,7 @@ class Player:
     # Command lines
 
     def run(self, step):
-        program, *arguments = texts.filled(step["run"], self.variables)
+        program, *arguments = confirmations.added(texts.filled(step["run"], self.variables))
         environment = texts.filled(step.get("environment", {}), self.variables)
         if "serves" in step:
             return self.serve(arguments, environment)
