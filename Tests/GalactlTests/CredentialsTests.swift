@@ -138,6 +138,23 @@ import Testing
         expectNil(Credentials.hidden(in: [places[0]]))
     }
 
+    @Test(arguments: [true, false])
+    func theSavedLoginIsSentOnlyToItsOwnEndpoints(isOwn: Bool) async throws {
+        let node = try ScriptedNode { _ in (401, Self.problem) }
+        defer { node.end() }
+        let endpoints = isOwn ? "http://a:1,\(node.endpoint)" : "http://a:1"
+        let file = try credentials(
+            #"{"username": "admin", "password": "correct horse", "token": "saved", "endpoint": "\#(endpoints)"}"#
+        )
+        let options = try ConnectionOptions.parse(["--endpoint", node.endpoint])
+        let refusal = await expectThrows(Failure.self) {
+            _ = try await options.withCluster(credentials: file) { try await $0.request(.GET, "/v1/cluster") }
+        }
+        expectEqual(node.receivedHeads.joined().contains("Bearer saved"), isOwn)
+        expectEqual(node.receivedBodies.joined().contains("correct horse"), isOwn)
+        expectEqual(refusal?.description.contains("it is only for http://a:1"), !isOwn)
+    }
+
     @Test func theFileProvidesTheEndpoints() throws {
         let file = try credentials(#"{"token": "t", "endpoint": "http://a:1/,http://b:2"}"#)
         try expectEqual(ConnectionOptions.parse([]).endpoints(file), ["http://a:1", "http://b:2"])

@@ -10,6 +10,7 @@ final class ScriptedNode: @unchecked Sendable {
     private let script: Script
     private let lock = NSLock()
     private var requests: [String] = []
+    private var heads: [String] = []
     private var bodies: [String] = []
 
     /// - Parameter script: Is given the method and the path, `GET /v1/users`.
@@ -23,6 +24,9 @@ final class ScriptedNode: @unchecked Sendable {
     var endpoint: String { "http://127.0.0.1:\(listener.port)" }
 
     var received: [String] { lock.withLock { requests } }
+
+    /// The request lines with their header fields.
+    var receivedHeads: [String] { lock.withLock { heads } }
 
     var receivedBodies: [String] { lock.withLock { bodies } }
 
@@ -39,6 +43,7 @@ final class ScriptedNode: @unchecked Sendable {
             let request = text.split(separator: " ").prefix(2).joined(separator: " ")
             lock.withLock {
                 requests.append(request)
+                heads.append(text.components(separatedBy: "\r\n\r\n").first ?? "")
                 bodies.append(text.components(separatedBy: "\r\n\r\n").last ?? "")
             }
             let (status, body) = script(request)

@@ -19,7 +19,12 @@ struct ConnectionOptions: ParsableArguments {
         )
     )
     var endpoint: String?
-    @Option(help: "The access token or API key. Default: GALA_TOKEN, then ./var/admin.json, then /etc/gala/admin.json.")
+    @Option(
+        help: ArgumentHelp(
+            "The access token or API key. Default: GALA_TOKEN, then ./var/admin.json, then /etc/gala/admin.json.",
+            discussion: "A credentials file is used only for its own endpoints."
+        )
+    )
     var token: String?
     @Option(help: ArgumentHelp("A file with the access token or API key.", valueName: "file"))
     var tokenFile: String?
@@ -67,7 +72,7 @@ struct ConnectionOptions: ParsableArguments {
         text.split(separator: ",").map { String($0.hasSuffix("/") ? $0.dropLast() : $0) }
     }
 
-    /// Whether all endpoints are among those of the credentials. The password is never sent to any other.
+    /// Whether all endpoints are among those of the credentials. Their token and password are never sent to any other.
     private func targetsOnlyEndpointsOf(_ credentials: Credentials) -> Bool {
         guard let endpoint else { return true }
         return Set(Self.addresses(endpoint)).isSubset(of: Self.addresses(credentials.endpoint ?? Self.local))
@@ -90,6 +95,15 @@ struct ConnectionOptions: ParsableArguments {
         if token != nil { return "The token is from --token." }
         if let tokenFile { return "The token is from \(tokenFile)." }
         return "The token is from GALA_TOKEN. To use the operator's login instead, run: unset GALA_TOKEN"
+    }
+
+    /// Says why a request has no token, although there are credentials.
+    private static func withheldAdvice(_ credentials: Credentials) -> String {
+        let file = credentials.path ?? "the credentials file"
+        return """
+            The login in \(file) was not used, because it is only for \(credentials.endpoint ?? local). Give --token or \
+            GALA_TOKEN. If --endpoint names nodes of the same cluster, you can add them to "endpoint" in that file instead.
+            """
     }
 
     func authorityFile(_ credentials: Credentials? = Credentials.find()) -> String? {
@@ -118,15 +132,19 @@ struct ConnectionOptions: ParsableArguments {
         if givenToken == nil, credentials == nil, let file = Credentials.hidden() {
             throw Failure.failed("no permission to read the token in \(file): use sudo or --token")
         }
+        let login = credentials.flatMap { givenToken == nil && targetsOnlyEndpointsOf($0) ? $0 : nil }
         var connection = ClusterConnection(
             endpoints: try endpoints(credentials),
-            token: givenToken ?? credentials?.token,
-            credentials: credentials.flatMap { givenToken == nil && targetsOnlyEndpointsOf($0) ? $0 : nil },
+            token: givenToken ?? login?.token,
+            credentials: login,
             authorities: try authorities(credentials),
             timeoutSeconds: timeout ?? defaultTimeout
         )
-        if givenToken != nil { connection.tokenOrigin = givenTokenOrigin }
-        if givenToken == nil, credentials == nil { connection.tokenOrigin = Credentials.missingAdvice }
+        if givenToken != nil {
+            connection.tokenOrigin = givenTokenOrigin
+        } else if login == nil {
+            connection.tokenOrigin = credentials.map(Self.withheldAdvice) ?? Credentials.missingAdvice
+        }
         do {
             let value = try await body(connection)
             await connection.close()
