@@ -106,7 +106,9 @@ struct Server {
             }
         )
         var listeners: [any Service] = [http]
-        if let options = configuration.etcd, let platform {
+        if let obstacle = configuration.etcdObstacle {
+            logger.error("Not serving the etcd gateway.", metadata: ["reason": "\(obstacle)"])
+        } else if let options = configuration.etcd, let platform {
             let etcd = EtcdAPI(
                 options,
                 platform: platform.money,

@@ -84,6 +84,24 @@ import Testing
         }
     }
 
+    @Test func anUnencryptedEtcdGatewayOpensOnlyOnLoopback() throws {
+        try expectNil(read().etcdCheck)
+        let tls = ["http.certificate": "c", "http.key": "k"]
+        let cases: [(host: String, settings: [String: String], isClosed: Bool)] = [
+            ("127.0.0.1", [:], false), ("[::1]", [:], false), ("0.0.0.0", tls, false), ("0.0.0.0", [:], true),
+            ("10.0.0.1", [:], true), ("127.example.org", [:], true),
+        ]
+        for (host, settings, isClosed) in cases {
+            var options = settings
+            options["etcd.listen"] = "\(host):2379"
+            options["etcd.urls"] = "1=https://a:2379"
+            let configuration = try read(Self.file, [:], options)
+            expectEqual(configuration.etcdObstacle != nil, isClosed, "\(options)")
+            let check = try require(configuration.etcdCheck)
+            expectEqual(CheckCatalog.rule(for: check) != nil, isClosed, "\(options)")
+        }
+    }
+
     @Test func aNodeTakesADynamicSettingByTheSameRule() throws {
         for setting in CapabilitySettings.all {
             var valid = [setting.encodedDefault.typed]
@@ -266,10 +284,17 @@ import Testing
             violations(Self.file, [:], ["node.certificate": "c", "node.key": "k"]),
             ["node.authority: must be set together with node.certificate and node.key"]
         )
-        expectEqual(
-            violations(Self.file, [:], ["cluster.peers": "2=10.0.0.2:7101"]),
-            ["node.certificate: must be set unless all nodes are on the loopback interface"]
-        )
+    }
+
+    @Test func onlyPeersOnTheLoopbackInterfaceNeedNoCertificate() {
+        for host in ["127.0.0.2", "localhost", "[::1]"] {
+            expectEqual(violations(Self.file, [:], ["cluster.peers": "2=\(host):7102"]), [], "\(host)")
+        }
+        for host in ["10.0.0.2", "127.example.org", "127.0.0.1.example.org"] {
+            let found = violations(Self.file, [:], ["cluster.peers": "2=\(host):7102"]).joined()
+            expectContains(found, "node.certificate: must be set, because \(host):7102 is not a loopback address")
+            expectContains(found, "galactl cert create-node")
+        }
     }
 
     @Test func unusableCertificatesAreReportedBeforeStartup() throws {

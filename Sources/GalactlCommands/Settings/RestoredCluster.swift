@@ -1,5 +1,6 @@
 import BackupFormat
 import Crypto
+import DomainCore
 import FoundationEssentials
 import GalaCertificates
 import Glibc
@@ -79,7 +80,7 @@ struct RestoredCluster {
     /// Only a cluster that already served plain HTTP to other machines goes on without TLS.
     private var usesHTTPS: Bool {
         let host = lost.settings["http", "listen"]?.argument.flatMap { HostAndPort($0) }?.host ?? "localhost"
-        let wasLocal = host == "localhost" || host == "::1" || host.hasPrefix("127.")
+        let wasLocal = NetworkAddress(host: host)?.isLoopback == true
         return wasLocal || lost.settings["http", "certificate"] != nil
     }
 

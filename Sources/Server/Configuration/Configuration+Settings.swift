@@ -16,9 +16,13 @@ extension Configuration {
         }
         var peers = check.peers(self: UInt64(nodeID))
         let ownAddress = peers.removeValue(forKey: UInt64(nodeID)) ?? nodeListen
-        let isLocal = ([nodeListen].compactMap { $0 } + peers.values).allSatisfy { $0.isLoopback }
-        if certificate == nil, !isLocal {
-            check.reject(.nodeCertificate, "must be set unless all nodes are on the loopback interface")
+        let addresses = [nodeListen].compactMap { $0 } + peers.sorted { $0.key < $1.key }.map(\.value)
+        if certificate == nil, let remote = addresses.first(where: { !$0.isLoopback }) {
+            let rule = """
+                must be set, because \(remote) is not a loopback address. Create it with galactl cert create-node. If \
+                all nodes are on this machine, use 127.0.0.1 in node.listen and cluster.peers instead
+                """
+            check.reject(.nodeCertificate, rule)
         }
         self.init(
             clusterID: check.clusterID(),
@@ -237,7 +241,7 @@ extension Configuration.Address {
         self.init(host: String(host), port: Int(port))
     }
 
-    var isLoopback: Bool { host == "localhost" || host == "::1" || host.hasPrefix("127.") }
+    var isLoopback: Bool { NetworkAddress(host: host)?.isLoopback == true }
 
     /// Whether this is a listen address for all interfaces, which no other node can connect to.
     var isWildcard: Bool { host == "0.0.0.0" || host == "::" }

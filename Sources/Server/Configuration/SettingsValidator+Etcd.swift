@@ -1,6 +1,5 @@
 import EtcdGateway
 import KVService
-import NIOCore
 
 extension SettingsValidator {
     /// Returns nil if the etcd gateway is off.
@@ -18,9 +17,7 @@ extension SettingsValidator {
         options.namespace = text(.etcdNamespace)
         if let name = options.namespace {
             if !Namespace.isName(name) { reject(.etcdNamespace, "must be 1 to 63 characters from a-z, 0-9 and -") }
-            // A name such as 127.example.org can lead anywhere.
-            let isNumeric = (try? SocketAddress(ipAddress: listen.host, port: listen.port)) != nil
-            if !listen.isLoopback || !(isNumeric || listen.host == "localhost") {
+            if !listen.isLoopback {
                 reject(.etcdNamespace, "turns the login off, so etcd.listen must be a loopback address")
             }
         }

@@ -21,8 +21,10 @@ extension NodeControl: NodeDiagnostics {
         CertificateChecks(configuration: configuration, now: Date()).all + [
             SystemTimeZones.check, tableCheck, node.metrics.stalls.check,
         ]
-            + (await connectionChecks()) + (await diskChecks()) + recipientChecks
+            + (await connectionChecks()) + (await diskChecks()) + recipientChecks + etcdChecks
     }
+
+    private var etcdChecks: [SetupCheck] { configuration.etcdCheck.map { [$0] } ?? [] }
 
     /// With the site, the check of mail covers this.
     private var recipientChecks: [SetupCheck] {
