@@ -11,13 +11,36 @@ import Testing
         return Dialogue(terminal: { _, _ in lines.popFirst() }, say: say)
     }
 
-    @Test func onlyATerminalIsAsked() throws {
+    @Test func aChangeNeedsAnAnswerOrTheFlag() throws {
         let confirmation = try Confirmation.parse([])
-        try confirmation.ask("Drop it?", nil)
-        try confirmation.ask("Drop it?", typing("yes"))
-        try Confirmation.parse(["--yes"]).ask("Drop it?", typing("no"))
-        expectThrows(Failure.self) { try confirmation.ask("Drop it?", typing("")) }
-        expectThrows(Dialogue.EndOfInput.self) { try confirmation.ask("Drop it?", typing()) }
+        try confirmation.require("Drop it?", typing("yes"))
+        try Confirmation.parse(["--yes"]).require("Drop it?", nil)
+        try Confirmation.parse(["--yes"]).require("Drop it?", typing("no"))
+        let refusal = expectThrows(Failure.self) { try confirmation.require("Drop it?", nil) }
+        expectEqual(refusal?.exitCode, 2)
+        expectThrows(Failure.self) { try confirmation.require("Drop it?", typing("")) }
+        expectThrows(Dialogue.EndOfInput.self) { try confirmation.require("Drop it?", typing()) }
+    }
+
+    /// At a terminal, these commands would wait for the developer's answer.
+    @Test(.enabled(if: Dialogue.interactive == nil))
+    func withoutATerminalAnIrreversibleCommandSendsNothing() async throws {
+        let node = try ScriptedNode { _ in (200, "{}") }
+        defer { node.end() }
+        let lines = [
+            "user erase bob", "event close 7", "event cancel 7", "jobs drop --all", "node decommission 3",
+            "node replace 2 --directory missing --security missing", "namespace delete shop",
+            "ledger assign pi_1 --event 7", "ledger refund pi_1", "ledger test-money --accept",
+            "debt write-off --user 7 --reason Lost", "debt repay --event 7 --reason Paid", "payout pay 7 --reference B",
+        ]
+        for line in lines {
+            let arguments = "\(line) --endpoint \(node.endpoint) --token t".split(separator: " ").map { String($0) }
+            var command = try require(try Galactl.parseAsRoot(arguments) as? any AsyncParsableCommand)
+            var refusal = ""
+            do { try await command.run() } catch { refusal = "\(error)" }
+            expectContains(refusal, "add --yes", "\(line)")
+        }
+        expectEqual(node.received, [])
     }
 
     @Test func aRestoreErasesOnlyTheConfirmedUsers() async throws {

@@ -47,7 +47,7 @@ import Testing
             "hasMoreDifferences": false}
             """
         let node = try ScriptedNode { _ in (200, report) }
-        try await run(["ledger"] + arguments, node)
+        try await run(["ledger"] + arguments + ["--yes"], node)
         expectEqual(node.received.count { $0.hasPrefix("POST /v1/ledger/reconciliation/\(arguments[0])") }, 1)
     }
 }

@@ -139,7 +139,7 @@ import Testing
         let history = try fixture.history()
         let file = try fixture.paths(in: history.full(at: second))[0]
         try fixture.cut(file)
-        let prune = try BackupPrune.parse(fixture.arguments + ["--keep", "1"])
+        let prune = try BackupPrune.parse(fixture.arguments + ["--keep", "1", "--yes"])
         expectContains(refusal { try prune.run() }, file)
         try expectEqual(history.index().fulls, [first, second])
 

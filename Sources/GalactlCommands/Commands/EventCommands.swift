@@ -122,7 +122,7 @@ struct EventClose: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        try confirmation.ask("Close event \(event)? It cannot be opened again.")
+        try confirmation.require("Close event \(event)? It cannot be opened again.")
         try await connection.withCluster { try await $0.end(event, "close", as: "closed") }
         try Done(done: "event \(event) is closed").write(connection.output)
     }
@@ -146,7 +146,7 @@ struct EventCancel: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        try confirmation.ask("Cancel event \(event) and refund its tickets? This cannot be undone.")
+        try confirmation.require("Cancel event \(event) and refund its tickets? This cannot be undone.")
         try await connection.withCluster { try await $0.end(event, "cancel", as: "cancelled") }
         try Done(done: "event \(event) is cancelled").write(connection.output)
     }

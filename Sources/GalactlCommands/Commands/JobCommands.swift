@@ -122,7 +122,7 @@ struct JobCommands: AsyncParsableCommand {
 
         func run() async throws {
             let selected = jobs.job.map { "job \($0)" } ?? jobs.kind.map { "all dead \($0) jobs" } ?? "all dead jobs"
-            try confirmation.ask("\(Self.consequences)\nDrop \(selected)?")
+            try confirmation.require("\(Self.consequences)\nDrop \(selected)?")
             let count = try await connection.withCluster { cluster in
                 try await jobs.each(cluster) { _ = try await cluster.request(.DELETE, "/v1/jobs/\($0.percentEncoded)") }
             }

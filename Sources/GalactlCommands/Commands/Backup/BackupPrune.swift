@@ -51,9 +51,11 @@ struct BackupPrune: ParsableCommand {
             excess.oldestKept.map { "history \(chosen.id) begins at \(index.text(of: $0))" }
             ?? "nothing of history \(chosen.id) is left"
         if dryRun { return Console.write("This would remove \(files), so that \(result).\n") }
-        if keep == 0 {
-            try confirmation.require("Remove all of history \(chosen.id), which ends at \(index.text(of: index.end))?")
-        }
+        try confirmation.require(
+            keep == 0
+                ? "Remove all of history \(chosen.id), which ends at \(index.text(of: index.end))?"
+                : "Remove \(files), so that \(result)?"
+        )
         try chosen.remove(excess, progress: BackupProgress("Removed", of: excess.logNames.count, unit: "files").report)
         Console.write("Removed \(files), so that \(result).\n")
     }

@@ -27,7 +27,7 @@ extension NodeCommands {
         private static let maxSilentPolls = 40
 
         func run() async throws {
-            if !cancel { try confirmation.ask("Remove node \(node)? Once it is gone, it can never start again.") }
+            if !cancel { try confirmation.require("Remove node \(node)? Once it is gone, it can never start again.") }
             try await connection.withCluster { cluster in
                 let path = "/v1/cluster/nodes/\(node)/\(cancel ? "recommission" : "decommission")"
                 _ = try await cluster.request(.POST, path, isSafeToRetry: true)

@@ -78,7 +78,7 @@ extension NodeCommands {
         }
 
         func run() async throws {
-            try confirmation.ask("Give up node \(node)? It can never start again.")
+            try confirmation.require("Give up node \(node)? It can never start again.")
             try await files.addNode(connection, order: "replace \(node)", http: http) { cluster, key in
                 let headers = [("Idempotency-Key", key)]
                 let path = "/v1/cluster/nodes/\(node)/replace"

@@ -86,9 +86,8 @@ extension UpgradeCommands {
         private func confirm(_ view: ClusterView) throws {
             let losses = lost.map { " Node \($0) can never start again." }.joined()
             guard view.awaitsMigration else {
-                return try confirmation.ask("Finalize the upgrade? A rollback is then impossible.\(losses)")
+                return try confirmation.require("Finalize the upgrade? A rollback is then impossible.\(losses)")
             }
-            // A script that was written for rolling upgrades has made no copy, so it must not pass without `--yes`.
             try confirmation.require("Migrate the data? Only a copy of the data directories can undo that.\(losses)")
         }
 

@@ -76,6 +76,7 @@ struct DebtCommands: AsyncParsableCommand {
         @Option(help: "Why; it is kept in the books.") var reason: String
         @Option(help: "An idempotency key. With the same key, a repeated command books no second part.") var key:
             String?
+        @OptionGroup var confirmation: Confirmation
         @OptionGroup var connection: ConnectionOptions
 
         private struct Order: Encodable {
@@ -91,6 +92,8 @@ struct DebtCommands: AsyncParsableCommand {
 
         func send(_ step: String, done: String) async throws {
             let debtor = user.map { "user \($0)" } ?? "event \(event ?? "")"
+            let share = amount ?? "all"
+            try confirmation.require("Book \(share) of the debt of \(debtor) as \(done)? This cannot be undone.")
             let text = try await connection.withCluster { cluster in
                 let all: [View] = try await cluster.list("/v1/debts")
                 let debts = all.filter {

@@ -22,9 +22,11 @@ struct LedgerAssign: AsyncParsableCommand {
         help: ArgumentHelp("The donor's mail address. Needed only if the payer is not known.", valueName: "address")
     )
     var email: String?
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
+        try confirmation.require("Book \(charge) as a gift to event \(event)? This cannot be undone.")
         let body = ["id": charge, "eventId": event, "email": email].compactMapValues { $0 }
         try await LedgerReconcile.decide("assign", body, done: "is a gift to event \(event) now", connection)
     }
@@ -45,9 +47,11 @@ struct LedgerRefund: AsyncParsableCommand {
 
     @Argument(help: "The gateway's id, as galactl ledger reconcile lists it.")
     var charge: String
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
+        try confirmation.require("Refund \(charge) to its card? This cannot be undone.")
         try await LedgerReconcile.decide("refund", ["id": charge], done: "is refunded", connection)
     }
 }

@@ -28,9 +28,14 @@ struct LedgerTestMoney: AsyncParsableCommand {
     }
 
     @Flag var decision: Decision?
+    @OptionGroup var confirmation: Confirmation
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
+        if let decision {
+            let action = decision == .accept ? "Accept" : "Write off"
+            try confirmation.require("\(action) the test money? The decision cannot be changed.")
+        }
         let mode = try await connection.withCluster(defaultTimeout: LedgerMode.timeoutSeconds) { cluster in
             if let decision {
                 _ = try await cluster.request(.POST, "/v1/ledger/test-money/\(decision.rawValue)", isSafeToRetry: true)

@@ -174,8 +174,10 @@ struct PayoutCommands: AsyncParsableCommand {
         @OptionGroup var target: Target
         @Option(help: "The bank's reference for the transfer.") var reference: String
         @Flag(help: overrideHelp) var override = false
+        @OptionGroup var confirmation: Confirmation
 
         func run() async throws {
+            try confirmation.require("Record payout \(target.payout) as paid? This cannot be undone.")
             try await target.take("pay", Step(bankReference: reference, override: override ? true : nil))
         }
     }

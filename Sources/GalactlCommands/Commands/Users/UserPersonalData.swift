@@ -54,7 +54,7 @@ struct UserErase: AsyncParsableCommand {
     private struct Progress: Decodable { let status: String }
 
     func run() async throws {
-        try confirmation.ask("Erase user \(user) and their data? This cannot be undone.")
+        try confirmation.require("Erase user \(user) and their data? This cannot be undone.")
         let id = try await connection.withCluster { try await erase($0) }
         try Done(done: "user \(id) is erased").write(connection.output)
         try await keys.review(of: id, repeating: "erase \(id)", connection)
