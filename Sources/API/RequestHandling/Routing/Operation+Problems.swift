@@ -63,7 +63,8 @@ extension Operation {
         if !pathNames.isEmpty { kinds.append(.notFound) }
         if hasVersion { kinds += [.versionMissing, .versionStale, .invalid] }
         if acceptsTimestamp { kinds += [.snapshotTooOld] }
-        if isPage || acceptsTimestamp || !query.isEmpty || isFeed { kinds += [.invalid] }
+        // A route that uses the store validates `?at=`, or refuses it.
+        if usesStore || isPage || acceptsTimestamp || !query.isEmpty || isFeed { kinds += [.invalid] }
         if body != nil || !isRead && method != .delete {
             kinds += [.bodyTooLarge, .mediaType, .invalid, .overloaded, .requestTimeout]
             let takesJSON = body.map { ([$0] + $0.alternatives).contains { $0.mediaType == "application/json" } }

@@ -15,6 +15,7 @@ struct RequestValidator: Sendable {
     private let keyRule: KeyRule
     private let hasVersion: Bool
     private let acceptsTimestamp: Bool
+    private let refusesTimestamp: Bool
     private let isPage: Bool
     private let hasQuery: Bool
     private let takesBody: Bool
@@ -29,6 +30,8 @@ struct RequestValidator: Sendable {
         keyRule = operation.key
         hasVersion = operation.hasVersion
         acceptsTimestamp = operation.acceptsTimestamp
+        refusesTimestamp =
+            operation.usesStore && !operation.acceptsTimestamp && !operation.query.contains { $0.name == "at" }
         isPage = operation.isPage
         hasQuery = operation.isPage || operation.acceptsTimestamp || !operation.query.isEmpty
         takesBody = operation.body != nil || [.post, .put, .patch].contains(operation.method)
@@ -50,6 +53,7 @@ struct RequestValidator: Sendable {
         for name in idNames { _ = try context.id(name, as: UserID.self) }
         var parts = CallParts()
         if hasVersion { parts.version = try Versions.required(request.headers) }
+        if refusesTimestamp { try Self.requireNoTimestamp(request) }
         guard hasQuery else { return parts }
         let query = try Query(of: request)
         parts.query = query
@@ -58,6 +62,12 @@ struct RequestValidator: Sendable {
             parts.snapshotTimestamp = try await timestamps.timestamp(query)
         }
         return parts
+    }
+
+    /// Other unknown parameters are ignored. If this one were, the caller would take the present state for a past one.
+    private static func requireNoTimestamp(_ request: Request) throws(Problem) {
+        guard request.uri.query != nil, let query = try? Query(of: request), query.contains("at") else { return }
+        throw Problem.invalid(parameter: "at", "must be left out, because this route cannot read a past state")
     }
 
     private func checkCaller(_ context: APIContext) throws {

@@ -122,6 +122,20 @@ import Testing
         }
     }
 
+    @Test func aRouteThatCannotReadThePastRefusesATimestamp() async throws {
+        try await TestServer.withOperators().testAsOperators { client async throws in
+            let event = try await client.event()
+            let totals = try await client.send(.get, "/v1/events/\(event)/totals")
+            let moment = try require(totals.json["at"].string)
+            for uri in ["/v1/events/\(event)/balance", "/v1/events/\(event)", "/v1/events"] {
+                let answer = try await client.send(.get, "\(uri)?at=\(moment)", as: .admin)
+                expectEqual(answer.status, 422, "\(uri)")
+                expectEqual(answer.json["errors"].array?.first?["parameter"].string, "at", "\(uri)")
+                try await expectEqual(client.send(.get, "\(uri)?other=\(moment)", as: .admin).status, 200, "\(uri)")
+            }
+        }
+    }
+
     private static func seenAtMoments(_ event: String) -> [String] {
         [
             "/v1/wallet", "/v1/wallet/entries", "/v1/users/me/donations", "/v1/events/\(event)/totals",
