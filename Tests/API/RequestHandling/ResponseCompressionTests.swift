@@ -8,6 +8,8 @@ import Testing
 @testable import API
 @testable import APIPageFramework
 @testable import APIRequestHandling
+@testable import APISiteServices
+@testable import APIStore
 @testable import APITestSupport
 
 @Suite struct ResponseCompressionTests {
@@ -59,6 +61,24 @@ import Testing
                 guard let tag = small.headers[.eTag] else { continue }
                 expectEqual(tag, plain.headers[.eTag].map { "W/" + $0 })
                 try await expectEqual(Self.get(path, [.ifNoneMatch: tag], client).status, 304)
+            }
+        }
+    }
+
+    @Test func anErrorPageIsNotKeptAsAStaticFile() async throws {
+        let server = try await TestServer()
+        try await server.test { client async throws in
+            let headers: HTTPFields = [.accept: "text/html", .acceptEncoding: "gzip"]
+            let plain = try await Self.get("/docs", [:], client)
+            // The first round must not fill the cache with the error, and the second must not answer from the cache.
+            for _ in 0..<2 {
+                server.platform.restoreGate.close(expectsRestore: true)
+                let refusal = try await Self.get("/docs", headers, client)
+                server.platform.restoreGate.close(expectsRestore: false)
+                try await server.platform.restoreGate.refresh()
+                let page = try await Self.get("/docs", headers, client)
+                expectEqual([refusal.status, page.status], [503, 200])
+                expectEqual([refusal, page].map { Self.gunzip($0.bytes) == plain.bytes }, [false, true])
             }
         }
     }

@@ -39,9 +39,7 @@ package struct ResponseCompression: RouterMiddleware {
             return response
         }
         let path = request.uri.path
-        let isStatic =
-            Self.documentPaths.contains(path)
-            || path.hasPrefix("/assets/") && response.headers[.cacheControl]?.hasSuffix("immutable") == true
+        let isStatic = Self.isStatic(response, at: path)
         var compressed = isStatic ? staticBodies.withLockedValue { $0[path] } : nil
         if compressed == nil {
             let body = try await response.body.collected()
@@ -56,6 +54,13 @@ package struct ResponseCompression: RouterMiddleware {
         response.headers[.contentEncoding] = "gzip"
         response.headers[.eTag] = response.headers[.eTag].map { "W/" + $0 }
         return response
+    }
+
+    /// Whether the body is the same until the next release. The same path can return an error page, as during a restore.
+    private static func isStatic(_ response: Response, at path: String) -> Bool {
+        guard response.status == .ok else { return false }
+        return documentPaths.contains(path)
+            || path.hasPrefix("/assets/") && response.headers[.cacheControl]?.hasSuffix("immutable") == true
     }
 
     private static func isCompressible(_ response: Response, _ request: Request) -> Bool {
