@@ -19,6 +19,8 @@ extension EtcdAPI {
 
     static let versions = Answer().with(1, "etcdserver", text: version).with(2, "etcdcluster", text: "3.5.0")
 
+    /// Needs no login, because Patroni asks for the members before it logs in, and does not start without them.
+    ///
     /// Gala's nodes do not speak etcd's protocol with each other, so they have no `peerURLs`.
     func members(_ body: Body) throws -> Answer {
         _ = try body.read { try $0.flag(1, "linearizable") }
