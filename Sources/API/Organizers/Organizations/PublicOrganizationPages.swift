@@ -158,8 +158,7 @@ struct PublicOrganizationPages: PlatformPageGroup {
         let content = ByteBuffer(bytes: try await platform.profiles.startPageFile(name, of: call.id("slug")))
         let headers: HTTPFields = [
             .contentType: name.hasSuffix(".png") ? "image/png" : "image/jpeg", .noSniff: "nosniff",
-            // A response to a request with cookies may renew the session cookie, so it must stay out of shared caches.
-            .cacheControl: (call.request.headers[.cookie] == nil ? "public" : "private") + ", max-age=86400",
+            .cacheControl: "public, max-age=86400",
         ]
         return .other(Response(status: .ok, headers: headers, body: try .counted(content, against: budget)))
     }

@@ -21,6 +21,7 @@ import NIOCore
 /// - If a form is refused (``FormRejection``), `show` renders the page again with the visitor's entries and the errors.
 ///   A route without `show` responds with a 403 problem page instead, which does not list the errors.
 /// - Any other error is rendered as a problem page, which shows nothing that the handler has read.
+/// - A response is private if it sets a cookie or its request has one, even if its handler has made it public.
 ///
 /// The JSON API does not pass through here: see `Route`.
 package struct PageDispatcher: Sendable {
@@ -75,13 +76,25 @@ package struct PageDispatcher: Sendable {
 
     /// Handles a page request. Never throws: errors are rendered as pages.
     package func respond(to route: PageRoute, _ request: Request, _ context: APIContext) async -> Response {
-        await PageScope(site: site, entries: route.menuEntries).bind {
+        var response: Response = await PageScope(site: site, entries: route.menuEntries).bind {
             let visitor = await sessions.visitor(of: request)
             guard PageLanguage.isTranslated(route, for: visitor.caller) else {
                 return await dispatch(route, request, context, visitor)
             }
             return await translating(request) { await dispatch(route, request, context, visitor) }
         }
+        if request.headers.contains(.cookie) || response.headers.contains(.setCookie) {
+            response.headers[.cacheControl] = Self.privateCaching(response.headers[.cacheControl])
+        }
+        return response
+    }
+
+    /// Returns a `Cache-Control` that excludes shared caches. They would pass on a response that depends on a visitor's
+    /// cookies, or one that renews their session.
+    private static func privateCaching(_ caching: String?) -> String {
+        let directives = (caching ?? "").split { $0 == "," || $0 == " " }.filter { $0 != "public" }
+        let isPrivate = directives.contains { $0 == "private" || $0 == "no-store" }
+        return (isPrivate ? directives : ["private"] + directives).joined(separator: ", ")
     }
 
     private var site: SiteIdentity {

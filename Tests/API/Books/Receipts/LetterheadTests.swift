@@ -1,6 +1,7 @@
 import Domain
 import Foundation
 import HTTPTypes
+import HummingbirdTesting
 import KVStore
 import PDF
 import TestAssertions
@@ -146,6 +147,30 @@ import Testing
                 logos.append(try require(try await platform.letterheads.printable(letterhead).logo))
             }
             expect(logos[0] === logos[1] && logos[1] !== logos[2])
+        }
+    }
+
+    @Test func aLogoIsPublicOnlyWithoutCookies() async throws {
+        try await CharityScene.run { scene in
+            let version = try await scene.setLogo(Self.red)
+            let path = "/o/\(scene.organization)/logo"
+            let versioned = version.path
+            let cases: [(uri: String, headers: HTTPFields, caching: String)] = [
+                (versioned, [:], "public, max-age=31536000, immutable"),
+                (versioned, [.cookie: "a=b"], "private, max-age=31536000, immutable"),
+                // The response sets a cookie with the language.
+                (versioned + "&lang=de", [:], "private, max-age=31536000, immutable"),
+                (path, [.cookie: "a=b"], "private, no-cache"),
+            ]
+            for (uri, headers, caching) in cases {
+                let logo = try await scene.client.client.executeRequest(
+                    uri: uri,
+                    method: .get,
+                    headers: headers,
+                    body: nil
+                )
+                expectEqual(logo.headers[.cacheControl], caching, "\(uri)")
+            }
         }
     }
 }

@@ -51,11 +51,6 @@ struct SharedCausePages: PlatformPageGroup {
         return kept.isEmpty ? "" : "?" + kept.joined(separator: "&")
     }
 
-    /// The response to a request with cookies may renew the session cookie, so it must stay out of shared caches.
-    private static func caching(_ call: PageCall, seconds: Int) -> String {
-        (call.request.headers[.cookie] == nil ? "public" : "private") + ", max-age=\(seconds)"
-    }
-
     // MARK: Files
 
     @Sendable private func showPicture(_ call: PageCall) async throws -> PageReply {
@@ -69,7 +64,7 @@ struct SharedCausePages: PlatformPageGroup {
         // hidden.
         let headers: HTTPFields = [
             .contentType: "image/jpeg", .noSniff: "nosniff",
-            .cacheControl: event.isHidden ? "private, no-store" : Self.caching(call, seconds: .secondsPerDay),
+            .cacheControl: event.isHidden ? "private, no-store" : "public, max-age=86400",
         ]
         return .other(Response(status: .ok, headers: headers, body: try .counted(content, against: budget)))
     }
@@ -116,7 +111,7 @@ struct SharedCausePages: PlatformPageGroup {
         )
         var headers = PageDispatcher.headers
         headers[.pagePolicy] = headers[.pagePolicy]?.replacing("; frame-ancestors 'none'", with: "")
-        headers[.cacheControl] = Self.caching(call, seconds: 30)
+        headers[.cacheControl] = "public, max-age=30"
         return .other(Response(status: .ok, headers: headers, body: .init(byteBuffer: frame.text)))
     }
 
