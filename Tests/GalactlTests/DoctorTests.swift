@@ -48,7 +48,7 @@ import Testing
         let checks = """
             {"checks": [{"name": "peers", "status": "failed", "detail": "no node 2"},
              {"name": "node-certificate", "status": "warning", "detail": "soon"},
-             {"name": "node-authority", "status": "ok", "detail": "valid"}], "advice": []}
+             {"name": "node-authority", "status": "ok", "detail": "valid"}]}
             """
         try await expectEqual(
             findings(diagnostics: (200, checks)),
@@ -60,24 +60,24 @@ import Testing
         )
     }
 
-    @Test(arguments: [true, false]) func adviceOnNewSettingsDoesNotFailAStrictRun(isAdvice: Bool) async throws {
+    @Test(arguments: [true, false]) func aWarningFailsOnlyAStrictRun(isStrict: Bool) async throws {
         let warning = #"{"name": "a", "status": "warning", "detail": "set it"}"#
         let node = try ScriptedNode { request in
             switch request {
             case "GET /v1/cluster":
                 (200, #"{"cluster": "c", "answeredBy": "1", "level": 8, "partitions": [], "nodes": []}"#)
-            case "GET /v1/cluster/diagnostics": (200, #"{"checks": [], "advice": []}"#)
-            case "GET /v1/cluster/checks":
-                (200, #"{"checks": [\#(isAdvice ? "" : warning)], "advice": [\#(isAdvice ? warning : "")]}"#)
+            case "GET /v1/cluster/diagnostics": (200, #"{"checks": []}"#)
+            case "GET /v1/cluster/checks": (200, #"{"checks": [\#(warning)]}"#)
             default: (200, "")
             }
         }
         defer { node.end() }
-        let doctor = try Doctor.parse(["--strict", "--endpoint", node.endpoint, "--token", "t", "--timeout", "600"])
+        var doctor = try Doctor.parse(["--endpoint", node.endpoint, "--token", "t", "--timeout", "600"])
+        doctor.strict = isStrict
         let warnings = try await doctor.findings().filter(\.isWarning).map(\.text)
         expectEqual(warnings, ["a: set it"])
-        if isAdvice { return try await doctor.run() }
-        await expectThrows(Failure.self) { try await doctor.run() }
+        if !isStrict { return try await doctor.run() }
+        await expectThrows(Failure.self) { [doctor] in try await doctor.run() }
     }
 
     @Test func theTableHasOneLineForAllHealthyPartitions() {

@@ -7,7 +7,7 @@ import sys
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2] / "Sources"
 CATALOG = SOURCES / "API/SharedServices/Health/CheckCatalog.swift"
-CHECK = re.compile(r'\b(SetupCheck|ReadinessCheck|check)\(\s*"([a-z-]+)",')
+CHECK = re.compile(r'\b(SetupCheck|ReadinessCheck|PeriodicWork|check)\(\s*"([a-z-]+)",')
 
 
 def main() -> int:
@@ -15,7 +15,7 @@ def main() -> int:
     missing = 0
     for path in sorted([*SOURCES.glob("API/**/*.swift"), *SOURCES.glob("Server/**/*.swift")]):
         text = path.read_text()
-        if "SetupCheck" not in text and "ReadinessCheck" not in text:
+        if not any(name in text for name in ("SetupCheck", "ReadinessCheck", "PeriodicWork")):
             continue
         for function, name in CHECK.findall(text):
             entry = f"ready-{name}" if function == "ReadinessCheck" else name

@@ -69,7 +69,7 @@ import Testing
     @Test func eachDeclaredIncidentIsSentOnceAndEnds() async throws {
         try await MonitorScene.run { scene, monitors async throws in
             let rules = CheckCatalog.rules
-            let others = CheckCatalog.advice + CheckCatalog.newSettings + CheckCatalog.reportedElsewhere
+            let others = CheckCatalog.choices + CheckCatalog.reportedElsewhere
             let all = rules.flatMap(\.checks) + others
             let shared = rules.filter { $0.scope == .cluster }.flatMap(\.checks)
             let names: [UInt64: [String]] = [1: shared, 2: all]
@@ -85,7 +85,7 @@ import Testing
         try await MonitorScene.run { scene, monitors async throws in
             for _ in 0..<2 {
                 await scene.play([1: [Self.lostNode]], rounds: 5, on: monitors)
-                await scene.play([1: [SetupCheck("mode", .warning, "test mode")]], on: monitors)
+                await scene.play([1: [SetupCheck("mode", .warning, "test mode").tolerated()]], on: monitors)
             }
             try await expectEqual(scene.messages(), [0, 0])
         }

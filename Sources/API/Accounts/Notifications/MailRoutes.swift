@@ -57,7 +57,7 @@ struct MailRoutes: PlatformRouteGroup {
     func setupChecks() async -> [SetupCheck] {
         guard notifications.hasMail else {
             let detail = "no mail server is set, so nobody gets receipts or password resets: set mail.url and mail.from"
-            return [SetupCheck("mail", .warning, detail)]
+            return [SetupCheck("mail", .warning, detail).tolerated()]
         }
         return [await monitor.check()]
     }

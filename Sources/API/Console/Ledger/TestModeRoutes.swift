@@ -76,7 +76,7 @@ package struct TestModeRoutes: PlatformRouteGroup {
 
     package func setupChecks() async -> [SetupCheck] {
         do {
-            var checks = [SetupCheck(stored: try await ledger.storedMode(), ledger)]
+            var checks = [SetupCheck(stored: try await ledger.storedMode(), ledger).tolerated()]
             if try await !ledger.unreviewedTestMoney().isEmpty {
                 let detail = "the live ledger holds top-ups of the built-in gateway: run galactl ledger test-money"
                 checks.append(SetupCheck("test-money", .warning, detail))

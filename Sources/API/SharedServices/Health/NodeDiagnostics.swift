@@ -18,9 +18,6 @@ extension ClusterInspector {
                 ("detail", .string(check.detail)),
             ])
         }
-        return .object([
-            ("checks", .array(checks.filter { !$0.isAdvice }.map(item))),
-            ("advice", .array(checks.filter(\.isAdvice).map(item))),
-        ])
+        return .object([("checks", .array(checks.map(item)))])
     }
 }

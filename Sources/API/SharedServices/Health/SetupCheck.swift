@@ -16,6 +16,8 @@ package struct SetupCheck: Hashable, Sendable {
     package let detail: String
     /// Distinguishes the incidents of one check, such as `node 2`.
     package private(set) var subject: String?
+    /// See ``tolerated(if:)``.
+    package private(set) var isTolerated = false
 
     package init(_ name: String, _ status: Status, _ detail: String) {
         self.name = name
@@ -31,6 +33,14 @@ package struct SetupCheck: Hashable, Sendable {
     package func about(_ subject: String) -> Self {
         var check = self
         check.subject = subject
+        return check
+    }
+
+    /// Marks a warning that describes a choice, such as the test mode, or work that is going well. `doctor` shows it,
+    /// but it never becomes an incident. A failure is never tolerated.
+    package func tolerated(if condition: Bool = true) -> Self {
+        var check = self
+        check.isTolerated = condition && status == .warning
         return check
     }
 

@@ -9,15 +9,15 @@ extension Doctor {
         var findings: [Finding] = []
         for key in ServiceKey.all {
             if credentials.password != nil, let text = key.advice(for: installation) {
-                findings.append(Self.warning("service-keys: " + text, isAdvice: true))
+                findings.append(Self.warning("service-keys: " + text))
             } else if canCheckKeys, let text = await key.refusal(for: installation) {
-                findings.append(Self.warning("service-keys: " + text, isAdvice: false))
+                findings.append(Self.warning("service-keys: " + text))
             }
         }
         do {
             return try findings + Self.secretFindings(of: installation)
         } catch {
-            return findings + [Self.warning("secrets: /etc/gala cannot be checked: \(error)", isAdvice: true)]
+            return findings + [Self.warning("secrets: /etc/gala cannot be checked: \(error)")]
         }
     }
 
@@ -28,18 +28,18 @@ extension Doctor {
         var findings: [Finding] = []
         for services in running where services.keyFile == nil {
             let text = BackupKey.missingKeyWarning(for: services.destination ?? BackupStep.localDestination)
-            findings.append(warning("backup-encryption: " + text, isAdvice: true))
+            findings.append(warning("backup-encryption: " + text))
         }
         if state.isBackupKeyCopied == false, let key = running.compactMap(\.keyFile).first {
-            findings.append(warning("backup-key: " + BackupKey.missingCopyWarning(for: key), isAdvice: false))
+            findings.append(warning("backup-key: " + BackupKey.missingCopyWarning(for: key)))
         }
         for name in try state.exposedSecrets?.namesInUse(installation) ?? [] {
-            findings.append(warning("exposed-secrets: a lost disk may hold \(name): replace it", isAdvice: false))
+            findings.append(warning("exposed-secrets: a lost disk may hold \(name): replace it"))
         }
         return findings
     }
 
-    private static func warning(_ text: String, isAdvice: Bool) -> Finding {
-        Finding(subject: "this machine", isGood: true, text: text, isWarning: true, isAdvice: isAdvice)
+    private static func warning(_ text: String) -> Finding {
+        Finding(subject: "this machine", isGood: true, text: text, isWarning: true)
     }
 }

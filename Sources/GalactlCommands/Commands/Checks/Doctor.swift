@@ -23,8 +23,6 @@ struct Doctor: AsyncParsableCommand {
         let isGood: Bool
         let text: String
         var isWarning = false
-        /// A warning that suggests a stricter setting, and does not fail `--strict`.
-        var isAdvice = false
 
         var mark: String { isWarning ? "warn" : isGood ? "ok" : "!!" }
     }
@@ -37,10 +35,9 @@ struct Doctor: AsyncParsableCommand {
         }
 
         let checks: [Check]
-        let advice: [Check]
     }
 
-    @Flag(help: "Also exit with 1 if there is a warning, other than advice on stricter settings.")
+    @Flag(help: "Also exit with 1 if there is a warning.")
     var strict = false
 
     @OptionGroup var connection: ConnectionOptions
@@ -84,7 +81,7 @@ struct Doctor: AsyncParsableCommand {
                 Table(["", "WHERE", "WHAT"], Self.summarized(findings).map { [$0.mark, $0.subject, $0.text] }).text
             )
         }
-        let bad = findings.filter { !$0.isGood || strict && $0.isWarning && !$0.isAdvice }
+        let bad = findings.filter { !$0.isGood || strict && $0.isWarning }
         if !bad.isEmpty { throw Failure.failed("\(bad.count) of \(findings.count) checks failed") }
     }
 
@@ -122,16 +119,14 @@ struct Doctor: AsyncParsableCommand {
         guard response.status == 200,
             let report = try? JSONDecoder().decode(SetupChecks.self, from: Data(response.body))
         else { throw Failure.failed("cannot check the set-up: " + ClusterConnection.problem(response)) }
-        func finding(_ check: SetupChecks.Check, isAdvice: Bool) -> Finding {
+        return report.checks.map { check in
             Finding(
                 subject: endpoint,
                 isGood: check.status != "failed",
                 text: "\(check.name): \(check.detail)",
-                isWarning: check.status == "warning",
-                isAdvice: isAdvice
+                isWarning: check.status == "warning"
             )
         }
-        return report.checks.map { finding($0, isAdvice: false) } + report.advice.map { finding($0, isAdvice: true) }
     }
 
     private func compareTimeZones(in findings: [Finding]) -> [Finding] {
