@@ -8,7 +8,7 @@ import struct
 import time
 
 import pytest
-from harness import Client, Cluster, Sandbox, check, wait_for
+from harness import Client, Cluster, Sandbox, check, is_listening, reserve_port, wait_for
 from Integrations.test_doctor import sign_again
 from Nodes.procedures import mount_tmpfs
 
@@ -103,3 +103,24 @@ def test_a_node_with_old_accounts_is_an_incident_until_it_has_the_file(host):
     cluster.sign_in_operator()
     wait_for(lambda: "have the same accounts" in (text := doctor()) and " differ " not in text, "the incident ends")
     check(len(mails()) == 1, "one mail for all nodes")
+
+
+def test_an_unencrypted_etcd_gateway_stays_closed_and_is_an_incident(host):
+    sandbox, port = Sandbox(host, "etcd-sandbox").start(), reserve_port()
+    etcd = {"listen": f"0.0.0.0:{port}", "urls": {"1": f"http://127.0.0.1:{port}"}}
+    settings = {"etcd": etcd, "store": {"partitions": 2}, "incidents": {"graceSeconds": GRACE_SECONDS}}
+    cluster = Cluster(host, "etcd", 1).configure(settings, sandbox=sandbox).bootstrap()
+    path = f"/v1/users/{Client(cluster).sign_up('ada').id}"
+    ada = cluster.operator.ask("GET", path)
+    cluster.operator.must("PUT", f"{path}/roles", {"roles": ["admin"]}, version=ada.headers["ETag"])
+
+    def mails():
+        return [mail for mail in sandbox.mails(ada.json["email"]) if "etcd gateway is closed" in mail["Subject"]]
+
+    cluster.galactl("doctor", code=1, words="set http.certificate and http.key")
+    wait_for(mails, "the incident is mailed", seconds=60, interval=1)
+    check(not is_listening(port), "the gateway is closed")
+
+    cluster[1].configure({"etcd": {"listen": f"127.0.0.1:{port}"}})
+    cluster[1].restart()
+    wait_for(lambda: is_listening(port), "the gateway opens on the loopback interface")

@@ -212,7 +212,8 @@ def test_kubernetes(options, image, engine):
     do(operator, "mkdir var; cp gala/admin.json var")
     operator.environment["GALA_AUTHORITY"] = f"{operator.home}/gala/ca.pem"
     eventually(lambda: " down " in do(operator, f"{galactl} status"), "the node is down")
-    follow(operator, "Replace or add a node in Kubernetes")
+    for block in blocks("containers", "Replace or add a node in Kubernetes"):
+        do(operator, block.replace("galactl node replace 2", "galactl node replace 2 --yes"))
     do(operator, "kubectl rollout status statefulset/gala")
     await_replacement(operator, galactl)
     assert sites[1].raised(events[0]) == 1250
