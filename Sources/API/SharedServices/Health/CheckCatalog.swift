@@ -52,6 +52,7 @@ package enum CheckCatalog {
         ),
         Rule("mode", "A node refuses card payments", .node),
         Rule("site", "A node would not start again", .node),
+        Rule("etcd-gateway", "The etcd gateway is closed", .node),
         Rule("maintenance", "A node's maintenance keeps failing", .node),
         Rule("peers", "A node cannot be reached", .cluster),
         Rule("leaders", "The cluster is unavailable", .cluster),
