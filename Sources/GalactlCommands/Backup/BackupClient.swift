@@ -192,7 +192,8 @@ final class BackupClient: FollowedCluster {
                     )
                     current.withLock { $0 = index }
                     if response.status < 400 { return response }
-                    failure = .failed("\(endpoint): \(ClusterConnection.problem(response))")
+                    let advice = cluster.advice(for: response.status)
+                    failure = .failed("\(endpoint): \(ClusterConnection.problem(response))\(advice)")
                     if let final = Self.finalError(response, failure) { throw final }
                 } catch  where !(error is Failure || error is SnapshotExpired) {
                     // The node or its proxy has responded, so the outage may be short.

@@ -118,7 +118,10 @@ struct Doctor: AsyncParsableCommand {
         if response.status == 404 { return [] }
         guard response.status == 200,
             let report = try? JSONDecoder().decode(SetupChecks.self, from: Data(response.body))
-        else { throw Failure.failed("cannot check the set-up: " + ClusterConnection.problem(response)) }
+        else {
+            let advice = cluster.advice(for: response.status).replacing("\n", with: " ")
+            throw Failure.failed("cannot check the set-up: " + ClusterConnection.problem(response) + advice)
+        }
         return report.checks.map { check in
             Finding(
                 subject: endpoint,
