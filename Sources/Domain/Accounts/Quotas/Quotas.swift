@@ -30,7 +30,8 @@ package struct Quotas: Hashable, Sendable {
     }
 
     package var unconfirmed = Limits(mailsPerDay: 20, storageMiB: 50)
-    package var confirmed = Limits(mailsPerDay: 2_000, storageMiB: 500)
+    /// Anybody can sign up and confirm an address, and their emails come from the site's domain.
+    package var confirmed = Limits(mailsPerDay: 200, storageMiB: 500)
     package var approved = Limits(mailsPerDay: 20_000, storageMiB: 10_240)
     /// The daily emails from an account that is not approved to one mailbox.
     @Adjustable package var mailsPerRecipient = 20
