@@ -7,7 +7,7 @@ public struct Roles: OptionSet, Hashable, Sendable {
 
     public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-    /// Every user gets this role on sign-up.
+    /// Every user has this role, and it cannot be removed.
     public static let donor = Roles(rawValue: 1 << 0)
     /// A label. The right to run events and meetings comes from an ``OrganizationRole``.
     public static let organizer = Roles(rawValue: 1 << 1)

@@ -203,7 +203,8 @@ public struct Accounts: Sendable {
         return Stored(committed.value, version: committed.timestamp)
     }
 
-    /// Sets a user's roles and revokes their access tokens. Their sessions continue and get new tokens.
+    /// Sets a user's roles and revokes their access tokens. The user keeps the role `donor`. Their sessions continue
+    /// and get new tokens.
     ///
     /// - Returns: The user, and the revocation, which the node should apply immediately.
     /// - Throws: ``DomainError`` (`forbidden`, `precondition-failed`, `not-found`, or `own-role` if an admin tries to
@@ -220,10 +221,10 @@ public struct Accounts: Sendable {
         }
         let committed = try await services.database.transact { transaction in
             let old = try await Self.current(id, version, transaction)
-            let action = SensitiveAction.rolesChanged(from: old.roles, to: roles)
-            try await services.recordSensitive(action, by: actor.user, subject: id.rawValue, in: transaction)
             var user = old
             user.roles = roles
+            let action = SensitiveAction.rolesChanged(from: old.roles, to: user.roles)
+            try await services.recordSensitive(action, by: actor.user, subject: id.rawValue, in: transaction)
             if old.roles.handlesCases, !roles.handlesCases { try await transaction.handOverWork(of: id, in: nil) }
             transaction.updateAgentIndex(user)
             user.updatedAt = try await transaction.now()

@@ -6,7 +6,13 @@ public struct User: Record, Hashable {
     /// The login name.
     public let username: Username
     public internal(set) var profile: Profile
-    public internal(set) var roles: Roles
+    /// Always includes `donor`, because an access token without a role is refused.
+    public internal(set) var roles: Roles {
+        get { storedRoles.union(.donor) }
+        set { storedRoles = newValue.union(.donor) }
+    }
+    /// Earlier releases could store any set, even an empty one.
+    private var storedRoles: Roles
     public let createdAt: Instant
     public internal(set) var updatedAt: Instant
     /// Nil for a guest user, and for an address that was stored below feature level 3.
@@ -22,7 +28,7 @@ public struct User: Record, Hashable {
         self.id = id
         self.username = username
         self.profile = profile
-        self.roles = roles
+        storedRoles = roles
         self.createdAt = createdAt
         updatedAt = createdAt
     }
@@ -40,7 +46,7 @@ public struct User: Record, Hashable {
         }
         let location = try reader.text(ifPresent: 6)
         profile = Profile(name: name, email: email, dateOfBirth: dateOfBirth, location: location)
-        roles = Roles(rawValue: try reader.number(7))
+        storedRoles = Roles(rawValue: try reader.number(7))
         createdAt = try reader.instant(8)
         updatedAt = try reader.instant(9)
         emailStatus = try reader.choice(ifPresent: 10)
@@ -55,7 +61,7 @@ public struct User: Record, Hashable {
         writer.text(4, profile.email)
         writer.text(5, profile.dateOfBirth?.description)
         writer.text(6, profile.location)
-        writer.number(7, roles.rawValue)
+        writer.number(7, storedRoles.rawValue)
         writer.instant(8, createdAt)
         writer.instant(9, updatedAt)
         writer.choice(10, emailStatus)
