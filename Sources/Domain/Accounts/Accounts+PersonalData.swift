@@ -68,26 +68,15 @@ extension AccountsCapability: PersonalDataProvider {
         _ snapshot: Snapshot
     ) async throws -> JobChanges {
         let owned = try await snapshot.memberships(of: user).filter { $0.role == .owner }
-        for membership in owned { try await requireOtherOwner(membership, snapshot) }
+        for membership in owned {
+            try await snapshot.requireOtherOwner(than: user, among: snapshot.members(of: membership.organization))
+        }
         return { txn in
             for membership in owned.prefix(ownedLimit) {
-                try await requireOtherOwner(membership, txn)
+                try await txn.requireOtherOwner(than: user, among: txn.members(of: membership.organization))
                 try await txn.leave(membership)
             }
         }
-    }
-
-    private static func requireOtherOwner(_ membership: Membership, _ view: some RecordView) async throws {
-        let id = membership.organization
-        let owners = try await view.members(of: id).filter { $0.role == .owner }
-        // An owner that was added and never acted may leave.
-        guard owners.map(\.user) == [membership.user], owners[0].addedBy == nil else { return }
-        let name = try await view.organization(id)?.name ?? ""
-        throw DomainError(
-            .conflict,
-            "last-owner",
-            "The account is the last owner of the organization “\(name)” (\(id)). Make another user an owner first."
-        )
     }
 }
 

@@ -102,12 +102,9 @@ extension PaymentsCapability: PersonalDataProvider {
             return (rows, next)
         },
         .begin { user, snapshot in
-            for event in try await snapshot.personalEvents(of: user) { try await requireNoFunds(event, snapshot) }
-            for organization in try await snapshot.organizations(dependingOn: user) {
-                for event in try await snapshot.events(of: organization) {
-                    try await requireFulfilledSales(event.record, snapshot)
-                }
-            }
+            let events = try await snapshot.personalEvents(of: user)
+            for event in events { try await requireNoFunds(event, snapshot) }
+            for event in events { try await requireFulfilledSales(event, snapshot) }
             return { _ in }
         },
         .step("bank-accounts") { context in
@@ -166,17 +163,6 @@ extension ExportValue {
 }
 
 extension Snapshot {
-    /// Returns a user's personal organization, and the organizations in which no other user has accepted the owner
-    /// role.
-    fileprivate func organizations(dependingOn user: UserID) async throws -> [OrganizationID] {
-        var found = [OrganizationID.personal(user)]
-        for id in try await responsibilities(of: user, atLeast: .owner) {
-            let owners = try await members(of: id).filter(\.isConsentingOwner)
-            if owners.count == 1 { found.append(id) }
-        }
-        return found
-    }
-
     /// Returns the payouts that a user requested among one page of the list of all payouts, and the next cursor.
     fileprivate func payouts(by user: UserID, after cursor: [UInt8]?) async throws -> ([Stored<Payout>], [UInt8]?) {
         let listed = try await page(Payout.byAge, under: PayoutKeys.list, PageRequest(after: cursor))

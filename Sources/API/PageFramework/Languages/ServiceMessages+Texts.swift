@@ -48,7 +48,7 @@ extension ServiceMessages {
         trKey("Must be at least {1}: cards cannot pay less."),
         trKey("Must be at most {1}: cards cannot pay more."),
         trKey("This action is not allowed while the status is {1}."),
-        trKey("The account is the last owner of the organization “{1}” ({2}). Make another user an owner first."),
+        trKey("The account is the last owner of the organization “{1}” ({2}). Another owner must accept first."),
         trKey("The account has a debt in {1}. Repay it first."),
         trKey("The wallet still holds money in {1}. Spend or donate it first."),
         trKey("Tickets {1} are not sold any more."),

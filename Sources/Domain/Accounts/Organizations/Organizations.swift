@@ -171,7 +171,7 @@ public struct Organizations: Sendable {
                 try await log(.roleSet(role), of: user, in: id, actor, transaction)
             }
             if let known = members.first(where: { $0.user == user }) {
-                if role != .owner { try Self.requireOtherOwner(than: user, members) }
+                if role != .owner { try await transaction.requireOtherOwner(than: user, among: members) }
                 try await announce(RoleChanged(known, to: role, by: actor.user), among: members, transaction)
                 if role < known.role { transaction.allowDiskReserve() }
                 var changed = known
@@ -194,8 +194,6 @@ public struct Organizations: Sendable {
 
     /// Removes a member. Requires an owner, an admin, or that member. Removing a non-member is a no-op.
     ///
-    /// The last owner may leave only if another user added them and they never acted for the organization.
-    ///
     /// - Throws: `not-found`, `forbidden`, `last-owner`, or a store error.
     public func remove(_ user: UserID, from id: OrganizationID, _ actor: Actor) async throws {
         _ = try await services.database.transact { transaction in
@@ -203,7 +201,7 @@ public struct Organizations: Sendable {
             if actor.user != user { try await requireOwner(id, actor, transaction) }
             let members = try await transaction.members(of: id)
             guard let member = members.first(where: { $0.user == user }) else { return }
-            if actor.user != user || member.addedBy == nil { try Self.requireOtherOwner(than: user, members) }
+            try await transaction.requireOtherOwner(than: user, among: members)
             try await announce(RoleChanged(member, to: nil, by: actor.user), among: members, transaction)
             if actor.user == user {
                 let leaving: ActivityAction = member.namedUser.consent == .invited ? .memberDeclined : .memberLeft
@@ -290,13 +288,5 @@ public struct Organizations: Sendable {
             throw DomainError.forbidden
         }
         try await transaction.recordAction(of: actor.user, for: id)
-    }
-
-    /// Throws if the user is the last owner, because the organization could then no longer manage its members.
-    private static func requireOtherOwner(than user: UserID, _ members: [Membership]) throws(DomainError) {
-        guard members.contains(where: { $0.user == user && $0.role == .owner }) else { return }
-        guard members.contains(where: { $0.user != user && $0.role == .owner }) else {
-            throw DomainError(.conflict, "last-owner", "An organization must keep at least one owner.")
-        }
     }
 }

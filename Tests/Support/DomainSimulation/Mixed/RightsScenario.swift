@@ -79,8 +79,8 @@ final class RightsScenario: Scenario {
     // MARK: Checks
 
     private static func violation(in id: OrganizationID, _ snapshot: Snapshot) async throws -> String? {
-        guard try await snapshot.members(of: id).contains(where: { $0.role == .owner }) else {
-            return "organization \(id) has no owner"
+        guard try await snapshot.members(of: id).contains(where: \.isConsentingOwner) else {
+            return "organization \(id) has no owner who has accepted"
         }
         // The name is the id of the user who wrote it.
         guard let stored = try await snapshot.record(Organization.self, at: .organization(id)),
