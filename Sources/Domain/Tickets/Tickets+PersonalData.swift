@@ -137,9 +137,7 @@ extension TicketsCapability: PersonalDataProvider {
             "gate": ExportValue(ticket.use?.gate), "attendee": exported(ticket.attendee),
             "table": ExportValue(ticket.tableNumber),
             "acceptedAt": ExportValue(ticket.acceptedAt),
-            // Omit the note on a place at a host's table. The note may be about another person, because a host holds
-            // other people's tickets and chooses their addresses.
-            "note": ExportValue(ticket.isWithHost || ticket.hostEntry != nil ? nil : ticket.note),
+            "note": ExportValue(ticket.noteAboutHolder),
         ]
     }
 

@@ -226,6 +226,7 @@ private struct GuestEditing {
         }
         try await setDetails(change, on: &ticket, sale, in: txn)
         if let email = change.email { try await setAddress(email, on: &ticket, sale, in: txn) }
+        if ticket.note != old.note { ticket.isNoteAboutBuyer = try await isBuyerTheGuest(of: ticket, sale, in: txn) }
         if ticket == old { return }
         if ticket.holder != old.holder { ticket.revision = old.revision + 1 }
         // If a host changes the address, treat the guest as a new person. The owner of the new address must not get the
@@ -249,6 +250,18 @@ private struct GuestEditing {
     private func holderWithoutAddress(of ticket: Ticket, _ sale: Reservation) -> UserID {
         let staysWithHost = ticket.isWithHost && !sale.isKeptByStaff && ticket.guestUser(soldBy: sale) == nil
         return isHost || staysWithHost ? ticket.buyer : .keeper(of: event.id)
+    }
+
+    /// Returns whether the buyer is known to be a ticket's guest. Unlike ``Ticket/guestUser(soldBy:)``, it does not
+    /// assume that the first of several tickets is the buyer's own.
+    private func isBuyerTheGuest(of ticket: Ticket, _ sale: Reservation, in txn: Transaction) async throws -> Bool {
+        guard ticket.guestUser(soldBy: sale) == ticket.buyer else { return false }
+        guard let attendee = ticket.attendee, attendee.name != nil else {
+            return ticket.isBuyersOwn ?? (sale.tickets.count == 1)
+        }
+        let accountName = try await txn.disclose(sale.namedHolder).name
+        guard let buyer = sale.statedName ?? accountName else { return false }
+        return attendee.isNamed(buyer) == true
     }
 
     private func setDetails(

@@ -35,6 +35,13 @@ extension Ticket {
     /// to the first place, which is the host's own.
     func showsBuyersName(_ sale: Reservation) -> Bool { isBuyersOwn ?? (group == nil || id == sale.tickets.first) }
 
+    /// The staff's note, unless it may be about another person than the holder. A buyer holds the tickets of their
+    /// companions, and a host can send a guest's ticket to another address of their own.
+    var noteAboutHolder: String? {
+        let isAboutHolder = holder == buyer ? isNoteAboutBuyer : hostEntry == nil
+        return isAboutHolder ? note : nil
+    }
+
     /// Returns the ticket for another person, with a new code and without anything about its present guest.
     func vacated(for holder: UserID) -> Ticket {
         var ticket = self

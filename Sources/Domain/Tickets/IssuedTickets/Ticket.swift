@@ -56,8 +56,11 @@ public struct Ticket: Record, Hashable {
     /// The number of people who had the place before its current guest. Correcting a guest's details does not change
     /// it, unless a host changes the address of a guest who has a ``promiser``.
     package internal(set) var guestNumber: UInt64 = 0
-    /// The staff's note about the guest. The holder's data export can include it.
+    /// The staff's note about the guest. See ``noteAboutHolder``.
     package internal(set) var note: String?
+    /// Whether the buyer was known to be the guest when staff wrote ``note``. It is stored because a buyer can put
+    /// their own name on a companion's ticket afterwards.
+    var isNoteAboutBuyer = false
     /// What the table's host entered about the guest, while that guest holds the ticket.
     package internal(set) var hostEntry: HostEntry?
     /// Whether the buyer, who holds the ticket, is also its guest, or nil if nobody has stated that.
@@ -163,6 +166,7 @@ public struct Ticket: Record, Hashable {
         isBuyersOwn = try reader.flag(ifPresent: 22)
         paddle = try reader.signed(ifPresent: 23)
         promiser = try reader.id(ifPresent: 24)
+        isNoteAboutBuyer = try reader.flag(ifPresent: 25) ?? false
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -190,5 +194,6 @@ public struct Ticket: Record, Hashable {
         writer.flag(22, isBuyersOwn)
         writer.signed(23, paddle)
         writer.id(24, promiser)
+        writer.flag(25, isNoteAboutBuyer && note != nil ? true : nil)
     }
 }
