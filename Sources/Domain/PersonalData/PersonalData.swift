@@ -14,7 +14,7 @@ import KVStore
 /// An erasure is too large for one transaction. Its progress is stored in an `Erasure`:
 ///
 /// 1. ``beginErasure(of:by:passwordHash:)`` deletes the account and its guest users in one commit, unless a capability
-///    reports a conflict. The same commit schedules an ``ErasureJob``.
+///    reports a conflict. The same commit schedules an `ErasureJob`.
 /// 2. A *pass* runs the ``ErasureSteps`` of all capabilities, each before those that it depends on. Each commit stores
 ///    a step's changes with its cursor. The request runs the first commits itself, and the job runs the rest.
 /// 3. After a delay, a last pass removes what was written by requests and jobs that were running at the first commit.
@@ -106,7 +106,7 @@ package struct PersonalData: Sendable {
 
     // MARK: Erasure
 
-    /// Delays the first ``ErasureJob``, so that the request can run the first commits without racing it.
+    /// Delays the first `ErasureJob`, so that the request can run the first commits without racing it.
     private static let jobDelay = Duration.seconds(5)
 
     /// Deletes a user's account in one commit, which also schedules the job that erases the rest. For a user who is
@@ -163,9 +163,7 @@ package struct PersonalData: Sendable {
     }
 
     private func start(_ erasure: Erasure, in txn: Transaction) throws(TransactionError) {
-        txn.put(erasure, at: Erasure.key(of: erasure.user))
-        let due = services.now.advanced(by: Self.jobDelay)
-        try txn.schedule(ErasureJob(erasure), at: Home(of: erasure.user), due: due)
+        try txn.start(erasure, due: services.now.advanced(by: Self.jobDelay))
     }
 
     /// Works on the running pass of an erasure, so that most requests can report its end. The job does the rest.

@@ -10,7 +10,7 @@ package struct Erasure: Record, Hashable {
     package let user: UserID
     package let requestedAt: Instant
     /// The user who has requested the erasure: the erased user, the account that has claimed an erased guest user, or
-    /// an admin.
+    /// an admin. For a caller who asked for help by telephone, it is a manager.
     package let requestedBy: UserID
     /// The user's display name. Kept until the end of the first pass, for the receipts of older donations.
     package private(set) var name: String?
@@ -36,7 +36,8 @@ package struct Erasure: Record, Hashable {
     /// Far longer than a revocation takes to reach all nodes, plus the duration of a request or a job's commit.
     package static let settlingTime = Duration.minutes(10)
 
-    package init(_ user: UserID, name: String, username: String, by requester: UserID, at now: Instant) {
+    /// The names are nil for a person who never had an account.
+    package init(_ user: UserID, name: String?, username: String?, by requester: UserID, at now: Instant) {
         self.user = user
         requestedAt = now
         requestedBy = requester

@@ -19,16 +19,6 @@ extension BillingPart {
         },
         // The check runs in the transaction, so that a concurrent transfer either blocks the erasure or follows it.
         .begin { user, _ in { try await requireSettledAccount(of: user, $0) } },
-        .each("waiver-reasons", under: OrderKeys.orders(ofParty:)) { (entry: Stored<OrderEntry>, context) in
-            guard let stored = try await context.snapshot.order(entry.record.id),
-                stored.record.requester == context.user,
-                stored.record.billing.payment?.reason != nil || stored.record.billing.correctionReason != nil
-            else { return }
-            var order = stored.record
-            order.billing.payment?.reason = nil
-            order.billing.correctionReason = nil
-            context.replace(stored, with: order)
-        },
     ]
 
     private static func requireSettledAccount(of user: UserID, _ txn: Transaction) async throws {

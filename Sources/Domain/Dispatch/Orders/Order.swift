@@ -78,6 +78,13 @@ package struct Order: Record, Hashable {
         user == requester ? .requester : user == associate ? .associate : nil
     }
 
+    /// Removes the requester's personal data, including the reasons that managers have written, which may describe them.
+    mutating func erase() {
+        details.erase()
+        billing.payment?.reason = nil
+        billing.correctionReason = nil
+    }
+
     package init(from reader: inout RecordReader) throws(RecordError) {
         id = try reader.id(1)
         request = try reader.id(2)

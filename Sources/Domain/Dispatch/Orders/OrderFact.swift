@@ -17,8 +17,7 @@ struct OrderFact: Job {
 
     init(_ order: Order, _ change: OrderHistoryEntry, reversal: OrderReversal?) {
         var order = order
-        order.details.erase()
-        order.billing.correctionReason = nil
+        order.erase()
         order.code = ""
         // One commit may hold several changes.
         order.status = change.status
@@ -69,7 +68,7 @@ struct OrderFact: Job {
 
 /// Serializes the bodies of webhook requests about orders. The API layer implements it.
 package protocol OrderMessageBodies: Sendable {
-    /// `{type, timestamp, data}`, where `data` is the order without names, place and notes.
+    /// `{type, timestamp, data}`, where `data` is the order without names, place, notes and reasons.
     func order(_ type: String, _ order: Order, at moment: Instant) -> [UInt8]
 }
 

@@ -97,7 +97,7 @@ extension Orders {
         var order = stored.record
         let user = context.user
         let database = context.registry.services.database
-        if user == order.requester { order.details.erase() }
+        if user == order.requester { order.erase() }
         if order != stored.record { context.replace(stored, with: order) }
         // An order can have any number of posts, so each takes a commit of its own.
         let all: [Stored<OrderFeedback>] = try await context.snapshot.allRecords(
@@ -109,7 +109,7 @@ extension Orders {
         }
     }
 
-    static func erase(_ feedback: OrderFeedback, in txn: Transaction) async throws {
+    private static func erase(_ feedback: OrderFeedback, in txn: Transaction) async throws {
         guard let id = feedback.post else {
             // A party's feedback changes in no other way.
             var erased = feedback
