@@ -28,6 +28,10 @@ globalThis.BarcodeDetector = class {
   async detect() { return globalThis.inView ? [{ rawValue: globalThis.inView }] : []; }
 };
 """
+# A browser whose Web Crypto API lacks Ed25519.
+NO_ED25519 = """
+SubtleCrypto.prototype.importKey = async () => { throw new DOMException("unknown algorithm", "NotSupportedError"); };
+"""
 
 
 class Door:
@@ -112,6 +116,22 @@ def test_the_door_works_through_a_slow_and_then_a_dead_connection(scene):
     admitted = [ticket for ticket, result in admissions(scene, event) if result == "valid"]
     assert admitted == sorted(ticket["id"] for ticket in tickets), f"the server has admitted {admitted}"
     assert not admissions(scene, event, "?flagged=true"), "an admission is flagged"
+
+
+@pytest.mark.outage
+def test_a_browser_that_cannot_check_signatures_admits_only_online(scene):
+    event, kind = evening(scene, "Autumn concert")
+    ticket = register(Person(scene.cluster, "regular", "Reg"), event, kind, 1)["tickets"][0]
+    with scene.visitor(scene.sample.gil, width=PHONE) as staff:
+        staff.page.add_init_script(NO_ED25519)
+        door = Door(staff, event)
+        staff.context.set_offline(True)
+        door.scan(ticket["code"])
+        door.says("Please wait")
+        staff.context.set_offline(False)
+        door.scan(ticket["code"])
+        door.says("Come in")
+    assert admissions(scene, event) == [(ticket["id"], "valid")]
 
 
 @pytest.mark.outage

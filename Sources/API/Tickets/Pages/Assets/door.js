@@ -176,12 +176,13 @@ async function judge(text) {
   if (!code) return { result: text.length <= 30 ? "unchecked" : "unknown" };
   if (code.event !== event) return { result: "wrong-event" };
   const signed = await isSigned(code);
-  if (signed === false) return { result: "unknown" };
+  // The list alone proves nothing, because anybody who knows a ticket's number can build the rest of its code.
+  if (signed === null) return { result: "unchecked" };
+  if (!signed) return { result: "unknown" };
   const [revision, status, at, gate] = list.tickets[code.ticket] ?? [0, "valid"];
   if (code.revision < revision) return { result: "cancelled", reason: "transferred" };
-  // The ticket was sold or transferred after the list was downloaded. Only its signature proves that.
+  // The ticket was sold or transferred after the list was downloaded.
   const isNewer = code.revision > revision;
-  if (isNewer && !signed) return { result: "unchecked" };
   // The server will refuse the upload of an older code, so that admission has not used the ticket.
   const isUsedByOlderCode = isNewer && queue.all().some(scan => scan.ticket === code.ticket && scan.scannedAt === at);
   if (status === "valid" || isUsedByOlderCode) {
