@@ -3,6 +3,7 @@ import Domain
 import EtcdGateway
 import Logging
 import ServiceLifecycle
+import Synchronization
 
 extension Server {
     /// Gives the platform this node's own values, and makes the log level follow its setting.
@@ -12,6 +13,15 @@ extension Server {
         settings.observe { settings in
             logLevel.level = Logger.Level(rawValue: settings[.logLevel]) ?? .info
         }
+    }
+}
+
+extension Logger {
+    func noteIgnored(_ setting: DeletedSettings.Entry, from source: String) {
+        warning(
+            "Ignored a setting that no longer exists.",
+            metadata: ["setting": "\(setting.name)", "source": "\(source)", "rule": "\(setting.rule)"]
+        )
     }
 }
 
@@ -25,6 +35,12 @@ struct ConfigurationService: Service {
         poller.settings.observe { settings in
             guard settings.version > 0 else { return }
             logger.notice("Applied the configuration.", metadata: ["version": .stringConvertible(settings.version)])
+        }
+        let noted = Mutex<Set<DeletedSettings.Entry>>([])
+        poller.settings.observe { settings in
+            for setting in settings.ignored where noted.withLock({ $0.insert(setting).inserted }) {
+                logger.noteIgnored(setting, from: "the cluster's configuration")
+            }
         }
         await cancelWhenGracefulShutdown { await poller.run(as: node) { try await Task.sleep(for: $0) } }
     }

@@ -48,7 +48,6 @@ extension Server {
             ),
             notice: OverloadNotice(database)
         )
-        let users = UserAccounts(services, policy: configuration.policy)
         let money = Platform(
             services,
             gateway: SandboxGateway(),
@@ -65,6 +64,7 @@ extension Server {
             requestMetrics: requests,
             namespaces: namespaceOptions(database, requests, connections: connections)
         )
+        let users = UserAccounts(services, policy: money.policy)
         money.positions.setDeviceClock { Instant(milliseconds: UInt64(clamping: WallClock.now())) }
         money.positions.replicate()
         money.backupMonitor.setDataDirectory(configuration.dataDirectory)

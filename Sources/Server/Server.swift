@@ -36,6 +36,8 @@ struct Server {
 
     /// Whether a new cluster waits for `galactl backup restore`.
     var expectsRestore = false
+    /// The deleted settings in the node's file, environment and options.
+    var ignoredSettings: [Settings.Ignored] = []
     /// Only for tests; see `NodeConfiguration.useTinyCaches()`.
     var hasTinyCaches = false
 
@@ -44,6 +46,7 @@ struct Server {
         let node = "\(configuration.nodeID)"
         LoggingSystem.bootstrap { JSONLogHandler(label: $0, following: level, metadata: ["node": "\(node)"]) }
         let logger = Logger(label: "gala")
+        for ignored in ignoredSettings { logger.noteIgnored(ignored.setting, from: ignored.source.description) }
         let files = try readFiles()
         SystemTimeZones.install()
         let descriptors = FileDescriptors.raiseLimit()

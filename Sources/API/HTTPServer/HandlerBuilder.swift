@@ -68,10 +68,10 @@ struct HandlerBuilder {
 
     /// Returns the middleware of every routed request, outermost first.
     func middleware() -> [any RouterMiddleware<APIContext>] {
-        var middleware: [any RouterMiddleware<APIContext>] = []
-        if !options.trustedProxies.isEmpty { middleware.append(ForwardedClient(proxies: options.trustedProxies)) }
-        if platform?.policy.knowsClientAddresses == true { middleware.append(PayerNetwork()) }
-        if platform?.policy.refusesProxiedOperators == true { middleware.append(OperatorProxyGuard()) }
+        var middleware: [any RouterMiddleware<APIContext>] = [
+            ForwardedClient(proxies: options.trustedProxies, unlisted: platform?.registry[UnlistedProxies.self]),
+            PayerNetwork(), OperatorProxyGuard(),
+        ]
         if isSecure { middleware.append(StrictTransport()) }
         middleware.append(RequestIdentity())
         middleware.append(observation)
@@ -96,8 +96,7 @@ struct HandlerBuilder {
         let authenticated = router.adding(authentication, userLimit, LoginScope(sessions))
         let admins = authenticated.adding(RequiredRole(role: .admin))
         addOperatorRoutes(to: admins)
-        healthRoutes(resources, groups: declared.groups)
-            .add(to: router, operators: platform?.policy.metricsRequireToken == true ? admins : nil)
+        healthRoutes(resources, groups: declared.groups).add(to: router, operators: admins)
         let replaying = declared.replays.map { authenticated.adding($0) } ?? authenticated
         RouterGroups(
             nobody: router,

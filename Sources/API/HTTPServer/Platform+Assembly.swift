@@ -69,6 +69,7 @@ extension Platform {
         registry.add(RestoreGate(ClusterRestore(services, cluster: cluster), backfills: backfills))
         registry.add(BackupMonitor(services, cluster: cluster, jobs: registry[JobService.self]))
         registry.add(VerificationResult())
+        registry.add(UnlistedProxies { services.now })
         registry.add(NamespaceService(services.database, options: namespaces) { try await Task.sleep(for: $0) })
         self.init(
             registry,

@@ -4,7 +4,6 @@ import APIRequestHandling
 package protocol CorePlatform: AnyObject, Sendable {
     var services: Services { get }
     var registry: ServiceRegistry { get }
-    var policy: SecurityPolicy { get }
     var jobs: Jobs { get }
     var effects: Effects { get }
     var incidents: Incidents { get }

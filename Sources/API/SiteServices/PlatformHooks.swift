@@ -5,12 +5,26 @@ import KVStore
 struct PlatformHooks: SiteHooks {
     let platform: Platform
 
-    var isTestMode: Bool { get async { await platform.payments.ledger.lastKnownMode == .test } }
+    var isTestMode: Bool { platform.payments.ledger.lastKnownMode == .test }
 
     var settingProblems: [ProblemKind] { [.otherOrganizers, .payoutsOpen] }
     var resetProblems: [ProblemKind] { [.payoutsOpen] }
 
-    func setupChecks(hasSite: Bool) async -> [SetupCheck] { hasSite ? siteChecks : await checksWithoutSite() }
+    func setupChecks(hasSite: Bool) async -> [SetupCheck] {
+        let checks = hasSite ? siteChecks : await checksWithoutSite()
+        return checks + [proxyCheck]
+    }
+
+    private var proxyCheck: SetupCheck {
+        guard let host = platform.registry[UnlistedProxies.self].recent else {
+            return SetupCheck("client-addresses", .ok, "no unlisted proxy has forwarded a request in the last hour")
+        }
+        let detail = """
+            \(host) has sent a forwarding header, but is not in http.trustedProxies, so its clients share one limit: \
+            list it and restart the node, but only if it is your own proxy
+            """
+        return SetupCheck("client-addresses", .warning, detail)
+    }
 
     private var levelCheck: SetupCheck {
         SetupCheck("feature-level", .ok, "the cluster is at feature level \(platform.services.database.level)")
@@ -39,18 +53,6 @@ struct PlatformHooks: SiteHooks {
                 platform.site.lowercased().hasPrefix("https://"),
                 ok: "links point to \(platform.site)",
                 warning: "links point to \(platform.site), without TLS: set site.url to the public https:// address"
-            ),
-            SetupCheck(
-                "client-addresses",
-                platform.policy.knowsClientAddresses,
-                ok: "http.trustedProxies is set",
-                warning: "declined cards are not limited per client: set http.trustedProxies, to [] without a proxy"
-            ),
-            SetupCheck(
-                "listing",
-                platform.policy.listsApprovedOnly,
-                ok: "the start page lists approved organizers only",
-                warning: "anybody who signs up can appear on the start page: set events.listing to approved"
             ),
         ]
     }

@@ -18,8 +18,7 @@ package import DomainCore
 /// a ``Revocation`` to the ``RevocationLog``, which every node polls.
 ///
 /// A username belongs to one user, and an email address is confirmed for at most one. A ``SensitiveAction``, such as
-/// granting a role, is written to the ``SecurityLog``. With `security.staffLogins: strict`, it also needs a recent
-/// login.
+/// granting a role, is written to the ``SecurityLog``, and needs a recent login.
 ///
 /// A request is authorized when it arrives. Whatever outlives the request, such as a link or a schedule, is a ``Grant``
 /// and is authorized again at each use. After a right has ended, a ``RightsSweep`` updates the records that depended on

@@ -16,8 +16,8 @@ public struct Actor: Hashable, Sendable {
     /// Whether the caller has the admin role. It gives no role in an organization, so each service decides whether
     /// admins may act for one.
     ///
-    /// Under `security.staffLogins: strict`, a request that has got `true` needs a recent login to write, and is
-    /// logged. Test the caller's other rights first, and read ``roles`` if the result grants nothing.
+    /// A request that has got `true` needs a recent login to write, and is logged. Test the caller's other rights
+    /// first, and read ``roles`` if the result grants nothing.
     public var isAdmin: Bool {
         guard roles.contains(.admin) else { return false }
         AdminWrite.current?.noteUseOfRole()

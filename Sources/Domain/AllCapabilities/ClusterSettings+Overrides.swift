@@ -12,7 +12,6 @@ extension ClusterSettings {
         var policy = policy
         policy.$declinesPerUser.follow { self[ifSet: .declinesPerUser].map(Optional.some) }
         policy.$declinesPerAddress.follow { self[ifSet: .declinesPerAddress].map(Optional.some) }
-        policy.$refusesCommonPasswords.follow { self[ifSet: .commonPasswords].map { $0 == "refuse" } }
         policy.$listsApprovedOnly.follow { self[ifSet: .eventsListing].map { $0 == "approved" } }
         return policy
     }

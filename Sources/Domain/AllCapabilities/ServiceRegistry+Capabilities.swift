@@ -29,6 +29,9 @@ extension ServiceRegistry {
         notifications.quotas.canConfirmAddresses = notifications.hasMail
         let mailSetup = MailSetup(services, notifications, secrets: secrets)
         notifications.$othersHaveMail.follow { mailSetup.othersHaveMail }
+        let ledger = LedgerIdentity(services, gateway: payments.gateway, secrets: secrets)
+        var policy = settings.overriding(policy)
+        policy.$requiresAdminSecondFactor.follow { ledger.lastKnownMode == .live }
         self.init(services, capabilities: Capabilities.all) { registry in
             registry.add(organizers, as: (any Organizers).self)
             registry.add(secrets, as: (any SecretMaker).self)
@@ -43,7 +46,8 @@ extension ServiceRegistry {
             registry.add(settings.overriding(notifications))
             registry.add(settings.overriding(payments))
             registry.add(settings.overriding(tickets))
-            registry.add(settings.overriding(policy))
+            registry.add(policy)
+            registry.add(ledger)
             registry.add(printer, as: (any ReportPrinter).self)
         }
         let personalData = PersonalData(self)

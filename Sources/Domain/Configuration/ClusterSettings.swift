@@ -10,6 +10,7 @@ package final class ClusterSettings: Sendable {
         var local: [String: any Sendable] = [:]
         var encodedLocal: [String: SettingValue] = [:]
         var stored: [String: any Sendable] = [:]
+        var ignored: [DeletedSettings.Entry] = []
         var version = 0
         var observers: [@Sendable (ClusterSettings) -> Void] = []
     }
@@ -42,6 +43,9 @@ package final class ClusterSettings: Sendable {
 
     /// The version of the cluster's configuration that this node has applied.
     package var version: Int { state.withLock { $0.version } }
+
+    /// The deleted settings for which the cluster's configuration still has a value.
+    package var ignored: [DeletedSettings.Entry] { state.withLock { $0.ignored } }
 
     /// Returns the declaration of a setting; nil if this release has none of that name.
     package func setting(named name: String) -> (any AnySetting)? { all.first { $0.name == name } }
@@ -86,6 +90,7 @@ package final class ClusterSettings: Sendable {
         update { state in
             guard version > state.version else { return }
             state.stored = decoded
+            state.ignored = DeletedSettings.all.filter { values[$0.name] != nil }
             state.version = version
         }
     }

@@ -8,7 +8,8 @@ package import DomainCore
 /// - ``ConfigurationPoller`` polls that record on each node, and applies it to ``ClusterSettings``.
 /// - ``ClusterSettings`` has the values in effect on one node. Services read it at each use. A stored value overrides
 ///   the node's options and file, which override the default.
-/// - ``StartupSettings`` lists the settings that cannot be changed at run time.
+/// - ``StartupSettings`` lists the settings that cannot be changed at run time, and ``DeletedSettings`` those that
+///   no longer exist.
 ///
 /// Nodes apply a change at different moments, so no invariant may depend on their having the same value. A rule on
 /// which all nodes must agree reads a record instead, which a ``SettingHook`` writes in the commit of the change.
@@ -18,7 +19,7 @@ package enum ConfigurationCapability: SettingsProvider {
 
     package static let settings: [any AnySetting] = [
         Setting.effects, Setting.logLevel, Setting.userRequestsPerSecond, Setting.signUpsPerMinute,
-        Setting.tokenSeconds, Setting.commonPasswords, Setting.declinesPerUser, Setting.declinesPerAddress,
+        Setting.tokenSeconds, Setting.declinesPerUser, Setting.declinesPerAddress,
         Setting.eventsListing, Setting.unconfirmedPerDay, Setting.firstRetrySeconds, Setting.gatewayAnswerSeconds,
         Setting.ticketHoldSeconds, Setting.ticketPaymentSeconds, Setting.ticketOfferSeconds, Setting.textsPerUser,
         Setting.unconfirmedTexts, Setting.guestsPerMinute, Setting.gatewayCallsPerSecond,

@@ -22,7 +22,9 @@ package struct ConfigurationStore: Sendable {
     ///
     /// - Throws: `not-dynamic` or `not-found`.
     package func declaration(of name: String) throws(DomainError) -> any AnySetting {
-        guard let setting = settings.setting(named: name) else { throw StartupSettings.refusal(for: name) ?? .notFound }
+        guard let setting = settings.setting(named: name) else {
+            throw StartupSettings.refusal(for: name) ?? DeletedSettings.refusal(for: name) ?? .notFound
+        }
         return setting
     }
 

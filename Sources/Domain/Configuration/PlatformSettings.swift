@@ -20,15 +20,9 @@ extension Setting where Value == String {
         choices: ["trace", "debug", "info", "notice", "warning", "error", "critical"],
         summary: "The least severe level that nodes log."
     )
-    package static let commonPasswords = Setting(
-        "security.commonPasswords",
-        default: "allow",
-        choices: ["allow", "refuse"],
-        summary: "Whether the API accepts common passwords as new passwords. The pages never do."
-    )
     package static let eventsListing = Setting(
         "events.listing",
-        default: "all",
+        default: "approved",
         choices: ["all", "approved"],
         summary: "Which organizers' events appear on the start page and in its search, and whose services are offered."
     )
@@ -70,10 +64,7 @@ extension Setting where Value == Int {
         "security.declinesPerAddress",
         default: 50,
         in: 1...1_000_000,
-        summary: """
-            Declined cards per client address in ten minutes, on nodes that have http.trustedProxies. In test mode \
-            there is no limit unless one is set.
-            """
+        summary: "Declined cards per client address in ten minutes. In test mode there is no limit unless one is set."
     )
     package static let unconfirmedPerDay = Setting(
         "notifications.unconfirmedPerDay",

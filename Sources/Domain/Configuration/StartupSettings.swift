@@ -37,10 +37,7 @@ package enum StartupSettings {
             reason: "It is an address, or describes the service at one. Secrets and users' data are sent there."
         ),
         Group(
-            names: [
-                "http.trustedProxies", "http.metrics", "webhooks.privateAddresses",
-                "outbound.proxy",
-            ],
+            names: ["http.trustedProxies", "webhooks.privateAddresses", "outbound.proxy"],
             reason: "It depends on the network that each node is in, and protects that network."
         ),
         Group(
@@ -52,10 +49,6 @@ package enum StartupSettings {
             reason: "A node needs it while the store has failed, and a stolen session must not silence incidents."
         ),
         Group(names: ["site.enabled"], reason: "It decides which routes and pages a node has."),
-        Group(
-            names: ["security.secondFactor", "security.staffLogins", "security.operatorLogin"],
-            reason: "Turning it on could lock administrators out, and a stolen session must not turn it off."
-        ),
     ]
 
     /// Returns the error for an attempt to read or change such a setting at run time; nil for any other name.

@@ -40,7 +40,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         payments.incidents = registry[Notifications.self].incidents
         payments.$answerTime = settings.$responseTimeout
         payments.$recipientsBearFees = settings.$recipientsBearFees
-        payments.ledger = LedgerIdentity(services, gateway: settings.gateway, secrets: registry[(any SecretMaker).self])
+        payments.ledger = registry[LedgerIdentity.self]
         payments.cardTesting = CardTesting(
             services,
             policy: registry[SecurityPolicy.self],
@@ -51,7 +51,6 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         registry.add(refunds, jobHandlers: refunds.handlers)
         var payouts = Payouts(services, organizers: organizers, capabilities: registry.capabilities)
         payouts.ledger = payments.ledger
-        payouts.isStrict = registry[SecurityPolicy.self].hasStrictStaffLogins
         registry.add(payouts, jobHandlers: payouts.handlers)
         registry.add(Disputes(services, payments: payments))
         let disputes = registry[Disputes.self]

@@ -48,7 +48,7 @@ package final class Reports: Sendable {
         }
     }
 
-    /// Queues a report. Only under `security.staffLogins: strict` is the request checked and logged as sensitive.
+    /// Queues a report. A user's request is checked and logged as a sensitive action.
     ///
     /// - Throws: `QueryError`; ``DomainError`` `invalid` or `forbidden`; or ``TransactionError``. The conflicts
     ///   `too-many-reports` and `storage-quota-exceeded` are not thrown if there is an idempotency key, but stored as

@@ -161,23 +161,13 @@ struct Serve: AsyncParsableCommand {
     var ticketsPaymentSeconds: String?
     @Option(help: ArgumentHelp("How long places offered to the waiting list are held.", valueName: "seconds"))
     var ticketsOfferSeconds: String?
-    @Option(help: ArgumentHelp("Access to /metrics: open, or token for operators only.", valueName: "word"))
-    var httpMetrics: String?
-    @Option(help: ArgumentHelp("Operators' passwords: anywhere, or direct to refuse proxies.", valueName: "word"))
-    var securityOperatorLogin: String?
     @Option(help: ArgumentHelp("Declined cards per user in 10 minutes.", valueName: "number"))
     var securityDeclinesPerUser: String?
     @Option(help: ArgumentHelp("Declined cards per client address in 10 minutes.", valueName: "number"))
     var securityDeclinesPerAddress: String?
-    @Option(help: ArgumentHelp("The rules for sensitive actions: basic or strict.", valueName: "word"))
-    var securityStaffLogins: String?
-    @Option(help: ArgumentHelp("Common passwords in the API: allow or refuse.", valueName: "word"))
-    var securityCommonPasswords: String?
-    @Option(help: ArgumentHelp("The second factor: optional, or required for admins.", valueName: "word"))
-    var securitySecondFactor: String?
     @Option(help: ArgumentHelp("Messages per day to an unconfirmed address.", valueName: "number"))
     var notificationsUnconfirmedPerDay: String?
-    @Option(help: ArgumentHelp("Organizers on the start page: all or approved.", valueName: "word"))
+    @Option(help: ArgumentHelp("Organizers on the start page: approved or all.", valueName: "word"))
     var eventsListing: String?
     /// `NAME=VALUE`; see ``CapabilitySettings/rewriting(_:)``.
     @Option(name: .customLong(CapabilitySettings.option), help: .private)
@@ -222,6 +212,7 @@ struct Serve: AsyncParsableCommand {
             try FirstAdministrator.makeMissingFiles(configuration, password: password)
         }
         var server = Server(configuration: configuration, isBootstrapping: bootstrap, holdsEffects: holdEffects)
+        server.ignoredSettings = settings.ignored
         server.expectsRestore = restore
         server.hasTinyCaches = tinyCaches
         try await server.run()
@@ -256,13 +247,8 @@ struct Serve: AsyncParsableCommand {
             .gatewayAnswerSeconds: gatewayAnswerSeconds, .gatewayCardPage: gatewayCardPage,
             .ticketsHoldSeconds: ticketsHoldSeconds, .ticketsPaymentSeconds: ticketsPaymentSeconds,
             .ticketsOfferSeconds: ticketsOfferSeconds,
-            .httpMetrics: httpMetrics,
-            .securityOperatorLogin: securityOperatorLogin,
             .securityDeclinesPerUser: securityDeclinesPerUser,
             .securityDeclinesPerAddress: securityDeclinesPerAddress,
-            .securityStaffLogins: securityStaffLogins,
-            .securityCommonPasswords: securityCommonPasswords,
-            .securitySecondFactor: securitySecondFactor,
             .notificationsUnconfirmedPerDay: notificationsUnconfirmedPerDay,
             .eventsListing: eventsListing, .siteEnabled: siteEnabled,
             .etcdListen: etcdListen, .etcdNamespace: etcdNamespace, .etcdURLs: etcdUrls,

@@ -21,18 +21,19 @@ enum CapabilitySettings {
     }
 
     /// Rewrites `--reports-running 4` as `--capability-setting=reports.running=4`, because the argument parser only
-    /// knows options that are declared as properties.
+    /// knows options that are declared as properties. It rewrites the options of deleted settings too.
     static func rewriting(_ arguments: [String]) -> [String] {
+        let names = further.map(\.name) + DeletedSettings.all.map(\.name)
         var rest = arguments[...]
         var rewritten: [String] = []
         while let argument = rest.popFirst() {
             let parts = argument.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            guard let setting = further.first(where: { SettingName.option(of: $0.name) == parts[0] }) else {
+            guard let name = names.first(where: { SettingName.option(of: $0) == parts[0] }) else {
                 rewritten.append(argument)
                 continue
             }
             let value = parts.count == 2 ? String(parts[1]) : rest.popFirst() ?? ""
-            rewritten.append("--\(option)=\(setting.name)=\(value)")
+            rewritten.append("--\(option)=\(name)=\(value)")
         }
         return rewritten
     }

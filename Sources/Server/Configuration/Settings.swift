@@ -38,6 +38,17 @@ struct Settings {
         var description: String { "\(source): \(rule)" }
     }
 
+    /// A deleted setting that one of the sources still has.
+    struct Ignored: Hashable {
+        let setting: DeletedSettings.Entry
+        let source: Source
+    }
+
+    /// The names that a source may have.
+    private static let acceptedNames = SettingName.allNames + DeletedSettings.all.map(\.name)
+
+    /// The deleted settings that were given, each with the source that takes precedence.
+    private(set) var ignored: [Ignored] = []
     private var values: [String: (value: Value, source: Source)] = [:]
 
     /// Merges all sources.
@@ -57,18 +68,22 @@ struct Settings {
             }
             for (section, member) in members { take(section, member, &violations) }
         }
-        for name in SettingName.allNames {
+        for name in Self.acceptedNames {
             let variable = SettingName.variable(of: name)
             if let text = environment[variable] { values[name] = (.text(text), .environment(variable)) }
             if let text = commandLine[name] { values[name] = (.text(text), .commandLine(SettingName.option(of: name))) }
         }
-        let variables = SettingName.allNames.map(SettingName.variable(of:))
+        let variables = Self.acceptedNames.map(SettingName.variable(of:))
         for (variable, _) in environment where variable.hasPrefix("GALA_") {
             guard !variables.contains(variable), !Self.others.contains(variable)
             else { continue }
             violations.append(Violation(source: .environment(variable), rule: "is not a setting"))
         }
         if !violations.isEmpty { throw InvalidConfiguration(violations) }
+        for setting in DeletedSettings.all {
+            guard let given = values.removeValue(forKey: setting.name) else { continue }
+            ignored.append(Ignored(setting: setting, source: given.source))
+        }
     }
 
     /// `GALA_` variables that the server or its tools use for other purposes.
@@ -78,7 +93,7 @@ struct Settings {
     ]
 
     private mutating func take(_ name: String, _ member: FileMember, _ violations: inout [Violation]) {
-        if SettingName.allNames.contains(name) {
+        if Self.acceptedNames.contains(name) {
             values[name] = (member.value, .file(name))
             return
         }

@@ -7,8 +7,8 @@ struct SecondFactorRoutes: RouteGroup {
     static let title = "Second factor"
     static let about = """
         Any user can add an authenticator app (TOTP, RFC 6238). Their logins then need its `code` or a recovery code. \
-        Each code works once. With `security.secondFactor: admins`, the admin role applies only in sessions that have \
-        passed a second factor.
+        Each code works once. While the ledger is live, the admin role applies only in sessions that have passed a \
+        second factor.
         """
     static let problems = [exists, missing, .codeRequired, .wrongCode]
 
@@ -18,13 +18,10 @@ struct SecondFactorRoutes: RouteGroup {
     private let users: UserAccounts
     private let sessions: Sessions
     private let issuer: String
-    /// False if the node serves only the store, without Gala's site.
-    private let hasSite: Bool
 
     init?(_ services: APIServices) {
         guard let users = services.users else { return nil }
         self.users = users
-        hasSite = services.hasSite
         sessions = services.sessions
         issuer = services.platform?.name ?? "Gala"
     }
@@ -123,18 +120,6 @@ struct SecondFactorRoutes: RouteGroup {
 
     private func verified(_ call: Call<String>) async throws -> Accounts.LoginCandidate {
         try await sessions.verifyPassword(call.body, of: call.session().user, address: call.address)
-    }
-
-    func setupChecks() async -> [SetupCheck] {
-        let (power, limit) =
-            hasSite ? ("approves payouts", " and cannot approve payouts") : ("opens all namespaces", "")
-        let (status, detail): (SetupCheck.Status, String) =
-            if users.accounts.policy.requiresAdminSecondFactor {
-                (.ok, "admins need a second factor; operator accounts have none\(limit)")
-            } else {
-                (.warning, "an admin's password alone \(power): set security.secondFactor to admins")
-            }
-        return [SetupCheck("second-factor", status, detail)]
     }
 
     // MARK: Requests and responses

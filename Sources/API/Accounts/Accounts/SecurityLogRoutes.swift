@@ -6,11 +6,10 @@ struct SecurityLogRoutes: RouteGroup {
     static let title = "Security log"
     static let about = """
         Sensitive actions are logged in the commit that makes them: \
-        \(SensitiveAction.all.map { "`\($0.activity.name)`" }.joined(separator: ", ")). Some are logged only with \
-        `security.staffLogins: strict`. With that setting, most need a login within the last 15 minutes, unless an \
-        API key makes them. So do `query-run`, `namespace-exported`, `ledger-exported` and `invitations-read`, whose \
-        repetitions a node logs at most once an hour, and `admin-write`, which covers most other writes that need the \
-        admin role.
+        \(SensitiveAction.all.map { "`\($0.activity.name)`" }.joined(separator: ", ")). Most need a login within the \
+        last 15 minutes, unless an API key makes them. So do `query-run`, `namespace-exported`, `ledger-exported` and \
+        `invitations-read`, whose repetitions a node logs at most once an hour, and `admin-write`, which covers most \
+        other writes that need the admin role.
         """
     static let problems: [ProblemKind] = []
 
@@ -18,12 +17,10 @@ struct SecurityLogRoutes: RouteGroup {
     private static let user = QueryParameter("userId", .id(UserID.self), "Only entries by or about this user.")
 
     private let sessions: Sessions
-    private let accounts: Accounts
 
     init?(_ services: APIServices) {
-        guard let users = services.users else { return nil }
+        guard services.users != nil else { return nil }
         sessions = services.sessions
-        accounts = users.accounts
     }
 
     var routes: [Route] {
@@ -40,16 +37,6 @@ struct SecurityLogRoutes: RouteGroup {
                 return try await sessions.securityEntries(list, of: call.parameter(Self.user), call.page, call.actor())
             }
         ]
-    }
-
-    func setupChecks() async -> [SetupCheck] {
-        let (status, detail): (SetupCheck.Status, String) =
-            if accounts.policy.hasStrictStaffLogins {
-                (.ok, "sensitive actions need a recent login, and sessions of staff end after a day")
-            } else {
-                (.warning, "a stolen session can grant rights and export data: set security.staffLogins to strict")
-            }
-        return [SetupCheck("staff-logins", status, detail)]
     }
 
     private static let entry = ResponseSchema<NamedSecurityEntry>(

@@ -7,9 +7,9 @@ import HTTPTypes
 struct SessionRoutes: RouteGroup {
     static let title = "Sessions"
     static let about = """
-        A session starts with a login. It ends with a logout or a revocation, or after 30 days without use. With \
-        `security.staffLogins: strict`, a session of staff ends after a day. Operator accounts are defined in a file \
-        on each node and get no refresh token.
+        A session starts with a login. It ends with a logout or a revocation, or after 30 days without use. A \
+        session of staff ends after a day. Operator accounts are defined in a file on each node. They get no refresh \
+        token, and cannot log in through a proxy.
         """
     static let problems: [ProblemKind] = []
 

@@ -55,8 +55,8 @@ extension UserRoutes {
                 .delete("/v1/users/{id}/sessions"),
                 "Ends all sessions of a user.",
                 details: """
-                    Takes effect immediately on this node, and within seconds on the others. With \
-                    `security.staffLogins: strict`, the organizations' API keys that the user has created end too.
+                    Takes effect immediately on this node, and within seconds on the others. The organizations' API \
+                    keys that the user has created end too.
                     """,
                 for: .admins,
                 reply: .nothing

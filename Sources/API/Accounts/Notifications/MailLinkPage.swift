@@ -27,7 +27,7 @@ struct MailLinkPage: Sendable {
     /// Returns the page with the site's branding and, in test mode, its notice.
     func framed(by platform: Platform) async -> MailLinkPage {
         var page = self
-        page.isTestMode = await platform.payments.ledger.lastKnownMode == .test
+        page.isTestMode = platform.payments.ledger.lastKnownMode == .test
         page.site = await platform.siteIdentity()
         return page
     }

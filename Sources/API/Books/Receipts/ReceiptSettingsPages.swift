@@ -106,10 +106,8 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
         // Bank details that need a recent login are saved last, because the form may be sent again after that login,
         // without its file.
         var unguarded = settings
-        if platform.policy.hasStrictStaffLogins {
-            let old = try await platform.receipts.settings(of: visit.id, for: call.user())
-            unguarded.values[.bankDetails] = old.values[.bankDetails]
-        }
+        let old = try await platform.receipts.settings(of: visit.id, for: call.user())
+        unguarded.values[.bankDetails] = old.values[.bankDetails]
         try await store(unguarded, of: visit.id, call)
         if signature != nil || call.form.isTicked("removeSignature") {
             try await call.repeating {

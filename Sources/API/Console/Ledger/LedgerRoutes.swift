@@ -5,8 +5,8 @@ import KVStore
 
 /// The ledger, for administrators: the platform's account balances and all transfers.
 ///
-/// Reading the transfers or the journal is a ``BulkRead``. If staff logins are strict, it needs a recent login or an
-/// API key, and is noted in the security log. On other sites, it is not logged.
+/// Reading the transfers or the journal is a ``BulkRead``. It needs a recent login or an API key, and is noted in the
+/// security log.
 struct LedgerRoutes: PlatformRouteGroup {
     static let title = "Ledger"
     static let about = """

@@ -90,7 +90,7 @@ package struct TestModeRoutes: PlatformRouteGroup {
     }
 
     package func metrics() async -> [MetricFamily] {
-        let mode = await ledger.lastKnownMode
+        let mode = ledger.lastKnownMode
         let byEvent = await cardTesting.counts.byEvent.map {
             MetricFamily.Sample(labels: [.init("event", $0.event.description)], value: Double($0.count))
         }

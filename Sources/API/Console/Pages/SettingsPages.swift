@@ -33,7 +33,7 @@ struct SettingsPages: PlatformPageGroup {
 
     /// The only settings that are listed when the cluster runs without the fundraising site.
     private static let clusterSettings: Set = [
-        "effects", "http.userRequestsPerSecond", "log.level", "security.commonPasswords", "security.tokenSeconds",
+        "effects", "http.userRequestsPerSecond", "log.level", "security.tokenSeconds",
     ]
 
     private struct Row: Sendable {

@@ -26,9 +26,6 @@ struct OrganizationProfilePages: OrganizerPageGroup {
         let logo: String?
         let isNew: Bool
         let isSaved: Bool
-        /// Whether `security.staffLogins` is strict. A bank account can then be added only after the organization
-        /// exists.
-        let guardsBankAccount: Bool
     }
 
     // MARK: Creating
@@ -44,8 +41,7 @@ struct OrganizationProfilePages: OrganizerPageGroup {
             site: platform.site,
             logo: nil,
             isNew: true,
-            isSaved: false,
-            guardsBankAccount: platform.policy.hasStrictStaffLogins
+            isSaved: false
         )
         return .page("organization-new", view, title: "Set up an organization", form: form)
     }
@@ -54,7 +50,7 @@ struct OrganizationProfilePages: OrganizerPageGroup {
     @Sendable private func create(_ call: PageCall) async throws -> PageReply {
         let input = try call.read(OrganizationForm.read)
         let actor = try call.actor()
-        if platform.policy.hasStrictStaffLogins, input.bankAccount != nil {
+        if input.bankAccount != nil {
             var form = call.form
             form.refuse("bankAccount", "Bank account", "Please leave this empty, and add it to the profile afterwards.")
             throw FormRejection(form: form)
@@ -82,8 +78,7 @@ struct OrganizationProfilePages: OrganizerPageGroup {
             site: platform.site,
             logo: OrganizerByline(details.identity).logo,
             isNew: false,
-            isSaved: call.query["saved"] != nil,
-            guardsBankAccount: platform.policy.hasStrictStaffLogins
+            isSaved: call.query["saved"] != nil
         )
         return .page("organization-profile", view, title: "Profile of " + visit.name, form: form)
     }

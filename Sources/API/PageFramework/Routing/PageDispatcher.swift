@@ -437,7 +437,7 @@ package struct PageDispatcher: Sendable {
             template: content.template,
             page: content.view,
             preview: content.preview,
-            isTestMode: hasSite ? await platform?.payments.ledger.lastKnownMode == .test : false,
+            isTestMode: hasSite && platform?.payments.ledger.lastKnownMode == .test,
             hasSite: hasSite,
             scope: PageFrame.Scope(scope),
             languages: PageLanguage.isNegotiated && call.request.isRead ? LanguageLink.all(keeping: query) : []

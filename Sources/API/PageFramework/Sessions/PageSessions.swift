@@ -37,7 +37,7 @@ package struct Visitor: Sendable {
 ///
 /// Operator accounts have no session in the store. Their key is random and their token is reissued with every page, so
 /// it expires `security.tokenSeconds` after the last request. The token carries the time of their login, which limits
-/// the renewals if staff logins are strict.
+/// the renewals.
 ///
 /// The cookie is `HttpOnly` and `SameSite=Lax`, and a signed-in visitor's form is accepted only with a CSRF token
 /// derived from the key. Other visitors' forms have no token: only ``isCrossSite(_:)`` protects them.

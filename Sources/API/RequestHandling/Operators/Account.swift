@@ -2,8 +2,8 @@
 public struct Account: Hashable, Sendable {
     /// An account's permissions.
     public enum Role: String, Hashable, Sendable, Codable {
-        /// The admin role, which includes the key-value API. Under `security.secondFactor: admins`, the account cannot
-        /// approve payouts, because it has no second factor.
+        /// The admin role, which includes the key-value API. While the ledger is live, the account cannot approve
+        /// payouts, because it has no second factor.
         case admin
         /// The access of any authenticated user.
         case user

@@ -25,10 +25,9 @@ extension Sessions {
         return try await tokens.issue(to: caller, seconds: lifetimeSeconds)
     }
 
-    /// Returns the next token of an operator's browser, or nil if the session has reached its end. Only strict staff
-    /// logins (`isStrict`) limit a session's age.
+    /// Returns the next token of an operator's browser, or nil if the session has reached its end.
     package func renewedToken(ofOperator caller: Caller) async throws -> String? {
-        guard let login = caller.operatorLogin, !isStrict || login.age(at: tokens.now()) < StaffLogins.sessionLifetime
+        guard let login = caller.operatorLogin, login.age(at: tokens.now()) < StaffLogins.sessionLifetime
         else { return nil }
         return try await tokens.issue(to: caller, seconds: lifetimeSeconds)
     }

@@ -12,7 +12,6 @@ public final class Operators: Sendable {
     public func replace(_ file: AccountFile) { self.file.withLockedValue { $0 = file } }
 
     /// Returns the account with this exact name, or nil if ``OperatorProxyGuard`` has marked the request as forwarded.
-    /// That happens only under `security.operatorLogin: direct`.
     package func account(named username: String) -> Account? {
         OperatorProxyGuard.isForwarded ? nil : file.withLockedValue { $0.account(named: username) }
     }

@@ -1,7 +1,6 @@
 import DomainAccounts
 import DomainCore
 import KVStore
-import NIOConcurrencyHelpers
 
 /// The passwords that attackers try first (NIST SP 800-63B, section 5.1.1.2).
 package enum CommonPasswords {
@@ -25,12 +24,8 @@ package enum CommonPasswords {
 }
 
 extension Sessions {
-    /// Applies `security.commonPasswords` to a new password that an API route has received. Pages refuse common
-    /// passwords whatever the setting.
+    /// Refuses a new password that an API route has received, if it is common or the name of the site.
     package func checkNewPassword(_ password: String, at pointer: String) async throws {
-        let refuses =
-            overrides.withLockedValue { $0.refusesCommonPasswords } ?? users?.accounts.policy.refusesCommonPasswords
-        guard refuses == true else { return }
         if CommonPasswords.contains(password) {
             throw DomainError.invalid(pointer, CommonPasswords.code, CommonPasswords.rule)
         }

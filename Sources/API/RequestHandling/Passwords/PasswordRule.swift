@@ -37,7 +37,7 @@ package struct PasswordRule: Rule {
 extension Rule where Self == PasswordRule {
     package static func password(_ bytes: ClosedRange<Int>) -> Self { Self(bytes: bytes) }
 
-    /// A new password that is not among the ``CommonPasswords``. Pages use this rule. The API's routes refuse common
-    /// passwords only under `security.commonPasswords: refuse`.
+    /// A new password that is not among the ``CommonPasswords``. Pages use this rule. The API's routes call
+    /// ``Sessions/checkNewPassword(_:at:)`` instead.
     package static var uncommonPassword: Self { Self(bytes: PasswordRule.newBytes, refusesCommon: true) }
 }

@@ -6,9 +6,12 @@ package struct ForwardedClient: RouterMiddleware {
     package typealias Context = APIContext
 
     private let proxies: TrustedProxies
+    private let unlisted: UnlistedProxies?
 
-    package init(proxies: TrustedProxies) {
+    /// - Parameter unlisted: Receives the other hosts that send a forwarding header.
+    package init(proxies: TrustedProxies, unlisted: UnlistedProxies?) {
         self.proxies = proxies
+        self.unlisted = unlisted
     }
 
     package func handle(
@@ -16,7 +19,11 @@ package struct ForwardedClient: RouterMiddleware {
         context: APIContext,
         next: NextResponder
     ) async throws -> Response {
-        guard let peer = context.remoteAddress else { return try await next(request, context) }
+        guard request.isForwarded, let peer = context.remoteAddress else { return try await next(request, context) }
+        guard proxies.trusts(peer: peer) else {
+            unlisted?.note(peer)
+            return try await next(request, context)
+        }
         var context = context
         context.remoteAddress = proxies.client(
             peer: peer,
@@ -25,6 +32,11 @@ package struct ForwardedClient: RouterMiddleware {
         )
         return try await next(request, context)
     }
+}
+
+extension Request {
+    /// Whether the request has a header that proxies add.
+    var isForwarded: Bool { headers.contains(.forwardedAddresses) || headers.contains(.forwardedElements) }
 }
 
 extension HTTPField.Name {

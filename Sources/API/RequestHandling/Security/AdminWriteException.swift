@@ -1,5 +1,4 @@
-/// A departure from the rule that an admin's write needs a recent login, and is logged in the commit of the write. The
-/// rule applies only under `security.staffLogins: strict`.
+/// A departure from the rule that an admin's write needs a recent login, and is logged in the commit of the write.
 ///
 /// `docs/operating/staff-logins.md` lists the exceptions for operators.
 package enum AdminWriteException: Sendable {

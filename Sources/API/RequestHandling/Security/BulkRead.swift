@@ -3,18 +3,14 @@ import DomainCore
 
 /// A sensitive action that only reads, and that programs or pages repeat often.
 ///
-/// Under strict staff logins, it needs a recent login, like the download of a report. API keys are exempt. Unlike a
-/// `SensitiveAction`, it waits for no commit, so it works on full disks, and ``SecurityMonitor`` logs its repetitions
-/// at most once an hour.
+/// It needs a recent login, like the download of a report. API keys are exempt. Unlike a `SensitiveAction`, it waits
+/// for no commit, so it works on full disks, and ``SecurityMonitor`` logs its repetitions at most once an hour.
 package enum BulkRead: Sendable {
     case query
     case namespaceExport
     case ledgerExport
     /// Anybody who has an invitation's token can take its role.
     case invitationTokens
-
-    /// Whether the read is logged even if staff logins are not strict.
-    fileprivate var isLoggedOnEverySite: Bool { self == .query || self == .namespaceExport }
 
     var activity: ActivityAction {
         switch self {
@@ -27,8 +23,7 @@ package enum BulkRead: Sendable {
 }
 
 extension Sessions {
-    /// Checks the caller's login, runs `body`, and logs the read if it has succeeded. Unless staff logins are strict,
-    /// the login is not checked, and only queries and exports of namespaces are logged.
+    /// Checks the caller's login, runs `body`, and logs the read if it has succeeded.
     ///
     /// - Parameter source: The organization's id, the namespace's name, or `ledger`.
     /// - Throws: `recent-login-needed`, a store error, or the error of `body`.
@@ -39,7 +34,6 @@ extension Sessions {
         _ body: () async throws -> Value
     ) async throws -> Value {
         guard let caller = context.caller else { throw Problem.unauthenticated }
-        guard isStrict || read.isLoggedOnEverySite else { return try await body() }
         try await users?.accounts.services.requireLogin(for: .reportExported)
         let value = try await body()
         securityLog.bulkRead(read, of: source, by: caller, client: context.remoteAddress)

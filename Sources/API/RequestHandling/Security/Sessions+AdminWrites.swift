@@ -6,9 +6,9 @@ package import Hummingbird
 import KVStore
 
 extension Sessions {
-    /// Runs a route or a form. If staff logins are strict, a write by an admin or by a key of the cluster or a
-    /// namespace runs under an `AdminWrite`. That hook checks the login and logs the write only if the request uses
-    /// the admin role, which every route for admins does. It ignores other writes, such as an admin's own donation.
+    /// Runs a route or a form. A write by an admin or by a key of the cluster or a namespace runs under an
+    /// `AdminWrite`. That hook checks the login and logs the write only if the request uses the admin role, which every
+    /// route for admins does. It ignores other writes, such as an admin's own donation.
     /// ``AdminWriteException`` lists the routes that differ.
     package func guardingAdminWrite<Value>(
         _ request: Request,
@@ -32,7 +32,7 @@ extension Sessions {
     }
 
     private func adminWrite(_ request: Request, _ context: APIContext) -> AdminWrite? {
-        guard let caller = context.caller, caller.role == .admin || caller.key?.isIndependent == true, isStrict,
+        guard let caller = context.caller, caller.role == .admin || caller.key?.isIndependent == true,
             let endpoint = Authentication.endpoint(request, context), endpoint.method != .get,
             let login = ActingLogin.current, let database = users?.accounts.services.database
         else { return nil }
@@ -65,10 +65,10 @@ extension Sessions {
         return "/" + segments.joined(separator: "/")
     }
 
-    /// Refuses to let a session delete a waiting job if staff logins are strict. Any job may be a step towards the
-    /// announcement of a sensitive action, and a hold of effects keeps it waiting.
+    /// Refuses to let a session delete a waiting job. Any job may be a step towards the announcement of a sensitive
+    /// action, and a hold of effects keeps it waiting.
     package func requireMayDrop(_ job: JobID, _ context: APIContext) throws(Problem) {
-        guard isStrict, job.due != nil, context.caller?.isSession == true else { return }
+        guard job.due != nil, context.caller?.isSession == true else { return }
         throw .forbidden.detailed(
             "A waiting job may announce a change to other admins or owners. Only the operator can delete it, with galactl."
         )

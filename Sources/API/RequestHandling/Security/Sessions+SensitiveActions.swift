@@ -4,9 +4,6 @@ import HTTPTypes
 package import Hummingbird
 
 extension Sessions {
-    /// Whether the strict rules of `security.staffLogins` are in force. See `SecurityPolicy.hasStrictStaffLogins`.
-    var isStrict: Bool { users?.accounts.policy.hasStrictStaffLogins == true }
-
     /// Runs a page or a route with the caller's ``ActingLogin``, and then reports its sensitive actions.
     package func acting(
         as caller: Caller?,
@@ -14,7 +11,7 @@ extension Sessions {
         _ handle: () async -> Response
     ) async -> Response {
         guard let caller, caller.guest == nil else { return await handle() }
-        let login = ActingLogin(credential(of: caller), isStrict: isStrict, client: context.remoteAddress)
+        let login = ActingLogin(credential(of: caller), client: context.remoteAddress)
         let response = await ActingLogin.$current.withValue(login) { await handle() }
         await securityLog.report(login.findings.entries, requestID: context.requestID)
         return response

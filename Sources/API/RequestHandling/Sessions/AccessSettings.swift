@@ -1,43 +1,31 @@
 package import DomainCore
 
-/// A node's accounts, token keys and login rules, in a form that can be compared and holds no secret. A difference
-/// between nodes is only a warning of `galactl doctor`.
+/// A node's accounts and token keys, in a form that can be compared and holds no secret. Fields 3 to 5 were login rules
+/// that are no longer settings.
 package struct AccessSettings: Record, Hashable {
     /// A digest of the operators' accounts. It cannot be used to test passwords, because their salts are not disclosed.
     package let accounts: [UInt8]
     /// A digest of the public token keys, in their order.
     package let tokenKeys: [UInt8]
-    package let hasStrictStaffLogins: Bool
-    package let requiresAdminSecondFactor: Bool
-    package let refusesProxiedOperators: Bool
     package var unknownFields = UnknownFields()
 
     package static func key(ofNode node: UInt64) -> DomainKey {
         DomainKey(.settings, in: Bucket(0)).appending("access-settings").appending(node)
     }
 
-    package init(_ operators: Operators, _ tokens: AccessTokens, _ policy: SecurityPolicy) {
+    package init(_ operators: Operators, _ tokens: AccessTokens) {
         accounts = Self.digest(operators.comparedFields)
         tokenKeys = Self.digest(tokens.publicKeys.flatMap { [$0.id, $0.x] })
-        hasStrictStaffLogins = policy.hasStrictStaffLogins
-        requiresAdminSecondFactor = policy.requiresAdminSecondFactor
-        refusesProxiedOperators = policy.refusesProxiedOperators
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         accounts = try reader.bytes(1)
         tokenKeys = try reader.bytes(2)
-        hasStrictStaffLogins = try reader.flag(3)
-        requiresAdminSecondFactor = try reader.flag(4)
-        refusesProxiedOperators = try reader.flag(5)
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.bytes(1, accounts)
         writer.bytes(2, tokenKeys)
-        writer.flag(3, hasStrictStaffLogins)
-        writer.flag(4, requiresAdminSecondFactor)
-        writer.flag(5, refusesProxiedOperators)
     }
 
     /// Nodes of different releases compare their digests, so the input must never change.

@@ -88,8 +88,8 @@ package struct Authentication: RouterMiddleware {
 }
 
 /// Rejects callers that lack a role. A key of a namespace or the cluster passes, because ``Authentication`` admits it
-/// only to its routes. If staff logins are strict, an admin's write also needs a recent login here, before its route
-/// runs, unless ``AdminWriteException`` exempts it.
+/// only to its routes. An admin's write also needs a recent login here, before its route runs, unless
+/// ``AdminWriteException`` exempts it.
 package struct RequiredRole: RouterMiddleware {
     package typealias Context = APIContext
 

@@ -4,10 +4,10 @@ package import DomainCore
 import HTTPTypes
 
 extension Sessions {
-    /// Guards an action that needs a second factor under `security.secondFactor: admins`, such as approving a payout.
+    /// Guards an action that needs a second factor while the ledger is live, such as approving a payout.
     ///
-    /// It reads the store, because a token may be older than the setting. Operator accounts have no second factor, so
-    /// the setting refuses them.
+    /// It reads the store, because a token may be older than the rule. Operator accounts have no second factor, so
+    /// they are refused.
     ///
     /// - Throws: 403 `second-factor-needed`, or a store error.
     package func requireSecondFactor(_ actor: Actor) async throws {

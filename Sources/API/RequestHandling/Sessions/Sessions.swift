@@ -26,8 +26,8 @@ public final class Sessions: Sendable {
     package let operators: Operators
     package let securityLog: SecurityMonitor
     private let initialLifetimeSeconds: Int64
-    /// The values that administrators have set.
-    let overrides = NIOLockedValueBox<(lifetimeSeconds: Int64?, refusesCommonPasswords: Bool?)>((nil, nil))
+    /// The lifetime that administrators have set.
+    private let lifetimeOverride = NIOLockedValueBox<Int64?>(nil)
     /// A monotonic clock in seconds, for login backoff.
     let now: @Sendable () -> Int64
     let backoff = NIOLockedValueBox(LoginBackoff())
@@ -80,12 +80,12 @@ public final class Sessions: Sendable {
     }
 
     /// The lifetime of a new access token.
-    package var lifetimeSeconds: Int64 { overrides.withLockedValue { $0.lifetimeSeconds } ?? initialLifetimeSeconds }
+    package var lifetimeSeconds: Int64 { lifetimeOverride.withLockedValue { $0 } ?? initialLifetimeSeconds }
 
-    /// Adopts the cluster's settings for the lifetime of tokens and for common passwords.
+    /// Adopts the cluster's setting for the lifetime of tokens.
     package func apply(_ settings: ClusterSettings) {
         let lifetime = settings[ifSet: .tokenSeconds].map { Int64($0) }
-        overrides.withLockedValue { $0 = (lifetime, settings[ifSet: .commonPasswords].map { $0 == "refuse" }) }
+        lifetimeOverride.withLockedValue { $0 = lifetime }
     }
 
     /// Returns whether the name belongs to an operator account, which takes precedence at login.
@@ -135,8 +135,8 @@ public final class Sessions: Sendable {
         securityLog.accepted("password-changed", account: user.description, client: address)
     }
 
-    /// Sets a new password using a reset token, and ends all of the user's sessions. Under strict staff logins, it also
-    /// ends the organizations' API keys that the user has created.
+    /// Sets a new password using a reset token, and ends all of the user's sessions. It also ends the organizations'
+    /// API keys that the user has created.
     package func completeReset(_ token: String, password: String) async throws {
         guard let users else { throw Problem.noSession }
         let hash = try await checks.hash(password)

@@ -2,8 +2,8 @@ package import APIRequestHandling
 import HTTPTypes
 package import Hummingbird
 
-/// Makes the client's network available to the limit on declined cards. It is installed only if `http.trustedProxies`
-/// is set, and must run after ``ForwardedClient``.
+/// Makes the client's network available to the limit on declined cards. It must run after
+/// ``ForwardedClient``.
 package struct PayerNetwork: RouterMiddleware {
     package typealias Context = APIContext
 

@@ -13,12 +13,10 @@ package struct OperatorOperations: CoreRouteGroup {
     private static let refused = ProblemKind("refused", 409, "The cluster's state does not allow this operation.")
 
     private let hasPlatform: Bool
-    private let metricsAccess: Access
     private let accessComparison: AccessComparison?
 
     init?(_ services: CoreServices) {
         hasPlatform = services.platform != nil
-        metricsAccess = services.platform?.policy.metricsRequireToken == true ? .admins : .nobody
         accessComparison = services.platform.map { AccessComparison($0, services.sessions, services.inspector) }
     }
 
@@ -34,8 +32,7 @@ package struct OperatorOperations: CoreRouteGroup {
 
     private var metrics: Route {
         let summary = "Returns the node's metrics in the Prometheus text format."
-        let route = Route(described: text("/metrics", summary, for: metricsAccess))
-        return metricsAccess == .nobody ? route : route.allowingKeys(.metrics)
+        return Route(described: text("/metrics", summary, for: .admins)).allowingKeys(.metrics)
     }
 
     private var probes: [Operation] {

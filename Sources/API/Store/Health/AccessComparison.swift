@@ -19,7 +19,7 @@ package struct AccessComparison: Service {
 
     package init(_ platform: any CorePlatform, _ sessions: Sessions, _ inspector: any ClusterInspector) {
         self.init(platform.services.database, inspector) {
-            AccessSettings(sessions.operators, sessions.tokens, platform.policy)
+            AccessSettings(sessions.operators, sessions.tokens)
         }
     }
 
@@ -41,10 +41,14 @@ package struct AccessComparison: Service {
         let settings = current()
         let key = AccessSettings.key(ofNode: node)
         _ = try await database.transact { txn in
-            guard try await txn.record(AccessSettings.self, at: key)?.record != settings else { return }
+            let stored = try await txn.record(AccessSettings.self, at: key)?.record
+            // Nodes of the previous release still compare the fields that this node wrote before its upgrade.
+            var record = settings
+            record.unknownFields = stored?.unknownFields ?? UnknownFields()
+            guard record != stored else { return }
             // Passwords are also changed while the disks are full.
             txn.allowDiskReserve()
-            txn.put(settings, at: key)
+            txn.put(record, at: key)
         }
         return settings
     }
@@ -72,7 +76,7 @@ package struct AccessComparison: Service {
         let check = SetupCheck(
             "access-settings",
             differences.isEmpty,
-            ok: "\(Self.list(settings.keys.sorted())) have the same accounts, token keys and login rules",
+            ok: "\(Self.list(settings.keys.sorted())) have the same accounts and token keys",
             warning: differences.joined(separator: "; ")
         )
         return [check]
@@ -86,8 +90,6 @@ package struct AccessComparison: Service {
             let sides = groups.sorted { $0[0] < $1[0] }.map(list).joined(separator: " and ")
             return "\(subject) between \(sides): \(remedy)"
         }
-        let restart = "and restart those that change, one at a time"
-        let setRule = "set the same value on every node, \(restart)"
         return [
             difference(
                 "the operators' accounts differ",
@@ -97,11 +99,8 @@ package struct AccessComparison: Service {
             difference(
                 "the token keys differ",
                 \.tokenKeys,
-                "copy the current token-keys.json to every node, \(restart)"
+                "copy the current token-keys.json to every node, and restart those that change, one at a time"
             ),
-            difference("security.staffLogins differs", \.hasStrictStaffLogins, setRule),
-            difference("security.secondFactor differs", \.requiresAdminSecondFactor, setRule),
-            difference("security.operatorLogin differs", \.refusesProxiedOperators, setRule),
         ].compactMap(\.self)
     }
 

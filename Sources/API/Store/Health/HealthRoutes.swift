@@ -39,12 +39,10 @@ package struct HealthRoutes: Sendable {
         self.groups = groups
     }
 
-    /// - Parameter operators: The scope that requires an admin's token or a permitted API key. Nil makes `/metrics`
-    ///   public. `/livez` and `/readyz` are always public.
-    package func add(to router: RouteScope, operators: RouteScope?) {
+    /// - Parameter operators: The scope that requires an admin's token or a permitted API key. Only `/metrics` is in it.
+    package func add(to router: RouteScope, operators: RouteScope) {
         router.resource("/livez", [.get: { try Self.refusal($0, $1) ?? .text("ok\n") }])
         router.resource("/readyz", [.get: ready])
-        guard let operators else { return router.resource("/metrics", [.get: metrics]) }
         operators.resource("/metrics", [.get: metrics])
     }
 

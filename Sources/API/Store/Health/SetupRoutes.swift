@@ -54,31 +54,8 @@ package struct SetupRoutes {
 extension CorePlatform {
     /// Runs the set-up checks of the platform and of `groups`. Some of them call external services.
     package func setupChecks(of groups: [any RouteChapter], hasSite: Bool) async -> [SetupCheck] {
-        var checks = await siteHooks.setupChecks(hasSite: hasSite) + accessChecks
+        var checks = await siteHooks.setupChecks(hasSite: hasSite)
         for group in groups { checks += await group.setupChecks() }
         return checks + (await namespaceChecks())
-    }
-
-    private var accessChecks: [SetupCheck] {
-        [
-            SetupCheck(
-                "common-passwords",
-                policy.refusesCommonPasswords,
-                ok: "common passwords are refused",
-                warning: "the API accepts common passwords: set security.commonPasswords to refuse"
-            ),
-            SetupCheck(
-                "metrics",
-                policy.metricsRequireToken,
-                ok: "/metrics requires a token",
-                warning: "anybody who reaches this node can read /metrics: set http.metrics to token"
-            ),
-            SetupCheck(
-                "operator-login",
-                policy.refusesProxiedOperators,
-                ok: "operators' passwords are refused through a proxy",
-                warning: "an operator's password works through the public proxy: set security.operatorLogin to direct"
-            ),
-        ]
     }
 }

@@ -60,8 +60,7 @@ package struct JobRoutes: CoreRouteGroup {
             Route(
                 .delete("/v1/jobs/{job}"),
                 "Deletes a job without running it.",
-                details:
-                    "With `security.staffLogins: strict`, only an operator's token deletes a job that is not dead.",
+                details: "Only an operator's token deletes a job that is not dead.",
                 for: .admins,
                 texts: ["job": Self.id],
                 reply: .nothing

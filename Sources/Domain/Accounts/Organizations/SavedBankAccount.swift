@@ -1,7 +1,7 @@
 package import DomainCore
 
 /// The account that an organization's payouts usually go to. An owner or an admin saves it. A manager can request a
-/// payout to another account, which the reviewer is warned about. Under strict staff logins, it needs an override.
+/// payout to another account, which needs an override.
 package struct SavedBankAccount: Record, Hashable {
     package let account: String
     package let savedAt: Instant

@@ -3,7 +3,7 @@ package import KVStore
 
 /// The purpose for which a site role is read. See ``RoleUse``.
 package enum SiteRoleUse: Sendable {
-    /// The user reads or changes something. The caller passes the rule for second factors, which is a node's setting.
+    /// The user reads or changes something. The caller passes the rule for second factors, which follows the ledger's mode.
     case access(requiresAdminSecondFactor: Bool)
     case standingGrant
     case warning

@@ -18,7 +18,7 @@ extension Accounts {
     package struct SecondFactorStatus: Hashable, Sendable {
         package let isActive: Bool
         package let recoveryCodesLeft: Int
-        /// Whether the user is an admin and the operator requires admins to have a second factor.
+        /// Whether the user is an admin and the ledger is live, so that the role needs a second factor.
         package let isRequired: Bool
         /// The secret, if the given session is setting one up.
         package let pendingSecret: [UInt8]?

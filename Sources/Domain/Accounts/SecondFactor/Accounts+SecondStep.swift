@@ -3,8 +3,8 @@ import KVStore
 
 /// The second step of a login, and the rights that depend on it.
 ///
-/// If the operator requires admins to have a second factor, the admin role applies only in sessions that have passed
-/// one. An admin without one signs in as an ordinary user and can set it up.
+/// While the ledger is live, the admin role applies only in sessions that have passed a second factor. An admin without
+/// one signs in as an ordinary user and can set it up.
 extension Accounts {
     package static let codeRequired = DomainError(
         .unauthenticated,

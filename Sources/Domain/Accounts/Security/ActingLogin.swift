@@ -24,15 +24,12 @@ package final class ActingLogin: Sendable {
     }
 
     private let credential: Credential
-    /// Whether the rules of `security.staffLogins: strict` apply.
-    let isStrict: Bool
     /// The client's IP address.
     let client: String?
     private let state = Mutex(Findings())
 
-    package init(_ credential: Credential, isStrict: Bool, client: String?) {
+    package init(_ credential: Credential, client: String?) {
         self.credential = credential
-        self.isStrict = isStrict
         self.client = client
     }
 
@@ -62,9 +59,8 @@ package final class ActingLogin: Sendable {
         return true
     }
 
-    /// Checks that the caller's login provides the proof that a sensitive action needs. On a site that is not strict,
-    /// it checks only the second factor that the organization requires. The proof `password` means that the request
-    /// itself carries the password, which the service checks.
+    /// Checks that the caller's login provides the proof that a sensitive action needs. The proof `password` means that
+    /// the request itself carries the password, which the service checks.
     ///
     /// - Throws: `recent-login-needed`, `second-factor-needed`, `waiting-period`, or a store error.
     func require(_ proof: SensitiveAction.Proof, for organization: OrganizationID?, _ txn: Transaction) async throws {
@@ -72,13 +68,12 @@ package final class ActingLogin: Sendable {
         switch credential {
         case .apiKey: return
         case .operatorAccount(let isRecent):
-            if isStrict, !isRecent { throw DomainError.recentLoginNeeded }
+            if !isRecent { throw DomainError.recentLoginNeeded }
         case .session(let session, let user):
             // An admin acts for an organization without a role in it.
             if let organization, try await withholdsRole(of: user, in: organization, txn) {
                 throw DomainError.organizationNeedsSecondFactor
             }
-            guard isStrict else { return }
             if proof == .password, try await txn.activeFactor(of: user) == nil { return }
             if proof == .establishedFactor { try await Self.requireEstablished(user, in: organization, txn) }
             // Adding a factor ends the other sessions, so a session of a user with one has passed it.

@@ -2,7 +2,7 @@ import DomainCore
 package import KVStore
 import Synchronization  // impure: the tasks of one request share its state
 
-/// Guards and logs a request that writes with the admin role, under `security.staffLogins: strict`.
+/// Guards and logs a request that writes with the admin role.
 ///
 ///     a check of the admin role ──▶ the next writing transaction: check the login, add the entry ──▶ commit
 ///
@@ -10,8 +10,7 @@ import Synchronization  // impure: the tasks of one request share its state
 /// security log, usually in its first commit, unless that commit has the entry of a ``SensitiveAction``. The API's
 /// `AdminWriteException` lists the routes that are exempt or have another ``Mode``.
 package final class AdminWrite: CommitHook {
-    /// Nil unless a strict site is running a request that may write, from an admin or from an API key of the cluster or
-    /// a namespace.
+    /// Nil outside a request that may write, from an admin or from an API key of the cluster or a namespace.
     package static var current: AdminWrite? {
         Database.commitHook as? AdminWrite ?? (Database.commitHook as? CommitPrecondition)?.adminWrite
     }

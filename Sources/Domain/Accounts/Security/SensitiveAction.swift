@@ -1,11 +1,9 @@
 /// An action that grants rights, moves money, or copies or erases much personal data.
 ///
 /// A service passes it to `Services.recordSensitive`, which checks the caller's login and writes the logs. Pages and
-/// routes call the same service, so neither can omit that. On a strict site, ``AdminWrite`` covers the other writes of
-/// admins.
+/// routes call the same service, so neither can omit that. ``AdminWrite`` covers the other writes of admins.
 package struct SensitiveAction: Sendable {
-    /// What the caller must have proved, under `security.staffLogins: strict`. An API key needs no proof, and an
-    /// operator account needs only a recent login.
+    /// What the caller must have proved. An API key needs no proof, and an operator account needs only a recent login.
     enum Proof: Sendable {
         /// The action only completes one that was checked.
         case nothing
@@ -17,7 +15,7 @@ package struct SensitiveAction: Sendable {
     }
 
     /// A change that is mailed to the organization's owners or, if it concerns no organization, to the admins. The
-    /// site need not be strict. The values are stored.
+    /// values are stored.
     package enum Announcement: String, Sendable, CaseIterable {
         case adminAppointed = "admin-appointed"
         case adminRemoved = "admin-removed"
@@ -38,8 +36,8 @@ package struct SensitiveAction: Sendable {
     let announcement: Announcement?
     /// Whether the organization's activity log gets an entry in addition to the security log.
     private(set) var isInActivityLog = true
-    /// Whether the action is checked and logged only under `security.staffLogins: strict`.
-    private(set) var isOnlyForStrictSites = false
+    /// Whether the action is checked and logged only under an ``ActingLogin``, and not if a job or a guest makes it.
+    private(set) var isOnlyUnderLogin = false
 
     private init(_ name: String, _ phrase: String, needs proof: Proof = .recentLogin, mails: Announcement? = nil) {
         activity = ActivityAction(name, phrase)
@@ -53,9 +51,9 @@ package struct SensitiveAction: Sendable {
         return action
     }
 
-    private var onStrictSites: Self {
+    private var onlyUnderLogin: Self {
         var action = securityLogOnly
-        action.isOnlyForStrictSites = true
+        action.isOnlyUnderLogin = true
         return action
     }
 
@@ -108,7 +106,7 @@ package struct SensitiveAction: Sendable {
     }
 
     /// An associate sees the addresses of the clients whom they serve.
-    package static let associateEngaged = Self("associate-engaged", "engaged an associate").onStrictSites
+    package static let associateEngaged = Self("associate-engaged", "engaged an associate").onlyUnderLogin
 
     // MARK: Money
 
@@ -161,15 +159,15 @@ package struct SensitiveAction: Sendable {
 
     // MARK: Data that is sent later
 
-    package static let reportRequested = Self("report-requested", "requested a report").onStrictSites
-    package static let reportScheduled = Self("report-scheduled", "saved a schedule of reports").onStrictSites
+    package static let reportRequested = Self("report-requested", "requested a report").onlyUnderLogin
+    package static let reportScheduled = Self("report-scheduled", "saved a schedule of reports").onlyUnderLogin
     /// The query's schedules email the new result.
-    package static let queryChanged = Self("query-changed", "changed a saved query").onStrictSites
-    package static let webhookSaved = Self("webhook-saved", "added or changed a webhook").onStrictSites
+    package static let queryChanged = Self("query-changed", "changed a saved query").onlyUnderLogin
+    package static let webhookSaved = Self("webhook-saved", "added or changed a webhook").onlyUnderLogin
 
     /// Scheduled reports, digests and announcements follow the address. Every user can have a schedule.
     package static func addressChanged(withPassword: Bool) -> Self {
         Self("email-changed", "changed their email address", needs: withPassword ? .password : .recentLogin)
-            .onStrictSites
+            .onlyUnderLogin
     }
 }

@@ -16,7 +16,7 @@ extension Services {
         in txn: Transaction
     ) async throws {
         let login = ActingLogin.current
-        if action.isOnlyForStrictSites, login?.isStrict != true { return }
+        if action.isOnlyUnderLogin, login == nil { return }
         try await login?.require(action.proof, for: organization, txn)
         if let organization, action.isInActivityLog {
             try await recordActivity(
@@ -41,9 +41,9 @@ extension Services {
         }
     }
 
-    /// Checks the caller's login for an action if staff logins are strict, and writes nothing.
+    /// Checks the caller's login for an action, and writes nothing.
     package func requireLogin(for action: SensitiveAction) async throws {
-        guard let login = ActingLogin.current, login.isStrict else { return }
+        guard let login = ActingLogin.current else { return }
         _ = try await database.transact { try await login.require(action.proof, for: nil, $0) }
     }
 

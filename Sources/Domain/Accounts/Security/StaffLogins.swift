@@ -1,7 +1,7 @@
 package import DomainCore
 package import KVStore
 
-/// The limits of `security.staffLogins: strict`.
+/// The limits on what a stolen password or session can do.
 package enum StaffLogins {
     /// How long after a login sensitive actions are allowed.
     package static let recency = Duration.minutes(15)
@@ -26,9 +26,7 @@ extension Accounts {
     /// Returns whether a session has reached its absolute end. Only those of admins, agents, owners and managers have
     /// one.
     func hasOutlived(_ family: SessionFamily, at now: Instant, _ view: some RecordView) async throws -> Bool {
-        guard policy.hasStrictStaffLogins, !family.hasLoggedIn(within: StaffLogins.sessionLifetime, of: now) else {
-            return false
-        }
+        if family.hasLoggedIn(within: StaffLogins.sessionLifetime, of: now) { return false }
         return try await isStaff(family.user, view)
     }
 
@@ -43,7 +41,7 @@ extension Accounts {
 
 extension Transaction {
     /// Refuses an approval by a newly promoted admin, or by the admin who has just promoted the requester. Either pair
-    /// of accounts may be one person. Payouts call it only under strict staff logins.
+    /// of accounts may be one person.
     package func requireIndependent(approver: UserID, of requester: UserID) async throws {
         let now = try await now()
         let own = try await credentials(of: approver)

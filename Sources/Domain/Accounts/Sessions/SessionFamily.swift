@@ -26,8 +26,7 @@ struct SessionFamily: Record {
 
     /// The grace period in which a use may be repeated.
     static let repeatWindow = Duration.seconds(10)
-    /// The idle timeout of a session. Under `security.staffLogins: strict`, a session of staff also ends a day after
-    /// its login.
+    /// The idle timeout of a session. A session of staff also ends a day after its login.
     static let lifetime = Duration.days(30)
 
     /// The result of presenting a token.

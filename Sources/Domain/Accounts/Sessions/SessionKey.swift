@@ -62,7 +62,7 @@ extension Accounts {
     }
 
     /// Authenticates a session key. Extends the session at most once a day, so that it does not expire while in use.
-    /// Under strict staff logins, a session of staff still ends a day after its login.
+    /// A session of staff still ends a day after its login.
     ///
     /// - Throws: `unauthenticated` if the session has ended, or a store error.
     public func member(by key: SessionKey) async throws -> SessionMember {

@@ -196,8 +196,8 @@ package struct OrganizationProfiles: Sendable {
     }
 
     /// Saves or removes the bank account. All owners are notified of both, because payout requests default to the
-    /// account. `recordSensitive` sends the notice of a removal. Under strict staff logins, it also requires a recent
-    /// login, and a second factor and an owner's role that are a day old.
+    /// account. `recordSensitive` sends the notice of a removal. It also requires a recent login, and a second factor
+    /// and an owner's role that are a day old.
     package func setBankAccount(_ account: String?, of id: OrganizationID, _ actor: Actor) async throws {
         var faults = ValidationErrorCollector()
         if let account { faults.check("/bankAccount", account, characters: 1...100) }

@@ -67,7 +67,7 @@ extension Setting where Value == Int {
 extension Setting where Value == String {
     package static let feesBorneBy = Setting(
         "payments.feesBorneBy",
-        default: "platform",
+        default: "recipient",
         choices: ["platform", "recipient"],
         summary:
             "Who bears the gateway's fees for gifts and tickets. With recipient, they are deducted from the events' "

@@ -25,12 +25,8 @@ package final class CardTesting: Sendable {
 
     /// The number of declines that one user may have within the window. Nil means no limit.
     package var perUser: Int? { policy.declinesPerUser ?? (mode == .live ? Self.defaultPerUser : nil) }
-    /// The number of declines that one client address may have within the window. Nil means no limit, which is always
-    /// the case until `http.trustedProxies` is set.
-    package var perAddress: Int? {
-        guard policy.knowsClientAddresses else { return nil }
-        return policy.declinesPerAddress ?? (mode == .live ? Self.defaultPerAddress : nil)
-    }
+    /// The number of declines that one client address may have within the window. Nil means no limit.
+    package var perAddress: Int? { policy.declinesPerAddress ?? (mode == .live ? Self.defaultPerAddress : nil) }
     package let counts = DeclineCounts()
     let allowance = DeclineAllowance()
     private let services: Services

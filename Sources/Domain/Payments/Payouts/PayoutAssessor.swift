@@ -11,21 +11,16 @@ import KVStore
 struct PayoutAssessor: Sendable {
     private let snapshot: Snapshot
     private let organizers: any Organizers
-    /// Whether a bank account other than the saved one is a risk, and not only a warning. It is set if
-    /// `security.staffLogins` is strict.
-    private let isStrict: Bool
     private let shortfalls: [EventShortfall]
     private let trace: RefundTrace
 
     init(
         _ snapshot: Snapshot,
         organizers: any Organizers,
-        isStrict: Bool = false,
         maxTracedPages: Int = RefundTrace.maxPages
     ) async throws(TransactionError) {
         self.snapshot = snapshot
         self.organizers = organizers
-        self.isStrict = isStrict
         shortfalls = try await snapshot.eventShortfalls()
         trace = try await RefundTrace(
             from: shortfalls.filter(\.exceedsFees).map(\.event),
@@ -48,7 +43,7 @@ struct PayoutAssessor: Sendable {
             let event = try await snapshot.requiredEvent(payout.event)
             let owners = try await owners(of: event)
             risks += try await standing(of: event, for: payout)
-            if isStrict, let risk = try await otherBankAccount(of: payout, event) { risks.append(risk) }
+            if let risk = try await otherBankAccount(of: payout, event) { risks.append(risk) }
             risks += try await eventDebts(of: event.organizationID, owners: owners, except: event.id)
             risks += try await walletDebts(of: owners)
         }
@@ -56,13 +51,12 @@ struct PayoutAssessor: Sendable {
     }
 
     /// Returns a risk if the payout does not go to the organization's saved bank account. Any manager can name an
-    /// account in a request, but only an owner or an admin can save one. A personal event has no such risk, and an
-    /// organization without a saved account has it only in strict mode.
-    func otherBankAccount(of payout: Payout, _ event: Event) async throws(TransactionError) -> PayoutRisk? {
+    /// account in a request, but only an owner or an admin can save one. A personal event has no such risk.
+    private func otherBankAccount(of payout: Payout, _ event: Event) async throws(TransactionError) -> PayoutRisk? {
         guard let id = event.namedOrganization else { return nil }
         guard let saved = try await snapshot.record(SavedBankAccount.self, at: SavedBankAccount.key(id))?.record else {
             let detail = "The organization has no saved bank account. Ask an owner to save this one in its profile."
-            return isStrict ? PayoutRisk(.otherBankAccount, extent: 1, detail) : nil
+            return PayoutRisk(.otherBankAccount, extent: 1, detail)
         }
         guard !saved.matches(payout.bankAccount) else { return nil }
         let detail = "The bank account is not the one that the organization's owners have saved."

@@ -98,7 +98,7 @@ extension Payouts {
     private func reviews(of payouts: [Payout], withWarnings: Bool) async throws -> [PayoutReview] {
         let snapshot = try await services.database.snapshot()
         let isAssessed = withWarnings && payouts.contains(where: \.status.isOpen)
-        let assessor = isAssessed ? try await PayoutAssessor(snapshot, organizers: organizers, isStrict: isStrict) : nil
+        let assessor = isAssessed ? try await PayoutAssessor(snapshot, organizers: organizers) : nil
         let cached = snapshot.remembering()
         var reviews: [PayoutReview] = []
         for payout in payouts { reviews.append(try await review(payout, assessor, cached)) }
@@ -119,9 +119,6 @@ extension Payouts {
         guard let assessor, payout.status.isOpen else { return review }
         if let event {
             review.warnings = try await clearance(of: payout, event, snapshot).refusals.map { PayoutWarning($0) }
-            if !isStrict, let risk = try await assessor.otherBankAccount(of: payout, event) {
-                review.warnings.append(PayoutWarning(risk.reason.rawValue, risk.detail))
-            }
         } else if try await snapshot.payableEarnings(of: payout.requester, payout.money.currency) < 0 {
             review.warnings = [PayoutWarning(DomainError.earningsUncovered)]
         }
@@ -164,6 +161,6 @@ extension Payouts {
         guard try await RecoveryHold.since(in: snapshot, of: services.database) == nil else {
             throw DomainError.booksUnverified
         }
-        return try await PayoutAssessor(snapshot, organizers: organizers, isStrict: isStrict).risks(of: payout)
+        return try await PayoutAssessor(snapshot, organizers: organizers).risks(of: payout)
     }
 }

@@ -24,8 +24,7 @@ struct PayoutRisk: Hashable, Sendable {
         case requesterRemoved = "requester-removed"
         /// The cluster has lost data, which may include an earlier payout of the same money.
         case dataGap = "data-gap"
-        /// The payout does not go to the bank account that the organization has saved, or it has saved none. This is a
-        /// risk only if `security.staffLogins` is strict. Otherwise a different account causes only a warning.
+        /// The payout does not go to the bank account that the organization has saved, or it has saved none.
         case otherBankAccount = "other-bank-account"
     }
 

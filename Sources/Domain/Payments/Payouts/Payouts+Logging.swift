@@ -3,8 +3,8 @@ import DomainCore
 import DomainEvents
 import KVStore
 
-/// Logs the steps of a payout in their transactions. `recordSensitive` can refuse a step, for example if the site has
-/// strict staff logins and the caller's login is not recent enough. `event` is nil if an associate is paid.
+/// Logs the steps of a payout in their transactions. `recordSensitive` can refuse a step, for example if the caller's
+/// login is not recent enough. `event` is nil if an associate is paid.
 extension Payouts {
     func recordRequest(of payout: Payout, _ event: Event?, in txn: Transaction) async throws {
         try await services.recordSensitive(
@@ -19,7 +19,7 @@ extension Payouts {
     }
 
     func record(_ decision: Decision, on payout: Payout, _ event: Event?, in txn: Transaction) async throws {
-        if isStrict, decision.step == .approve || decision.overrides {
+        if decision.step == .approve || decision.overrides {
             // Refuses an administrator who was promoted recently, or who has recently promoted the requester.
             try await txn.requireIndependent(approver: decision.user, of: payout.requester)
         }

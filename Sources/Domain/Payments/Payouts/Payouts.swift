@@ -29,9 +29,6 @@ public struct Payouts: Sendable {
     let reserveProviders: [any SalesReserveProvider.Type]
     /// The ledger's identity, or nil if the service is used on its own, without payments.
     var ledger: LedgerIdentity?
-    /// See ``SecurityPolicy/hasStrictStaffLogins``. If true, a payout to a bank account that its organization has not
-    /// saved needs an override, and a newly promoted administrator must wait before approving or overriding.
-    var isStrict = false
 
     package init(_ services: Services, organizers: any Organizers, capabilities: [any Capability.Type]) {
         self.services = services

@@ -2,6 +2,7 @@ package import DomainAccounts
 package import DomainCore
 import DomainLedger
 import KVStore
+import Synchronization  // impure: a briefly held lock, so that the mode can be read without suspending
 
 /// The two values that tie the stored books to a payment gateway: the ledger id, and the mode (test or live).
 ///
@@ -16,7 +17,7 @@ package final class LedgerIdentity: Sendable {
     package let gatewayMode: GatewayMode
     package let hasGateway: Bool
     private let secrets: (any SecretMaker)?
-    private let cache = Cache()
+    private let cache = Mutex<LedgerIdentityRecord?>(nil)
 
     /// - Parameter secrets: The source of the ledger id. If nil, a minted number serves as the id.
     package init(_ services: Services, gateway: (any PaymentGateway)?, secrets: (any SecretMaker)? = nil) {
@@ -30,14 +31,14 @@ package final class LedgerIdentity: Sendable {
 
     /// Returns the id that marks this ledger's objects at the gateway, and creates it on first use.
     package func id() async throws -> String {
-        if let known = await cache.record { return known.id }
+        if let known = cached { return known.id }
         return try await store(nil).id
     }
 
     /// Returns whether a gateway object with this ledger id in its metadata was made for this ledger.
     package func owns(_ ledger: String?) async throws -> Bool {
         guard let ledger else { return false }
-        if let known = await cache.record { return known.id == ledger }
+        if let known = cached { return known.id == ledger }
         return try await read()?.id == ledger
     }
 
@@ -55,11 +56,11 @@ package final class LedgerIdentity: Sendable {
 
     /// Like ``isTestMode``, but without reading the store, for responses that must not wait for it. The node keeps it
     /// current by polling ``storedMode()``.
-    package var lastKnownMode: GatewayMode { get async { await cache.record?.mode ?? gatewayMode } }
+    package var lastKnownMode: GatewayMode { cached?.mode ?? gatewayMode }
 
     /// Returns the stored mode, or nil if no payment has fixed it yet.
     package func storedMode() async throws -> GatewayMode? {
-        if let mode = await cache.record?.mode { return mode }
+        if let mode = cached?.mode { return mode }
         return try await read()?.mode
     }
 
@@ -68,7 +69,7 @@ package final class LedgerIdentity: Sendable {
     ///
     /// - Throws: ``GatewayUnavailable`` if the ledger has the other mode, or ``TransactionError``.
     package func requireMatchingMode() async throws {
-        var mode = await cache.record?.mode
+        var mode = cached?.mode
         if mode == nil { mode = try await store(gatewayMode).mode }
         guard mode != gatewayMode else { return }
         throw GatewayUnavailable(
@@ -104,7 +105,7 @@ package final class LedgerIdentity: Sendable {
 
     private func read() async throws -> LedgerIdentityRecord? {
         let found = try await services.database.snapshot().record(LedgerIdentityRecord.self, at: Self.key)?.record
-        if let found { await cache.keep(found) }
+        if let found { keep(found) }
         return found
     }
 
@@ -123,7 +124,7 @@ package final class LedgerIdentity: Sendable {
                 if record != found { txn.put(record, at: Self.key) }
                 return record
             }.value
-            await cache.keep(stored)
+            keep(stored)
             return stored
         } catch TransactionError.unknown {
             // The caller's own request has not begun, so its outcome must not be reported as unknown.
@@ -131,10 +132,10 @@ package final class LedgerIdentity: Sendable {
         }
     }
 
-    private actor Cache {
-        private(set) var record: LedgerIdentityRecord?
+    private var cached: LedgerIdentityRecord? { cache.withLock { $0 } }
 
-        func keep(_ found: LedgerIdentityRecord) {
+    private func keep(_ found: LedgerIdentityRecord) {
+        cache.withLock { record in
             if record?.mode == nil { record = found }
         }
     }
