@@ -53,6 +53,7 @@ package enum CheckCatalog {
         Rule("mode", "A node refuses card payments", .node),
         Rule("site", "A node would not start again", .node),
         Rule("etcd-gateway", "The etcd gateway is closed", .node),
+        Rule("client-addresses", "A proxy is not listed", .node),
         Rule("maintenance", "A node's maintenance keeps failing", .node),
         Rule("peers", "A node cannot be reached", .cluster),
         Rule("leaders", "The cluster is unavailable", .cluster),
