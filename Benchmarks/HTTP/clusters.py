@@ -135,8 +135,8 @@ class Cluster(peers.Gala):
 
     def counts(self, node: int) -> dict[str, float]:
         """Returns a node's metrics, and its processor time in ms under the names of `costs`."""
-        _, body = untyped_peers.Gala.ask(self, node, "GET", "/metrics", timeout=10)
-        found = {name: float(value) for name, value in re.findall(r"^(gala_\w+) (\S+)$", body.decode(), re.MULTILINE)}
+        text = self.metrics(node)
+        found = {name: float(value) for name, value in re.findall(r"^(gala_\w+) (\S+)$", text, re.MULTILINE)}
         for name, value in untyped_costs.of_process(self.processes[node].pid):
             found[name] = found.get(name, 0) + value
         return found | {"processor": processor_seconds(self.processes[node].pid) * 1_000}

@@ -142,9 +142,6 @@ class Cluster(clusters.Cluster):
         text = pathlib.Path(f"/proc/{self.processes[node].pid}/{file}").read_text()
         return int(re.findall(rf"^{name}:\s+(\d+)", text, re.MULTILINE)[0])
 
-    def metrics(self, node: int) -> str:
-        return str(untyped_peers.Gala.ask(self, node, "GET", "/metrics", timeout=30)[1].decode())
-
     def lost_quorums(self) -> int:
         return sum(len(LOST_QUORUM.findall(log.read_text())) for log in self.directory.glob("node*.log"))
 

@@ -65,8 +65,7 @@ def counts(gala):
         sums[name] = sums.get(name, 0) + value
 
     for node in peers.NODES:
-        _, body = gala.ask(node, "GET", "/metrics", timeout=5.0)
-        for name, value in re.findall(r"^(gala_\w+) (\S+)$", body.decode(), re.MULTILINE):
+        for name, value in re.findall(r"^(gala_\w+) (\S+)$", gala.metrics(node), re.MULTILINE):
             add(name, float(value))
         for name, value in of_process(gala.processes[node].pid):
             add(name, value)

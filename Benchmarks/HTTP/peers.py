@@ -181,6 +181,13 @@ class Gala(Peer):
         except OSError:
             return False
 
+    def metrics(self, node: int) -> str:
+        headers = {"Authorization": f"Bearer {self.token}"}
+        status, body = Peer.ask(self, node, "GET", "/metrics", headers=headers, timeout=30)
+        if status != 200:
+            raise Trouble(f"node {node} has answered /metrics with {status}")
+        return body.decode()
+
     def partitions(self):
         for node in NODES:
             try:

@@ -41,7 +41,7 @@ class Cost:
 
 
 def round_trips(node: pages.Node) -> float:
-    metrics = node.ask(1, "GET", "/metrics", timeout=10)[1].decode()
+    metrics = node.metrics(1)
     return float(re.findall(r"^gala_transactions_read_trips_total (\S+)$", metrics, re.MULTILINE)[0])
 
 

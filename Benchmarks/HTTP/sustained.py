@@ -36,8 +36,7 @@ class Sample:
 def backlog(gala: Any) -> float:
     total = 0.0
     for node in peers.NODES:
-        _, body = gala.ask(node, "GET", "/metrics", timeout=10.0)
-        found = re.search(r"^gala_gc_backlog_versions (\S+)$", body.decode(), re.MULTILINE)
+        found = re.search(r"^gala_gc_backlog_versions (\S+)$", gala.metrics(node), re.MULTILINE)
         if not found:
             raise peers.Trouble(f"node {node} reports no gala_gc_backlog_versions")
         total += float(found[1])

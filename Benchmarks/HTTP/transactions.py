@@ -51,8 +51,7 @@ def counts(gala):
     time.sleep(1.5)
     sums = dict.fromkeys(COUNTS, 0.0)
     for node in peers.NODES:
-        _, body = gala.ask(node, "GET", "/metrics", timeout=5.0)
-        for line in body.decode().splitlines():
+        for line in gala.metrics(node).splitlines():
             for name in COUNTS:
                 if line.startswith(f"gala_transactions_{name}_total "):
                     sums[name] += float(line.split()[1])

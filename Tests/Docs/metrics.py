@@ -30,7 +30,7 @@ def page(sources: list[Source]) -> str:
     return f"""# Metrics
 
 Each node serves these at `GET /metrics`, except those of services that it is not configured for.
-The route needs no token unless `http.metrics` is `token`.
+The route needs an admin's token, or an API key with the scope `metrics`.
 [Monitoring](../operating/monitoring.md) explains which to watch.
 
 {table(["metric", "type", "meaning"], rows)}

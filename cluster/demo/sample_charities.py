@@ -15,6 +15,8 @@ def create(demo: Demo) -> dict[str, str]:
     user, path = demo.organizer, f"/v1/organizations/{demo.organization}"
     if user.get(path + "/profile")["address"] is None:
         user.ask("PUT", path + "/profile", PROFILE)
-        user.ask("PUT", path + "/bank-account", {"bankAccount": "DE89 3704 0044 0532 0130 00"})
+        # An owner would need a second factor that is a day old.
+        if demo.admin:
+            demo.admin.ask("PUT", path + "/bank-account", {"bankAccount": "DE89 3704 0044 0532 0130 00"})
         user.post(path + "/invitations", {"email": "treasurer@example.org", "role": "manager"})
     return {"the charity": user.get(path + "/profile")["path"], "its team": f"/organizations/{demo.organization}/team"}

@@ -119,7 +119,7 @@ def make_backups(old, donors, root):
         "--key-file" in old.run(f"galactl backup verify {root}/encrypted", code=1).output,
         "an encrypted one needs its key",
     )
-    age = re.search(rb"^gala_backup_age_seconds (\d+)", old[1].send("GET", "/metrics").content, re.MULTILINE)
+    age = re.search(r"^gala_backup_age_seconds (\d+)", old[1].metrics(), re.MULTILINE)
     check(age, "gala_backup_age_seconds is reported")
 
 

@@ -2,22 +2,12 @@
 card gifts, and is lost. Three machines with the right time must serve it, with those gifts.
 """
 
-import base64
-import hmac
 import json
-import time
 
-from harness import PASSWORD, Client, Cluster, Sandbox, check, eventually, faketime, gift, manual
+from harness import Client, Cluster, Sandbox, check, eventually, faketime, gift, manual
 
 CARD = {"type": "card", "token": "tok_ok"}
 AMOUNTS = (500, 600, 700)
-
-
-def one_time_code(secret):
-    """RFC 6238, by the true time."""
-    digest = hmac.digest(base64.b32decode(secret), int(time.time() // 30).to_bytes(8, "big"), "sha1")
-    start = digest[-1] & 15
-    return f"{(int.from_bytes(digest[start : start + 4], 'big') & 0x7FFFFFFF) % 1_000_000:06}"
 
 
 def test_a_backup_from_the_future_and_before_the_first_payment_is_restored(host):
@@ -54,7 +44,6 @@ def test_a_backup_from_the_future_and_before_the_first_payment_is_restored(host)
     listed = [(item["id"], item["status"]) for item in ada.must("GET", "/v1/users/me/donations")["items"]]
     check(sorted(listed) == sorted((id, "succeeded") for id in ids), "each node takes gifts, under new ids", listed)
     eventually(lambda: len(sandbox.outbox(kind="mail", to="ada@example.test")) >= len(ids), "receipts are mailed")
-    secret = ada.must("POST", "/v1/users/me/second-factor", {"password": PASSWORD})["secret"]
-    ada.must("POST", "/v1/users/me/second-factor/activate", {"code": one_time_code(secret)})
+    ada.add_second_factor()
     new.run(reconcile)
     new.run(verify)

@@ -65,7 +65,7 @@ def test_a_missing_continuous_backup_is_mailed(host, options):
         recover(recovered)
         check(states(recovered) == {"nas": "unverified"}, "the recovered cluster still expects its backup")
         recovered.run("galactl doctor", code=None, words="no follower has run since")
-        eventually(lambda: "\ngala_backup_lag_seconds " in recovered[1].send("GET", "/metrics").text, "it has a lag")
+        eventually(lambda: "\ngala_backup_lag_seconds " in recovered[1].metrics(), "it has a lag")
         if options.skip:
             for cluster in (stopped, recovered):
                 cluster[1].prefix = faketime(host, f"+{options.skip}m")

@@ -8,7 +8,7 @@ from harness import Client, Cluster, check, eventually, gift
 
 def lag(cluster):
     finding(cluster, "continuous-backup")
-    return int(re.search(r"^gala_backup_lag_seconds (\d+)", cluster[1].send("GET", "/metrics").text, re.MULTILINE)[1])
+    return int(re.search(r"^gala_backup_lag_seconds (\d+)", cluster[1].metrics(), re.MULTILINE)[1])
 
 
 def test_the_backup_heals_itself(host):

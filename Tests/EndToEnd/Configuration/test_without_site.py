@@ -18,7 +18,7 @@ def test_a_cluster_runs_without_the_site_until_it_has_a_payment(own_host):
     warnings = {finding["text"].partition(":")[0] for finding in findings if finding["isWarning"]}
     assert "incidents" in warnings, "without the site or a webhook, nobody is told of incidents"
     warnings.remove("incidents")
-    assert warnings <= {"backup", "common-passwords", "metrics", "operator-login", "second-factor", "staff-logins"}
+    assert warnings <= {"backup"}
 
     node.stop()
     node.start("--site-enabled", "true")

@@ -26,12 +26,12 @@ NODE_USER = 7001
 class Site:
     def __init__(self, host, issuer):
         self.host, self.issuer = host, issuer
-        settings = {"store": {"partitions": 2}, "http": {"metrics": "token", "trustedProxies": ["127.0.0.1"]}}
+        settings = {"store": {"partitions": 2}, "http": {"trustedProxies": ["127.0.0.1"]}}
         self.cluster = cluster = Cluster(host)
         # Caddy runs beside node 1, and finds node 2 on the same port of another address.
         port = cluster[1].address.partition(":")[2]
         cluster[2].address = f"{PEER}:{port}"
-        cluster.configure(settings | {"security": {"operatorLogin": "direct", "staffLogins": "strict"}})
+        cluster.configure(settings)
         self.authority = cluster.directory / "cluster"
         self.issue("create-ca", "--directory", self.authority)
         for node in cluster:

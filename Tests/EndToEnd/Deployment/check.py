@@ -282,10 +282,12 @@ def measured(programs):
                     if time.monotonic() > end or node.poll() is not None:
                         sys.exit(f"the node did not start: {error}\n{pathlib.Path(place, 'log').read_text()[-2000:]}")
                     time.sleep(0.1)
+            token = json.loads(pathlib.Path(place, "admin.json").read_text())["token"]
+            request = urllib.request.Request(f"http://{http}/metrics", headers={"Authorization": f"Bearer {token}"})
             # The state of reconciliation is read in the background, which may end after the node is ready.
             end = time.monotonic() + 60
             while True:
-                metrics = urllib.request.urlopen(f"http://{http}/metrics", timeout=5).read().decode()
+                metrics = urllib.request.urlopen(request, timeout=5).read().decode()
                 if "gala_reconciliation_differences" in metrics or time.monotonic() > end:
                     return metrics
                 time.sleep(0.2)

@@ -31,7 +31,7 @@ def email_status(user: Client) -> str:
 
 
 def metrics(cluster: Cluster, node: int) -> str:
-    return cluster[node].send("GET", "/metrics").text
+    return cluster[node].metrics()
 
 
 def while_refusing(cluster: Cluster, exim: Exim) -> None:

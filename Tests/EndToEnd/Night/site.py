@@ -99,8 +99,7 @@ class Site:
         """Returns each node's metrics and processor time. A killed node keeps its last ones."""
         for node in self.cluster:
             if node.should_run:
-                headers = {"Authorization": f"Bearer {self.cluster.operator.token}"}
-                text = node.send("GET", "/metrics", headers=headers).expect().text
+                text = node.metrics()
                 metrics = {name: float(value) for name, value in re.findall(r"^(gala_\w+) (\S+)$", text, re.MULTILINE)}
                 self.last_counts[node.id] = metrics | {"processor": clusters.processor_seconds(node.process.pid)}
         return dict(self.last_counts)

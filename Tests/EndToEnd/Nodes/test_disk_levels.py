@@ -54,7 +54,7 @@ def flush_and_trim(cluster):
 
 
 def metric(node, name):
-    found = re.search(rf"^{name} (\S+)", node.send("GET", "/metrics").text, re.MULTILINE)
+    found = re.search(rf"^{name} (\S+)", node.metrics(), re.MULTILINE)
     return found and float(found[1])
 
 

@@ -70,7 +70,7 @@ def test_cluster_time_follows_a_jump_of_all_clocks_only_after_confirmation(clust
         "doctor to notice the clocks",
     )
     cluster.run("galactl doctor", code=1)
-    assert b"gala_clock_unconfirmed 1" in cluster[1].send("GET", "/metrics").content, "the metric is not 1"
+    assert "gala_clock_unconfirmed 1" in cluster[1].metrics(), "the metric is not 1"
     today = datetime.datetime.now(datetime.UTC).date()
     cluster.run(manual("Clocks", {"2027-01-04": today})[0], code=1, words="another date")
     assert give("before the jump")["id"] == first["id"], "a repeated request has donated again"

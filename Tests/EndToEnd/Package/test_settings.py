@@ -27,7 +27,6 @@ NODE, PROXY = ("https://127.0.0.1:7001", "--cacert /etc/gala/ca.pem"), (URL, f"-
 SHARED_FILE = "/etc/gala/setup/other-nodes.json"
 OWN_FILES = re.compile(r"node\.(json|pem|key)|ca\.pem|admin\.json|order|setup/.*|.*/api-key|backup/key\.replaced-.*")
 NEW_KEY = "(umask 077; openssl rand -hex 32 > /etc/gala/backup/key)"
-LOGIN_RULES = {"staffLogins": "strict", "operatorLogin": "direct", "secondFactor": "admins"}
 AMOUNT = 1250
 CONFIRMATIONS = {"can be revoked": "yes", "copy of the key": "yes"}
 # The PKCS #8 encoding of an Ed25519 private key, up to its 32 bytes.
@@ -177,7 +176,6 @@ class Operator:
         write(main, "notifications.json", {"linkKeys": [random_key(), *read(main, "notifications.json")["linkKeys"]]})
         write(main, "inbound.json", {"secrets": [random_key()]})
         settings = read(main, "node.json")
-        assert LOGIN_RULES.items() <= settings["security"].items(), settings
         settings["security"]["tokenSeconds"] = 3600
         settings["http"]["trustedProxies"].insert(0, "192.0.2.7")
         settings |= {"inbound": {"secrets": "/etc/gala/inbound.json"}, "events": {"listing": "all"}}

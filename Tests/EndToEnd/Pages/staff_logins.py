@@ -1,4 +1,4 @@
-"""What staff meet under `security.staffLogins: strict`. The trials `setup` and `staff-logins` both run it."""
+"""The rules for staff logins, as staff meet them. The trials `setup` and `staff-logins` both run this journey."""
 
 import dataclasses
 import json

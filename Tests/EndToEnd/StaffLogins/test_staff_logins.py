@@ -9,7 +9,7 @@ EMAIL = "amelie@example.test"
 
 @pytest.fixture(scope="session")
 def cluster(host):
-    settings = {"security": {"staffLogins": "strict"}, "store": {"partitions": 2}, "log": {"level": "info"}}
+    settings = {"store": {"partitions": 2}, "log": {"level": "info"}}
     return Cluster(host, size=1).configure(settings, sandbox=Sandbox(host)).bootstrap()
 
 

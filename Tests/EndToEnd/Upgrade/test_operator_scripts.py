@@ -2,7 +2,7 @@
 
 import json
 
-from harness import Client, Cluster, eventually
+from harness import Cluster, eventually
 from Namespaces.application import Application
 from Upgrade.steps import upgrade
 
@@ -55,7 +55,4 @@ def test_scripts_tokens_and_the_continuous_backup_outlast_an_upgrade(own_host, o
         cluster.run(SCRIPT, environment={"PATH": f"{programs}:{own_host.environment['PATH']}", "BACKUP": name})
     assert (cluster.security / "node-1.pem").read_bytes() == certificate
     proxied = {"X-Forwarded-For": "192.0.2.1"}
-    login = {name: cluster.credentials[name] for name in ("username", "password")}
-    Client(cluster).must("POST", "/v1/sessions", login, headers=proxied)
     cluster.operator.ask("GET", "/metrics", headers=proxied).expect()
-    cluster.run("galactl doctor", words="set security.operatorLogin to direct")

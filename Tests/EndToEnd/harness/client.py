@@ -5,7 +5,9 @@
     JSON of 2xx call           must
 """
 
+import base64
 import contextlib
+import hmac
 import random
 import threading
 import time
@@ -29,6 +31,13 @@ def gift(event, amount, source=None):
     return {"allocations": allocations, "currency": "USD", "source": source or {"type": "wallet"}}
 
 
+def one_time_code(secret):
+    """RFC 6238, by the true time."""
+    digest = hmac.digest(base64.b32decode(secret), int(time.time() // 30).to_bytes(8, "big"), "sha1")
+    start = digest[-1] & 15
+    return f"{(int.from_bytes(digest[start : start + 4], 'big') & 0x7FFFFFFF) % 1_000_000:06}"
+
+
 def is_retryable(response):
     return response.status in (429, 503, 504) or (response.status == 409 and b"request-in-flight" in response.content)
 
@@ -39,6 +48,7 @@ class Client:
     def __init__(self, cluster, token=None):
         self.cluster, self.token = cluster, token
         self.id = self.name = self.session = None
+        self.recovery_codes = []
         self.credentials, self.renewal_time, self.renewal_lock = None, None, threading.Lock()
 
     def sign_up(self, name, **members):
@@ -59,6 +69,18 @@ class Client:
     def start_session(self, name, password=PASSWORD):
         self.credentials = {"username": name, "password": password}
         self.adopt(Client(self.cluster).must("POST", "/v1/sessions", self.credentials, timeout=90))
+
+    def add_second_factor(self):
+        """Signs in again afterwards, so that the token has the roles that need a factor."""
+        secret = self.must("POST", "/v1/users/me/second-factor", {"password": PASSWORD})["secret"]
+        activation = self.must("POST", "/v1/users/me/second-factor/activate", {"code": one_time_code(secret)})
+        self.recovery_codes = activation["recoveryCodes"]
+        self.sign_in_again()
+
+    def sign_in_again(self):
+        """Uses up a recovery code if the user has a second factor, because a node's clock may be shifted."""
+        code = {"code": self.recovery_codes.pop()} if self.recovery_codes else {}
+        self.adopt(Client(self.cluster).must("POST", "/v1/sessions", self.credentials | code, timeout=90))
 
     def adopt(self, session):
         self.session, self.token = session, session["accessToken"]

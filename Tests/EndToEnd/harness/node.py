@@ -112,6 +112,9 @@ class Node:
             if self.should_run and not self.cluster.supervisor and self.process.poll() is not None:
                 raise Failed(f"node {self.id} exited with {self.process.returncode}:\n{tail(self.log)}")
 
+    def metrics(self):
+        return self.cluster.operator.send("GET", "/metrics", node=self.id).expect().text
+
     def events(self, path, headers=None, timeout=60):
         return event_stream(connect(self.url, timeout, self.tls), path, headers)
 

@@ -60,7 +60,7 @@ class Donors(Books):
         return list(found.values())
 
     def counters(self):
-        text = self.player.deployment.send(NODE, "GET", "/metrics").expect().text
+        text = self.send("root", "/metrics").expect().text
         found = re.findall(r"^gala_transactions_(\w+)_total (\S+)$", text, re.MULTILINE)
         return collections.Counter({name: int(float(value)) for name, value in found})
 

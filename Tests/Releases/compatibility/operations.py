@@ -74,7 +74,7 @@ def health(story):
     story.ask("the process is alive", "GET /livez")
     story.ask("the node is ready", "GET /readyz")
     story.ask("each thing that makes it ready", "GET /readyz?verbose", form=["/body"])
-    story.ask("its measures", "GET /metrics")
+    story.ask("its measures", "GET /metrics", who="root")
 
 
 def addresses(story):

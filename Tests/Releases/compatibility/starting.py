@@ -20,7 +20,6 @@ SETTINGS = {
     "http.connections": 500,
     "http.userRequestsPerSecond": 100000,
     "http.signUpsPerMinute": 100000,
-    "http.metrics": "open",
     "http.trustedProxies": "192.0.2.0/24",
     "data.directory": "node${node}",
     "store.partitions": 8,
@@ -32,8 +31,6 @@ SETTINGS = {
     "security.tokenSeconds": 3600,
     "security.declinesPerUser": 100,
     "security.declinesPerAddress": 500,
-    "security.commonPasswords": "refuse",
-    "security.secondFactor": "optional",
     "log.level": "notice",
     "site.url": "https://gala.example.org",
     "mail.url": "smtp://${smtp}",
@@ -64,7 +61,6 @@ SETTINGS = {
     "events.listing": "all",
     "dispatch.socialSecrets": "social.json",
     "dispatch.commissionBasisPoints": 1200,
-    "support.inbound": True,
 }
 HTTP_TLS = ("http.certificate", "http.key")
 PEER_TLS = ("node.certificate", "node.key", "node.authority")
