@@ -77,6 +77,21 @@ import Testing
         await expectThrows(DomainError.notFound) { try await decide(id, .cancel, by: UserID(8)) }
     }
 
+    @Test func requestersRecordTheirOwnPayoutsButOverrideNoRisk() async throws {
+        let cause = try await cause(with: 20)
+        let first = PayoutID(try await ask(10, of: cause, key: "a").ids[0])
+        let second = PayoutID(try await ask(10, of: cause, key: "b").ids[0])
+        for id in [first, second] { _ = try await decide(id.rawValue, .approve) }
+        var payment = Payouts.Decision(.pay, by: TestDomain.organizer, isPrivileged: true)
+        try await expectEqual(payouts.decide(first, payment).status, .paid)
+
+        _ = try await platform.events.setHidden(true, cause, Actor(user: Self.admin, roles: .admin))
+        payment.overrides = true
+        await expectThrows(DomainError.ownOverride) { [payment] in try await payouts.decide(second, payment) }
+        payment.user = Self.admin
+        try await expectEqual(payouts.decide(second, payment).status, .paid)
+    }
+
     @Test func salesArePaidOutOnlyAfterTheEvent() async throws {
         let cause = try await cause(with: 10)
         try await expectEqual(ask(1, of: cause, .sales, key: "a").refusal, "event-not-over")

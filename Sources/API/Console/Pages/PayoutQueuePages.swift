@@ -79,7 +79,7 @@ struct PayoutQueuePages: PlatformPageGroup {
     private struct Details: Sendable {
         let row: Row
         let facts: [ConsoleFact]
-        /// Whether this admin requested the payout, and so may neither approve nor reject it.
+        /// Whether this admin requested the payout, and it awaits an approval or an override, which they may not give.
         let isOwn: Bool
         let canApprove: Bool
         let canPay: Bool
@@ -103,12 +103,14 @@ struct PayoutQueuePages: PlatformPageGroup {
             ("Decided by", payout.decider.map { names[$0] }), ("Reason", payout.reason),
             ("Bank reference", payout.bankReference),
         ]
+        let needsDecision = payout.status == .requested || payout.status == .approved && review.needsOverride
+        let isOwn = needsDecision && payout.requester == admin
         let view = Details(
             row: row,
             facts: facts.compactMap { name, value in value.map { ConsoleFact(name, $0) } },
-            isOwn: payout.status == .requested && payout.requester == admin,
-            canApprove: payout.status == .requested && payout.requester != admin,
-            canPay: payout.status == .approved,
+            isOwn: isOwn,
+            canApprove: payout.status == .requested && !isOwn,
+            canPay: payout.status == .approved && !isOwn,
             needsOverride: review.needsOverride
         )
         return .page("console-payout", view, title: "Payout of \(row.amount)")

@@ -165,9 +165,3 @@ struct PayoutAssessor: Sendable {
         return risks
     }
 }
-
-extension Membership {
-    /// Whether the member is an owner and has accepted that role. Anybody can name a user as an owner, and that alone
-    /// must not link the user to a stranger's debts.
-    var isConsentingOwner: Bool { role == .owner && namedUser.consent == .accepted }
-}

@@ -106,6 +106,12 @@ extension Payout {
 }
 
 extension DomainError {
+    static let ownOverride = DomainError(
+        .forbidden,
+        "forbidden",
+        "You requested this payout, so only another administrator can override its warnings."
+    )
+
     static func overrideNeeded(_ risks: [PayoutRisk]) -> DomainError {
         let sentences = risks.map(\.detail) + ["To pay it out anyway, repeat the step with an override."]
         return DomainError(.conflict, "override-needed", sentences.joined(separator: " "))

@@ -158,15 +158,18 @@ public struct Payouts: Sendable {
     /// paid associate or an administrator may cancel, but only until the payout is approved. Every other step needs an
     /// administrator.
     ///
-    /// - Throws: ``DomainError``: `not-found`; `forbidden`, also for approving or rejecting one's own request;
-    ///   `illegal-transition`; for `approve` and `pay` also `payout-uncovered`, `override-needed`, `event-not-over`,
-    ///   `event-cancelled`; or ``TransactionError``.
+    /// - Throws: ``DomainError``: `not-found`; `forbidden`, also for approving, rejecting or overriding the risks of
+    ///   one's own request; `illegal-transition`; for `approve` and `pay` also `payout-uncovered`, `override-needed`,
+    ///   `event-not-over`, `event-cancelled`; or ``TransactionError``.
     public func decide(_ id: PayoutID, _ decision: Decision) async throws -> Payout {
         let known = try await payout(id, for: decision.user, isPrivileged: decision.isPrivileged)
         switch decision.step {
         case .approve, .reject:
             guard decision.isPrivileged, known.requester != decision.user else { throw DomainError.forbidden }
-        case .pay, .fail: guard decision.isPrivileged else { throw DomainError.forbidden }
+        case .pay, .fail:
+            guard decision.isPrivileged else { throw DomainError.forbidden }
+            // An override approves a risk that the approver has not seen.
+            if decision.overrides, known.requester == decision.user { throw DomainError.ownOverride }
         case .cancel:
             if let write = AdminWrite.current, try await !manages(decision.user, known) { write.noteUseOfRole() }
         }
