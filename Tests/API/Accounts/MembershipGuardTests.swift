@@ -30,7 +30,7 @@ import Testing
     }
 
     @Test(arguments: ["nothing", "reads", "event", "webhook", "member", "payout", "refund", "earlier release"])
-    func aLastOwnerLeavesOnlyIfTheyWereAddedAndNeverActed(action: String) async throws {
+    func anOwnerLeavesOnlyAfterTheirSuccessorHasActed(action: String) async throws {
         try await SiteScene.run { site async throws in
             let client = site.client
             let dora = site.dora
@@ -74,10 +74,13 @@ import Testing
             default: break
             }
             let remover = action == "member" ? dora : site.olga
-            try await expectEqual(client.send(.delete, "\(path)/members/\(site.olga.id)", as: remover).status, 204)
-            try await expectEqual(client.send(.delete, "\(path)/members/\(dora.id)").code, "last-owner")
+            let hasActed = !["nothing", "reads"].contains(action)
+            let removal = try await client.send(.delete, "\(path)/members/\(site.olga.id)", as: remover)
+            expectEqual(removal.status, hasActed ? 204 : 409)
             let left = try await client.send(.delete, "\(path)/members/\(dora.id)", as: dora)
-            expectEqual(left.status, ["nothing", "reads"].contains(action) ? 204 : 409)
+            expectEqual(left.status, hasActed ? 409 : 204)
+            let remaining = hasActed ? dora : site.olga
+            try await expectEqual(client.send(.delete, "\(path)/members/\(remaining.id)").code, "last-owner")
         }
     }
 

@@ -76,7 +76,9 @@ import Testing
             try await expectEqual(api.client.send(.delete, request + "/caller", as: api.mia).code, "open-orders")
 
             let paid = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#)
-            try await expectComparison(api.post(order + "/refunds", as: api.mia, #"{"amount": 100}"#).status, <, 300)
+            let refund = #"{"amount": 100, "reason": "Mrs Zebra was ill"}"#
+            try await expectComparison(api.post(order + "/refunds", as: api.mia, refund).status, <, 300)
+            let caller = try require(UserID(paid.json["requester"]["userId"].string ?? ""))
             for _ in 0..<2 {
                 try await expectEqual(api.client.send(.delete, request + "/caller", as: api.mia).status, 204)
             }
@@ -84,6 +86,10 @@ import Testing
             let invoice = "/v1/invoices/" + (paid.json["invoiceId"].string ?? "")
             expect(try await api.get(invoice, as: api.mia).text.contains("Edna Zebra"))
             try await api.runJobs()
+            try await api.post(order + "/refunds", as: api.mia, refund)
+            let snapshot = try await api.server.platform.services.database.snapshot()
+            let refunds = try await snapshot.refunds(to: caller).collect(limit: 10).items
+            expectEqual(refunds.map(\.record.reason), [nil, nil])
         }
     }
 

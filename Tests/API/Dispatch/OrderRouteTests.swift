@@ -136,6 +136,18 @@ import Testing
         }
     }
 
+    @Test func aWebhookGetsNoReasonOfAWaiver() async throws {
+        try await withWebhook("") { api, receiver in
+            let order = try await api.finishedOrder(api.service(), minutes: 1)
+            let waived = try await api.post(order + "/waive", as: api.mia, #"{"reason": "Edna has dementia"}"#)
+            expectContains(waived.text, "dementia")
+            try await api.runJobs()
+            expectEqual(receiver.messages.last?["data"]["payment"]["status"].string, "waived")
+            let text = String(decoding: receiver.bodies.withLockedValue { $0.joined() }, as: UTF8.self)
+            expectNotContains(text, "dementia")
+        }
+    }
+
     @Test func aFailingFactHoldsUpItsOrderUntilItIsDeadAndCanBeReplayed() async throws {
         try await withWebhook(#", "events": ["event.updated", "order.cancelled"]"#) { api, receiver in
             let listed = try await api.get(api.organization + "/webhooks", as: api.mia).json["items"].array?.first

@@ -51,7 +51,9 @@ import Testing
         _ = try await organizations.setRole(.manager, of: other.user, in: id, one)
         await expect("last-owner") { try await organizations.remove(one.user, from: id, one) }
         _ = try await organizations.setRole(.owner, of: other.user, in: id, one)
-        // An owner that was added and has never acted could leave even as the last one.
+        // An owner who has neither accepted nor acted could still decline.
+        await expect("last-owner") { try await organizations.remove(one.user, from: id, one) }
+        await expect("last-owner") { _ = try await organizations.setRole(.manager, of: one.user, in: id, one) }
         _ = try await organizations.setRole(.owner, of: one.user, in: id, other)
         // Both leave at the same time: one of them stays.
         await withTaskGroup(of: Void.self) { group in

@@ -216,6 +216,18 @@ private func holds(_ grant: Accounts.SessionGrant, _ view: RevocationView) -> Bo
         expect(try await holds(session, view()))
     }
 
+    /// An access token without a role is refused.
+    @Test func everyAccountHasTheDonorRole() async throws {
+        let storedWithoutRole = try await fixture.user("amelie", roles: [])
+        let id = storedWithoutRole.record.id
+        try await expectEqual(fixture.session("amelie").roles, .donor)
+        for roles in [Roles.admin, []] {
+            let version = try await accounts.user(id).version
+            _ = try await accounts.setRoles(roles, of: id, ifVersion: version, Actor(user: UserID(1), roles: .admin))
+            try await expectEqual(accounts.user(id).record.roles, roles.union(.donor))
+        }
+    }
+
     @Test func onlyAdminsAssignRolesAndCannotDemoteThemselves() async throws {
         let user = try await fixture.user("amelie", roles: .admin)
         for roles in [Roles.donor, .agent, .organizer, .associate] {

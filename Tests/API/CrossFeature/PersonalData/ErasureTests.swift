@@ -173,6 +173,9 @@ import Testing
             try await expectRefusal("last-owner")
             let member = "/v1/organizations/\(club)/members/\(scene.organizer.id)"
             _ = try await client.send(.put, member, as: zelda, body: #"{"role": "owner"}"#)
+            try await expectRefusal("last-owner")
+            let invitation = #"{"kind": "membership", "id": "\#(club)"}"#
+            _ = try await client.send(.post, "/v1/users/me/invitations/accept", as: scene.organizer, body: invitation)
 
             let slow = try await client.postOnce("/v1/donations", scene.gift(500, card: "tok_late"), as: zelda)
             try requireComparison(slow.status, ==, 202, "\(slow.text)")

@@ -168,7 +168,7 @@ extension DonorScene {
         }
     }
 
-    @Test func aCharityInvitesAThousandGuestsAndMailsItsStatements() async throws {
+    @Test func onlyAnApprovedCharityInvitesAThousandGuestsInADay() async throws {
         try await DonorScene.run { world in
             try await world.confirm(world.tess, "tess")
             let meeting = #"{"name": "Gala", "start": "2090-01-02T10:00", "timeZone": "Europe/Berlin"}"#
@@ -178,9 +178,11 @@ extension DonorScene {
                 try await world.post(path, #"{"attendees": [\#(guests.joined(separator: ","))]}"#)
             }
             try await world.runJobs()
-            expectEqual(world.outside.mails.count { $0.recipient.hasPrefix("g") }, 1_000)
+            expectEqual(world.outside.mails.count { $0.recipient.hasPrefix("g") }, 200)
 
             try await expectComparison(world.client.send(.post, world.root + "/approve").status, <, 300)
+            try await world.runJobs(after: .seconds(600))
+            expectEqual(world.outside.mails.count { $0.recipient.hasPrefix("g") }, 1_000)
             let rows = (0..<30).map { "D\($0),d\($0)@example.net,5,2024-05-01\n" }
             try await world.finish(world.upload(("name,email,amount,date\n" + rows.joined()).utf8))
             try await expectComparison(

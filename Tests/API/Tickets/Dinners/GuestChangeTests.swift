@@ -50,6 +50,26 @@ import Testing
         }
     }
 
+    @Test func anExportHasOnlyTheNotesAboutItsOwnPerson() async throws {
+        try await DinnerScene.run { scene in
+            let buyer = try await scene.base.client.user("berta").accessToken
+            let party = try await scene.buy(scene.seat, 4, as: buyer)
+            let seats = party.tickets
+            try await scene.change(seats[0], #""note": "Unnamed guest""#)
+            try await scene.change(seats[1], #""lastName": "Name of berta", "note": "Own note""#)
+            try await scene.change(seats[2], #""lastName": "Pat", "note": "Companion""#)
+            try await scene.change(seats[3], #""lastName": "Sam", "email": "sam@example.org", "note": "Allergy""#)
+            // Taking the companion's place afterwards reveals nothing.
+            try await scene.must(.put, "/v1/tickets/\(seats[2])/attendee", #"{"name": "Name of berta"}"#, as: buyer)
+
+            let own = try await scene.get("/v1/users/me/export", as: buyer)["tickets"].array
+            expectEqual(own?.compactMap { $0["note"].string }, ["Own note"])
+            let sam = try await scene.base.token(of: scene.link(mailedTo: "sam@example.org"))
+            let sams = try await scene.get("/v1/guests/me/export", as: sam)["tickets"].array
+            expectEqual(sams?.compactMap { $0["note"].string }, ["Allergy"])
+        }
+    }
+
     @Test func doorStaffReplaceAGuestOnceAndChangeNothingElse() async throws {
         try await DinnerScene.run { scene in
             let vera = try await scene.base.visit()
