@@ -96,6 +96,13 @@ final class MailConnection {
                 offersOtherMechanisms: code == CURLE_LOGIN_DENIED && handshake.unusedOffer != nil
             )
         }
+        // libcurl skips the login if the server offers none. Such a server may accept only mail to its own domains.
+        guard secret == nil || handshake.isLoggedIn else {
+            throw Lost(
+                reason: MailDeferral.loginPrefix
+                    + "it offers no login on this port; use its submission port, or remove the credentials"
+            )
+        }
         var socket: curl_socket_t = -1
         guard gala_curl_get_socket(handle.raw, &socket) == CURLE_OK, socket >= 0 else {
             throw Lost(reason: "the connection to the mail server has ended")
@@ -239,6 +246,8 @@ private final class Handshake {
 
     /// The last line, if it rejects the connection or `EHLO`.
     var refusal: String? { lines.last.flatMap { $0.hasPrefix("4") || $0.hasPrefix("5") ? $0 : nil } }
+
+    var isLoggedIn: Bool { lines.last?.hasPrefix("235") == true }
 
     var loginRefusal: String { unusedOffer.map { "it offers only \($0)" } ?? lines.last ?? "" }
 

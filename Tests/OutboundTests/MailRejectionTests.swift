@@ -56,6 +56,7 @@ import Testing
         550 5.1.1  https://support.google.com/mail/?p=NoSuchUser - gsmtp
         """,
         "550 5.2.1 The email account that you tried to reach is disabled. - gsmtp",
+        "550 5.2.1 The email account that you tried to reach is inactive. - gsmtp",
         // Microsoft 365
         "550 5.1.10 RESOLVER.ADR.RecipientNotFound; Recipient not found by SMTP address lookup",
     ]
@@ -129,6 +130,7 @@ import Testing
             550 5.2.1 prevents additional messages from being delivered. - gsmtp
             """
         ),
+        (.recipient, "550 5.2.1 The user you are trying to contact is receiving email at a rate that prevents more"),
         // Microsoft 365
         (.recipient, "550 5.4.1 Recipient address rejected: Access denied. AS(201806281)"),
     ]

@@ -140,6 +140,15 @@ import Testing
         expectEqual(server.seen.connections, 1, "a second attempt would count towards the server's lockout")
     }
 
+    @Test func aServerThatOffersNoLoginGetsNoMail() async throws {
+        let greeting: Script = [.say("220 here\r\n"), .expect("EHLO"), .expect("\r\n"), .say("250 here\r\n")]
+        let server = try await ScriptedServer.start(greeting + Self.mail)
+        let reason = try require(await send(server, .plainToLoopback, nil).reason)
+        expectContains(reason, "offers no login")
+        expectEqual(MailDeferral(reason).party, .account)
+        expectNotContains(server.seen.received, "MAIL")
+    }
+
     @Test func aServerFromAnotherAuthorityGetsNothing() async throws {
         let (_, context) = try certificate()
         let (other, _) = try certificate("b")

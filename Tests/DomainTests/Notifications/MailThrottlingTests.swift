@@ -67,8 +67,11 @@ import Testing
         }
     }
 
-    @Test(arguments: [("no connection to the mail server: timeout", 5), ("550 relay not permitted", 10)])
-    func onlyAnOutageOpensTheBreaker(reason: String, attempts: Int) throws {
+    @Test(arguments: [
+        ("no connection to the mail server: timeout", 5), ("550 5.4.5 Daily user sending limit exceeded", 5),
+        (MailDeferral.recipientPrefix + "450 4.2.2 over quota", 10),
+    ])
+    func onlyAnOutageOrARefusedAccountOpensTheBreaker(reason: String, attempts: Int) throws {
         let world = MailingFixture()
         try world.run {
             await world.server.refuseAll(reason)

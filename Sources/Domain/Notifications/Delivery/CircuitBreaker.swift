@@ -2,11 +2,12 @@ package import DomainCore
 
 /// A per-node circuit breaker for delivery destinations.
 ///
-/// After five consecutive outages, a destination is probed once per pause (30 seconds by default) until it responds.
+/// After five consecutive failures, a destination is probed once per pause (30 seconds by default) until it responds.
 /// Deliveries that wait for it use no call permits and no commits.
 package actor CircuitBreaker {
     private static let failureThreshold = 5
     private let pause: Duration
+    private let openingParties: Set<FailureParty>
 
     private struct Circuit {
         var failures = 0
@@ -15,7 +16,11 @@ package actor CircuitBreaker {
 
     private var circuits: [UInt64: Circuit] = [:]
 
-    package init(pause: Duration = .seconds(30)) { self.pause = pause }
+    /// - Parameter parties: The causes that count as a failure of the whole destination.
+    package init(pause: Duration = .seconds(30), openedBy parties: Set<FailureParty> = [.outage]) {
+        self.pause = pause
+        openingParties = parties
+    }
 
     /// Returns the time until which to defer calls to a destination, or nil to call now. While the circuit is open, a
     /// caller that gets nil is the probe, and others wait.
@@ -28,8 +33,7 @@ package actor CircuitBreaker {
 
     /// Records the result of a call.
     ///
-    /// - Parameter party: The cause of a temporary failure. Any cause but an outage shows that the destination
-    ///   responds.
+    /// - Parameter party: The cause of a temporary failure. One that does not open the circuit closes it.
     package func recordResult(
         _ destination: UInt64,
         _ result: CallResult,
@@ -37,7 +41,8 @@ package actor CircuitBreaker {
         party: FailureParty? = .outage
     ) {
         switch (result, party) {
-        case (.refusedForNow, .outage), (.unanswered, .outage):
+        case (.refusedForNow, let party?) where openingParties.contains(party),
+            (.unanswered, let party?) where openingParties.contains(party):
             circuits[destination, default: Circuit(nextTry: now)].failures += 1
             circuits[destination]?.nextTry = now.advanced(by: pause)
         default: circuits[destination] = nil

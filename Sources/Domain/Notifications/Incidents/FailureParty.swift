@@ -8,6 +8,6 @@ package enum FailureParty: String, Hashable, Sendable, CaseIterable {
     case account
     /// The provider asks for a lower rate.
     case throttle
-    /// The provider cannot be reached, or has failed. Only this opens a provider's circuit breaker.
+    /// The provider cannot be reached, or has failed.
     case outage
 }

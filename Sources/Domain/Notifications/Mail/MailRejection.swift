@@ -23,8 +23,10 @@ package enum MailRejection: Hashable, Sendable {
             self = .tooLarge
         } else if text.has(status: "5.2.2") || text.has(Self.busyMailboxPhrases) {
             self = .undeliverable
-        } else if text.has(status: "5.1.1", "5.1.10", "5.2.1") || text.has(Self.unknownMailboxPhrases) {
+        } else if text.has(status: "5.1.1", "5.1.10") || text.has(Self.unknownMailboxPhrases) {
             self = .unknownMailbox
+        } else if text.has(status: "5.2.1") {
+            self = text.has(["disabled", "inactive"]) ? .unknownMailbox : .undeliverable
         } else if text.has(status: "5.5.0"), text.has(["requested action not taken mailbox unavailable"]) {
             // Outlook.com. Without that status, other servers use the same words for suspected spam.
             self = .unknownMailbox
@@ -44,9 +46,7 @@ package enum MailRejection: Hashable, Sendable {
         "blacklisted", "blocklisted",
     ]
     private static let sizePhrases = ["too large", "too big", "size exceeds", "size limit"]
-    private static let busyMailboxPhrases = [
-        "mailbox full", "mailbox is full", "over quota", "out of storage", "receiving mail at a rate",
-    ]
+    private static let busyMailboxPhrases = ["mailbox full", "mailbox is full", "over quota", "out of storage"]
     private static let unknownMailboxPhrases = [
         "user unknown", "unknown user", "no such user", "user not found", "user does not exist",
         "recipient unknown", "unknown recipient", "no such recipient", "recipient not found",
