@@ -77,7 +77,6 @@ class Node(pages.Node):
         self.send("PUT", path + part, body, self.token, version)
 
     def seed(self) -> None:
-        self.replace("/v1/config/support.inbound", {"value": True})
         user = self.post("/v1/users", LOGIN | {"name": "Olga", "email": "olga@example.org"})["id"]
         self.replace(f"/v1/users/{user}", {"roles": ["donor", "agent"]}, part="/roles")
         self.organizer = self.post("/v1/sessions", LOGIN)["accessToken"]

@@ -59,7 +59,7 @@ package struct ParsedMail: Sendable {
 extension ParsedMail {
     /// Parses a mail. Never fails: whatever cannot be read is left out.
     ///
-    /// It blocks, so servers call ``MailParser/parse(_:)``.
+    /// It blocks, so servers call ``MailParser/parse(_:masking:)``.
     package init(_ mail: [UInt8]) {
         let source = MailSource(mail)
         MIMEEntity.withParsed(source.isTooComplex ? source.header : source.bytes) { root in
@@ -80,12 +80,21 @@ extension ParsedMail {
         reply = MailReply(text, subject: subject)
     }
 
-    private mutating func readHeader(_ root: MIMEEntity) {
-        from = root.mailbox("From") ?? root.mailbox("Sender")
+    /// Replaces the recipients with those of the mail before it was masked.
+    mutating func readRecipients(of unmasked: [UInt8]) {
+        MIMEEntity.withParsed(MailSource(unmasked).header) { root in readRecipients(root) }
+    }
+
+    private mutating func readRecipients(_ root: MIMEEntity) {
         directAddressees = root.mailboxes("To").map(\.address)
         addressees = directAddressees + root.mailboxes("Cc").map(\.address)
         recipients =
             addressees + ["Delivered-To", "X-Original-To", "Envelope-To"].flatMap(root.mailboxes).map(\.address)
+    }
+
+    private mutating func readHeader(_ root: MIMEEntity) {
+        from = root.mailbox("From") ?? root.mailbox("Sender")
+        readRecipients(root)
         replyTo = root.mailbox("Reply-To")
         if let address = replyTo?.address, root.header("List-Post")?.contains(address) == true { replyTo = nil }
         isNotification = root.header("Gala-Notice") != nil

@@ -43,9 +43,24 @@ import Testing
 
     @Test func aLinkWithEntitiesIsMaskedInTheText() async throws {
         let html = "Content-Type: text/html\n\n&#x2F;rsvps&#x2F;" + String(repeating: "a", count: 42)
-        let mail = try require(try await MailParser.shared.parse(Array(html.utf8))).mail
+        let mail = try require(try await MailParser.shared.parse(Array(html.utf8), masking: { _ in false })).mail
         expectEqual(mail.text, "/rsvps/" + String(repeating: "x", count: 42))
         expectEqual(mail.reply.text, mail.text)
+    }
+
+    @Test func aSecretTagIsMaskedInEveryEncodingAndStaysInTheRecipients() async throws {
+        let secret = String(repeating: "s3c", count: 14)
+        let other = String(repeating: "oth", count: 14)
+        func mail(_ tag: String) -> String {
+            let wrapped = "gala+\(tag.prefix(9))=\r\n\(tag.dropFirst(9))@example.org"
+            let header = "To: gala+\(tag)@example.org\nReferences: <gala+\(other)@example.org>\n"
+            let body = "gala+\(tag)@example.org mailto:gala%2B\(tag)%40example.org \(wrapped)"
+            return header + "Content-Transfer-Encoding: base64\n\n" + Self.base64(body)
+        }
+        let bytes = Array(mail(secret).utf8)
+        let parsed = try require(try await MailParser.shared.parse(bytes, masking: { $0 == secret }))
+        expectEqual(String(decoding: parsed.original, as: UTF8.self), mail(String(repeating: "x", count: 42)))
+        expectEqual(parsed.mail.recipients, ["gala+\(secret)@example.org"])
     }
 
     @Test func otherLinksStay() {

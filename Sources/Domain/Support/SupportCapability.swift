@@ -53,7 +53,7 @@ package enum SupportCapability: NotificationProvider, SettingsProvider {
 
     package static let settings: [any AnySetting] = [
         Setting.supportTargets, Setting.supportHours, Setting.supportPendingDays, Setting.supportArchiveDays,
-        Setting.supportInbound, Setting.supportMailsPerSender, Setting.supportAcknowledgements,
+        Setting.supportMailsPerSender, Setting.supportAcknowledgements,
         Setting.supportVisitorCases, Setting.supportInboundMiB,
     ]
 

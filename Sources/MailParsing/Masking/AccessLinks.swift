@@ -1,8 +1,12 @@
-/// Masks the links in Gala's mail that act as their recipient, which replies and forwarded mails quote.
+/// Masks the links and reply addresses in Gala's mail that act as their recipient, which replies and forwarded mails
+/// quote.
 ///
 /// It overwrites each token with `x` in the unparsed mail, and changes no other byte. The original and everything that
 /// is parsed from it, including HTML and attached mails, are therefore masked alike.
 package enum AccessLinks {
+    /// Returns whether the `+tag` of an address is a secret. Its form does not tell, because message ids have such tags.
+    package typealias TagTest = @Sendable (String) -> Bool
+
     private struct Link {
         let path: [UInt8]
         /// A token that ends sooner at the end of a line was wrapped.
@@ -31,36 +35,47 @@ package enum AccessLinks {
     ]
     /// Anything shorter belongs to another site's link.
     private static let minTokenLength = 20
+    /// Two ids and their MAC in base 32.
+    private static let tagLength = 42
     /// An attached mail in base 64 may have parts in base 64.
     private static let depthLimit = 4
 
-    /// Takes linear time. For mail, servers call ``MailParser/parse(_:)``.
-    package static func masked(_ bytes: [UInt8]) -> [UInt8] { masked(bytes, depth: 0) { _ in } }
+    /// Takes linear time. For mail, servers call ``MailParser/parse(_:masking:)``.
+    package static func masked(_ bytes: [UInt8], isSecretTag: TagTest = { _ in false }) -> [UInt8] {
+        masked(bytes, depth: 0, isSecretTag: isSecretTag) { _ in }
+    }
 
-    package static func masked(text: String) -> String { String(decoding: masked(Array(text.utf8)), as: UTF8.self) }
+    package static func masked(text: String, isSecretTag: TagTest = { _ in false }) -> String {
+        String(decoding: masked(Array(text.utf8), isSecretTag: isSecretTag), as: UTF8.self)
+    }
 
     /// Returns whether a text or an attached mail has a link whose token was overwritten.
     package static func hasMaskedLink(_ bytes: [UInt8]) -> Bool {
         var isFound = false
-        _ = masked(bytes, depth: 0) { token in
+        _ = masked(bytes, depth: 0, isSecretTag: { _ in false }) { token in
             if token.count(where: { $0 == UInt8(ascii: "x") }) >= minTokenLength { isFound = true }
         }
         return isFound
     }
 
-    private static func masked(_ bytes: [UInt8], depth: Int, onToken: ([UInt8]) -> Void) -> [UInt8] {
+    private static func masked(
+        _ bytes: [UInt8],
+        depth: Int,
+        isSecretTag: TagTest,
+        onToken: ([UInt8]) -> Void
+    ) -> [UInt8] {
         var result = bytes
         var index = 0
         var endOfRun = 0
         while index < bytes.count {
             switch bytes[index] {
-            case UInt8(ascii: "/"), UInt8(ascii: "%"), UInt8(ascii: "="):
-                let positions = token(ofLinkAt: index, in: bytes)
+            case UInt8(ascii: "/"), UInt8(ascii: "+"), UInt8(ascii: "%"), UInt8(ascii: "="):
+                let positions = secretTag(at: index, in: bytes, isSecretTag) ?? token(ofLinkAt: index, in: bytes)
                 if !positions.isEmpty { onToken(positions.map { bytes[$0] }) }
                 for position in positions { result[position] = UInt8(ascii: "x") }
             case UInt8(ascii: "\n"), UInt8(ascii: "?"):
                 guard index >= endOfRun, depth < depthLimit, let run = Base64Run(after: index, in: bytes) else { break }
-                let content = masked(run.content, depth: depth + 1, onToken: onToken)
+                let content = masked(run.content, depth: depth + 1, isSecretTag: isSecretTag, onToken: onToken)
                 if content != run.content { run.write(content, to: &result) }
                 endOfRun = run.end
             default: break
@@ -70,9 +85,17 @@ package enum AccessLinks {
         return result
     }
 
+    /// Returns the positions of the tag's characters, or nil if no secret tag follows a plus sign at `index`.
+    private static func secretTag(at index: Int, in bytes: [UInt8], _ isSecret: TagTest) -> [Int]? {
+        guard var scanner = LinkScanner(after: "+", at: index, in: bytes) else { return nil }
+        let positions = scanner.token(expectedLength: tagLength)
+        guard positions.count == tagLength else { return nil }
+        return isSecret(String(decoding: positions.map { bytes[$0] }, as: UTF8.self)) ? positions : nil
+    }
+
     /// Returns the positions of the token's characters, or none if no link's path begins at `index`.
     private static func token(ofLinkAt index: Int, in bytes: [UInt8]) -> [Int] {
-        guard let start = LinkScanner(afterSlashAt: index, in: bytes) else { return [] }
+        guard let start = LinkScanner(after: "/", at: index, in: bytes) else { return [] }
         var probe = start
         probe.skipLineWrap()
         let first = probe.next()

@@ -10,10 +10,11 @@ struct LinkScanner {
     /// Whether the last character was written as `=XX` or `%XX`.
     private var wasEscaped = false
 
-    init?(afterSlashAt index: Int, in bytes: [UInt8]) {
+    /// Returns nil unless the character is at `index`, in any encoding.
+    init?(after character: Unicode.Scalar, at index: Int, in bytes: [UInt8]) {
         self.bytes = bytes
         self.index = index
-        guard nextUnescaped() == UInt8(ascii: "/") else { return nil }
+        guard nextUnescaped() == UInt8(ascii: character) else { return nil }
     }
 
     mutating func next() -> UInt8? {

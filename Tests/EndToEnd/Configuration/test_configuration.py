@@ -152,14 +152,14 @@ def test_galactl_works_under_the_lowest_limit(cluster):
     before = json.loads(config(cluster, "set", "support.hours", json.dumps(hours), "--output", "json"))[0]["version"]
     config(cluster, "set", LIMIT, "1", "--comment", "Too low")
     config(cluster, "set", "effects", "hold")
-    config(cluster, "set", "support.inbound", "true")
+    config(cluster, "set", "support.visitorCases", "7")
     assert "from 1 to 1000000" in config(cluster, "set", LIMIT, "0", code=1), "the refusal does not give the rule"
     assert "not-dynamic" in config(cluster, "set", "http.listen", "127.0.0.1:1", code=1), "http.listen is not refused"
     assert "Too low" in config(cluster, "history", LIMIT), "the history lacks the comment"
     config(cluster, "rollback", str(before))
     values = {item["name"]: item["value"] for item in json.loads(config(cluster, "get", "--all", "--output", "json"))}
     assert values["support.hours"] == hours and values[LIMIT] > 1, f"the rollback left {values}"
-    assert values["effects"] == "run" and values["support.inbound"] is False, f"the rollback left {values}"
+    assert values["effects"] == "run" and values["support.visitorCases"] == 200, f"the rollback left {values}"
     config(cluster, "rollback", "0")
     own = {1_000_000}
     wait(time.monotonic(), "the rollback", lambda: {quota_of(cluster, node, "/v1/config") for node in NODES} == own)

@@ -48,14 +48,15 @@ extension InboundMessage {
         return Base64.encodeForAddresses(content.withUnsafeBytes { SHA256Digest.of($0) }) + "@content.invalid"
     }
 
-    @Sendable static func readChat(_ body: inout Body) -> InboundMessage {
+    static func readChat(_ body: inout Body, masking isSecretTag: @escaping AccessLinks.TagTest) -> InboundMessage {
+        let subjectRule = ChatTextRule(mayBeBlank: true, isSecretTag: isSecretTag)
         let idRule = BytesRule.bytes(1...500, example: "chat-4711")
         var message = InboundMessage(
             .chat,
             id: body.required("id", idRule, "Unique among all chat messages. A known id has no effect."),
             from: body.required("from", .text(1...254), "A mail address, which gets the answers, or a handle."),
-            subject: body.required("subject", ChatTextRule(mayBeBlank: true), "If empty, the beginning of the text."),
-            text: body.required("text", ChatTextRule(mayBeBlank: false))
+            subject: body.required("subject", subjectRule, "If empty, the beginning of the text."),
+            text: body.required("text", ChatTextRule(mayBeBlank: false, isSecretTag: isSecretTag))
         )
         let about = "The `id` of an earlier message, the `Message-ID` of a mail, or a `caseId`."
         if let reference = body.optional("inReplyTo", idRule, about) {
@@ -67,9 +68,12 @@ extension InboundMessage {
 }
 
 extension ParsedMail {
-    /// Masks an email's access links, and parses the result. Every stored email passes through here.
-    static func receiving(_ bytes: [UInt8]) async throws -> (mail: ParsedMail, original: [UInt8]) {
-        guard let received = try await MailParser.shared.parse(bytes) else {
+    /// Masks an email's access links and agents' tokens, and parses the result. Every stored email passes through here.
+    static func receiving(
+        _ bytes: [UInt8],
+        for support: SupportInbound
+    ) async throws -> (mail: ParsedMail, original: [UInt8]) {
+        guard let received = try await MailParser.shared.parse(bytes, masking: support.isAgentToken) else {
             throw Problem.overloaded("Too many mails are waiting to be read.")
         }
         return received
@@ -89,6 +93,7 @@ extension ParsedMail {
 /// text.
 private struct ChatTextRule: Rule {
     let mayBeBlank: Bool
+    let isSecretTag: AccessLinks.TagTest
 
     var schema: Schema { .string() }
     var example: JSONInput { .string("Where is my receipt?") }
@@ -96,7 +101,7 @@ private struct ChatTextRule: Rule {
     func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> String? {
         guard case .string(let text) = input else { return input.plainText(&errors) }
         if mayBeBlank || !text.allSatisfy(\.isWhitespace) {
-            return AccessLinks.masked(text: text)
+            return AccessLinks.masked(text: text, isSecretTag: isSecretTag)
         }
         errors.add("must not be empty", code: "too-short")
         return nil

@@ -27,7 +27,7 @@ struct InboundRoutes: PlatformRouteGroup {
     )
     private static let mailType = "message/rfc822"
     private static let chatType = "application/json"
-    /// Enough for bounces, calendar replies and chat messages.
+    /// Enough for chat messages, and for the part of a bounce that is read.
     private static let smallBytesLimit = 2 << 20
     /// Large providers allow 25 MB of attachments, which are a third larger once encoded in an email.
     private static let mailBytesLimit = 40 << 20
@@ -65,10 +65,9 @@ struct InboundRoutes: PlatformRouteGroup {
                     cluster stops mail to that address, except password resets, until the mark ends. A spam complaint \
                     stops optional mail. The result is `bounced` for these two, and otherwise `ignored`. A calendar's \
                     reply to an invitation is that attendee's answer, and a typed reply is a message to the \
-                    organizers. If `support.inbound` is set, any other message but a delivery report joins the support \
-                    case that it answers, if the sender may write in it, or else opens one. Doubtful mail is held for \
-                    the agents. The cluster's own notifications, and automatic replies to its mail about an account, \
-                    are dropped. Without `support.inbound`, JSON is refused and a mail can have 2 MiB.
+                    organizers. Any other message but a delivery report joins the support case that it answers, if \
+                    the sender may write in it, or else opens one. Doubtful mail is held for the agents. The \
+                    cluster's own notifications, and automatic replies to its mail about an account, are dropped.
                     """,
                 for: .nobody,
                 headers: [Self.signature],
@@ -82,7 +81,7 @@ struct InboundRoutes: PlatformRouteGroup {
     }
 
     @Sendable private func bytesLimit(_ call: Call<Void>) throws -> Int {
-        guard support.isEnabled, call.request.mediaType == Self.mailType else { return Self.smallBytesLimit }
+        guard call.request.mediaType == Self.mailType else { return Self.smallBytesLimit }
         guard !secrets.isEmpty, BodySignature.isCurrent(call.request.headers[.galaSignature] ?? "") else {
             throw Problem.badSignature
         }
@@ -92,17 +91,17 @@ struct InboundRoutes: PlatformRouteGroup {
     @Sendable private func take(_ call: Call<RequestBodies.Large>) async throws -> Outcome {
         let type = call.request.mediaType
         let bytes = call.body.bytes
-        guard type == Self.mailType || type == Self.chatType && support.isEnabled else {
-            let alternative = support.isEnabled ? "" : " if support.inbound is set"
-            throw Problem.mediaType(mustBe: "\(Self.mailType), or \(Self.chatType)\(alternative)")
+        guard type == Self.mailType || type == Self.chatType else {
+            throw Problem.mediaType(mustBe: "\(Self.mailType) or \(Self.chatType)")
         }
         guard BodySignature.holds(call.request.headers[.galaSignature] ?? "", over: bytes, secrets: secrets) else {
             throw Problem.badSignature
         }
         if type == Self.mailType { return try await take(mail: bytes) }
         var errors = ValidationErrors()
-        guard let message = Body.read(try JSONParser.parse(ByteBuffer(bytes: bytes)), &errors, InboundMessage.readChat)
-        else { throw Problem.invalid(errors.all) }
+        let input = try JSONParser.parse(ByteBuffer(bytes: bytes))
+        let message = Body.read(input, &errors) { InboundMessage.readChat(&$0, masking: support.isAgentToken) }
+        guard let message else { throw Problem.invalid(errors.all) }
         return Outcome(support: try await support.take(message))
     }
 
@@ -111,7 +110,7 @@ struct InboundRoutes: PlatformRouteGroup {
         let isBounce = try await bounces.take(Array(bytes.prefix(Self.smallBytesLimit)))
         var outcome = Outcome(result: isBounce ? .bounced : .ignored)
         // Parse the email even if it had a bounce, because a person may have attached that bounce to a question.
-        let (mail, original) = try await ParsedMail.receiving(bytes)
+        let (mail, original) = try await ParsedMail.receiving(bytes, for: support)
         if mail.isReport {
             guard !isBounce, mail.returnsSupportMessage else { return outcome }
         } else if try await replies.take(mail) || mail.isNotification {
@@ -125,7 +124,11 @@ struct InboundRoutes: PlatformRouteGroup {
         var body = Operation.BodyDescription(bytesLimit: mailBytesLimit, mediaType: mailType) {
             (.string(), .string("Subject: Undelivered Mail Returned to Sender\n\nThere is no such mailbox."))
         }
-        body.alternatives = [.init(bytesLimit: smallBytesLimit) { Body.describe(InboundMessage.readChat) }]
+        body.alternatives = [
+            .init(bytesLimit: smallBytesLimit) {
+                Body.describe { body in InboundMessage.readChat(&body, masking: { _ in false }) }
+            }
+        ]
         return body
     }
 

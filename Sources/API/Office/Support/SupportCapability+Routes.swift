@@ -44,7 +44,7 @@ extension Platform {
         by actor: Actor
     ) async throws -> SupportCase {
         try await supportInbound.release(id, release, by: actor) {
-            let (mail, original) = try await ParsedMail.receiving($0)
+            let (mail, original) = try await ParsedMail.receiving($0, for: supportInbound)
             if case .answer = release, mail.hasMaskedFile { throw MaskedFileError() }
             return InboundMessage(mail, original: original)
         }

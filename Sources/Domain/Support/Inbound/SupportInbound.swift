@@ -14,7 +14,7 @@ package final class SupportInbound: Sendable {
     package enum Outcome: Hashable, Sendable {
         case added(to: SupportCaseID)
         case held(SupportCaseID)
-        /// Inbound messages are disabled, or a program has answered an email about an account.
+        /// A program has answered an email about an account.
         case ignored
 
         package var caseID: SupportCaseID? { if case .added(let id) = self { id } else { nil } }
@@ -54,16 +54,18 @@ package final class SupportInbound: Sendable {
         ownMailbox = FoldedAddress(mail.sender.address).mailbox
     }
 
-    package var isEnabled: Bool { settings[.supportInbound] }
+    /// Returns whether the `+tag` of an address is the token of an agent's reply address. Whoever reads such a token,
+    /// and forges the agent as the sender, can answer in their name. Callers of ``take(_:)`` must therefore mask it.
+    @Sendable package func isAgentToken(_ tag: String) -> Bool {
+        [SupportToken.answer, SupportToken.note].contains { matcher.tokens.verify($0, tag) != nil }
+    }
 
     /// Adds a message to the case that it answers, opens one, or holds the message. Idempotent.
     ///
     /// - Throws: ``TooManyAttempts`` or a store error. The sender should try again later.
     package func take(_ message: InboundMessage) async throws -> Outcome {
-        guard isEnabled else { return .ignored }
         var message = message
         message.avoid(mailbox: ownMailbox)
-        message.maskAgentTokens(matcher.tokens)
         let snapshot = try await services.database.snapshot()
         if let earlier = try await earlierOutcome(of: message, snapshot) { return earlier }
         if message.mayBeAutomatic, try await answersAccountMail(message, snapshot) { return .ignored }
@@ -250,14 +252,6 @@ package final class SupportInbound: Sendable {
     }
 
     private func mailbox(of message: InboundMessage) -> String { FoldedAddress(message.sender.address ?? "").mailbox }
-}
-
-extension Setting where Value == Bool {
-    package static let supportInbound = Setting(
-        "support.inbound",
-        default: false,
-        summary: "Whether mail and chat messages sent to /v1/inbound open and join support cases."
-    )
 }
 
 extension Setting where Value == Int {

@@ -1,5 +1,4 @@
 import DomainAccounts
-import DomainConfiguration
 import DomainCore
 import DomainNotifications
 import KVStore
@@ -34,7 +33,7 @@ struct SupportNotifier: Sendable {
         let notice = SupportNotices.notice(for: fact.news)
         let about = NoticeSubject(SupportNotices.subjectType, found.id.rawValue)
         let mailNumber = try await run.mint(1)[0]
-        let takesReplies = cases.settings[.supportInbound]
+        let takesReplies = notifier.settings.receivesMail
         let facts = {
             SupportNotices.facts(
                 fact.message,

@@ -180,7 +180,7 @@ private enum Address {
 /// A support desk at which Hana changes the cases that Gil answers.
 extension SupportScene {
     fileprivate static func runDesk(_ script: @Sendable (SupportScene) async throws -> Void) async throws {
-        try await withInbound { scene in
+        try await run { scene in
             // An unconfirmed address gets too few emails a day for the table.
             try await scene.confirmAddress(of: scene.gil)
             try await script(scene)

@@ -27,7 +27,6 @@ struct FileScene: ServerScene {
         let server = try await TestServer(hasMail: true, outside: outside)
         try await server.test { client async throws in
             let scene = FileScene(server: server, client: client, outside: outside)
-            scene.settings.set(.supportInbound, to: true)
             try await script(scene)
             try await server.verify()
         }

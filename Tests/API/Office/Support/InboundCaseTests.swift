@@ -188,16 +188,6 @@ import Testing
             try await expectEqual(scene.client.send(.post, "/v1/inbound", headers).code, "bad-signature")
         }
     }
-
-    @Test func nothingIsOpenedWithoutTheSetting() async throws {
-        try await FileScene.run { scene async throws in
-            scene.settings.set(.supportInbound, to: false)
-            let before = scene.server.backend.contents
-            let answer = try await scene.inbound("From: ada@example.org\n\nHello")
-            expectEqual(answer.text, #"{"result":"ignored"}"#)
-            expectEqual(scene.server.backend.contents, before)
-        }
-    }
 }
 
 extension FileScene {

@@ -17,7 +17,7 @@ import Testing
     private let reply = "In-Reply-To: <first@example.com>"
 
     @Test func anAnswersFilesAreAttachedOrLinked() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail("My receipt?")
             let large = [UInt8](repeating: 7, count: MailAttachment.bytesLimit + 1)
             let uploaded = try await scene.client.send(
@@ -42,7 +42,7 @@ import Testing
     }
 
     @Test func anAnswerHasItsSubjectItsAuthorAndTheVisitorsLanguage() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let visitor = Browser(scene.client.client)
             let question = ["email": ada, "subject": "Mein Beleg", "text": "Er fehlt."]
             _ = try await visitor.send(visitor.open("/support/ask?lang=de").form(), question)
@@ -75,7 +75,7 @@ import Testing
     }
 
     @Test func eachMailHasItsOwnIDAndSaysWhatHappened() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.runJobs()
             let path = try await scene.mail("Hello")
             var ids: Set<String?> = []
@@ -89,7 +89,7 @@ import Testing
     }
 
     @Test func aContactFormIsAnsweredAtItsReplyAddress() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail("Hello", from: "web@example.com", "Reply-To: Ada <\(ada)>")
             try await expectEqual(scene.lastMessage(path)["envelope"]["sentBy"].string, "web@example.com")
             try await scene.runJobs()
@@ -107,7 +107,7 @@ import Testing
     }
 
     @Test func whatIsTrimmedIsKept() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail("Hello")
             let history = "On Monday, Gala wrote:\n> Which gift? The roof"
             let original = "From: \(ada)\r\n\(reply)\r\n\r\nSee below\n\n\(history)"
@@ -125,7 +125,7 @@ import Testing
     }
 
     @Test func aQuestionInTheHTMLAlternativeIsKept() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let body = "--x\n\nPlease view this in HTML\n--x\nContent-Type: text/html\n\n<p>Where is my receipt?\n--x--"
             let path = try await scene.mail(body, "Content-Type: multipart/alternative; boundary=x")
             try await expectEqual(scene.lastMessage(path)["envelope"]["omittedText"].string, "Where is my receipt?")
@@ -133,7 +133,7 @@ import Testing
     }
 
     @Test func aBouncedAnswerReopensItsCase() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail("Hello")
             try await scene.post(path + "/close", as: scene.gil)
             try await scene.runJobs()
@@ -161,7 +161,7 @@ import Testing
     }
 
     @Test func aBouncedAcknowledgementReopensNothing() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail("Buy pills")
             try await scene.post(path + "/close", as: scene.gil)
             try await scene.bounce(ada)
@@ -171,7 +171,7 @@ import Testing
     }
 
     @Test func onlyReportsOnACasesMessagesAreHeld() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.bounce("joe@example.org", status: "5.2.2")
             let path = try await scene.mail("Hello")
             try await scene.runJobs()
@@ -183,7 +183,7 @@ import Testing
     }
 
     @Test func doubtfulMailWaitsForAnAgent() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let automatic = "Auto-Submitted: auto-generated"
             let form = { "From: web@example.com\nReply-To: \(ada)\n\(automatic)\n\nQuestion \($0 as Int)" }
             for number in 1...10 { try await scene.receive(form(number)) }
@@ -220,7 +220,7 @@ import Testing
     }
 
     @Test func aQuestionWithADeliveryReportOpensACase() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let body = "--x\n\nWhy this?\n--x\nContent-Type: message/delivery-status\n\nAction: failed\n--x--"
             let path = try await scene.mail(body, from: "Ada King \(ada)", "Content-Type: multipart/mixed; boundary=x")
             let message = try await scene.lastMessage(path)
@@ -230,7 +230,7 @@ import Testing
     }
 
     @Test func largeMailsShareADailyLimit() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             scene.settings.set(.supportInboundMiB, to: 1)
             let file = String(repeating: String(repeating: "A", count: 72) + "\n", count: 8_000)
             func scan(from name: String) async throws -> Int {
@@ -247,7 +247,7 @@ import Testing
     // MARK: Agents' replies
 
     @Test func anAgentAnswersByMail() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.runJobs()
             let path = try await scene.raise()
             let gil = "gil@example.org"
@@ -274,7 +274,7 @@ import Testing
     }
 
     @Test func agentsDoNotSeeEachOthersReplyAddress() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.runJobs()
             let path = try await scene.raise()
             let gil = "gil@example.org"
@@ -296,7 +296,7 @@ import Testing
 
     /// Grant `support-agent-replies` ends with: block, removal.
     @Test func anAgentsReplyNeedsTheirTokenAddressAndRole() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.confirmAddress(of: scene.gil)
             let path = try await scene.mail("Hello")
             let gil = "gil@example.org"

@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test func aCaseFromAConfirmedAddressIsTheUsersAndCanBeMerged() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.confirmAddress(of: scene.jo)
             let site = try await scene.raise("Site")
             let mailed = try await scene.mail("By mail", from: joe)
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func aCopiedPersonsReplyJoinsTheCase() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail(
                 "Hello",
                 "Message-ID: <first@example.com>\nTo: \(scene.ownAddress)\nCc: Ben@example.com"
@@ -63,7 +63,7 @@ import Testing
     }
 
     @Test func anAgentChangesTheRequester() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail("Hello", from: joe)
             let gil = try await scene.browser(scene.gil)
             try await expectEqual(scene.get(path, as: scene.jo).status, 404)
@@ -95,7 +95,7 @@ import Testing
     }
 
     @Test func anAgentErasesACaseWithItsOriginals() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let from = "zebra <zebra@example.com>"
             let path = try await scene.mail(
                 "zebra",
@@ -115,7 +115,7 @@ import Testing
     }
 
     @Test func mailFromTheConfirmedAddressIsExportedAndErased() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.confirmAddress(of: scene.jo)
             let own = try await scene.mail("zebra", from: "zebra <\(joe)>", "Subject: zebra")
             for number in 0..<21 { try await scene.note("zebra \(number)", in: own, as: scene.gil) }
@@ -142,7 +142,7 @@ import Testing
     }
 
     @Test func mailFromAReplacedAddressIsExportedAndErased() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.confirmAddress(of: scene.jo)
             try await scene.mail("zebra", from: joe, "Subject: zebra")
             try await scene.receive("From: \(joe)\nPrecedence: bulk\nReferences: <1@example.net>\n\nzebra held")

@@ -32,7 +32,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func everySampleIsKept(isForwarded: Bool) async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             for (name, text) in try Self.samples() {
                 let sample = text.replacing("answer@gala.example.org", with: "receipt." + scene.ownAddress)
                 let response = try await scene.receive((isForwarded ? rule + "\n" : "") + sample)
@@ -44,7 +44,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func everySampleToAMeetingIsKept(isForwarded: Bool) async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let draft = #"{"name": "Board", "start": "2025-07-01T10:00", "timeZone": "UTC"}"#
             let meeting = try require(try await scene.post("/v1/meetings", as: scene.jo, draft).headers[.location])
             try await scene.post(
@@ -69,7 +69,7 @@ import Testing
     }
 
     @Test func aHeldAutomaticReplyHasNoGuestsLink() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let header =
                 "Auto-Submitted: auto-replied\nIn-Reply-To: <1@example.net>\nContent-Transfer-Encoding: quoted-printable"
             _ = try await scene.hold(
@@ -86,7 +86,7 @@ import Testing
     }
 
     @Test func agentsSeeNoAccessLinkOnAnyPath() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let welcome = try await scene.lastMail(to: "joe@example.org").text
             let link = try require(welcome.firstMatch(of: /\S+token=(\S+)/))
             let url = String(link.0)
@@ -130,7 +130,7 @@ import Testing
     }
 
     @Test func aForwardedReplyReopensItsCaseButAVacationReplyDoesNot() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail("Hello")
             let reply = "In-Reply-To: <first@example.com>\n"
             try await scene.post(path + "/close", as: scene.gil)
@@ -143,7 +143,7 @@ import Testing
     }
 
     @Test func automaticRepliesToAccountMailAreDropped() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let welcome = try await scene.lastMail(to: "joe@example.org")
             let replies = [(welcome.messageID ?? "", "Away"), ("unknown." + scene.ownAddress, welcome.text)]
             for header in [rule, "Auto-Submitted: auto-replied"] {
@@ -158,7 +158,7 @@ import Testing
     }
 
     @Test func spamIsHeldAndItsReleaseReopensItsCase() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             let path = try await scene.mail("Hello")
             try await scene.post(path + "/close", as: scene.gil)
             let before = try await scene.notices(of: scene.gil)
@@ -170,7 +170,7 @@ import Testing
     }
 
     @Test func anAgentsReplyIsCutAtTheMarkerAndANoteStaysInternal() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.runJobs()
             let path = try await scene.mail("What does\n#note mean?")
             let notice = try await scene.lastMail(to: gil)
@@ -201,7 +201,7 @@ import Testing
     }
 
     @Test func aLateReleaseShowsItsText() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.runJobs()
             let path = try await scene.raise()
             let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"
@@ -223,7 +223,7 @@ import Testing
     }
 
     @Test func anAnswerWithAnAccessLinkIsHeldUntilTheLinkWorks() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.runJobs()
             let answer = "Open https://example.org/rsvps/" + String(repeating: "secret", count: 7)
             let path = try await scene.mail(answer)
@@ -248,7 +248,7 @@ import Testing
     }
 
     @Test func anAnswerWithAnAccessLinkInAFileIsHeld() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.runJobs()
             _ = try await scene.raise()
             let mail = """
@@ -274,7 +274,7 @@ import Testing
     }
 
     @Test func heldAnswersAreReleasedIntoTheirCase() async throws {
-        try await SupportScene.withInbound { scene in
+        try await SupportScene.run { scene in
             try await scene.runJobs()
             let path = try await scene.raise()
             let to = "To: \(try await scene.lastMail(to: gil).replyTo?.address ?? "")"

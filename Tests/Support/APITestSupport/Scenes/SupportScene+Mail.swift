@@ -17,13 +17,6 @@ extension SupportScene {
     var settings: ClusterSettings { server.platform.registry[ClusterSettings.self] }
     var ownAddress: String { server.platform.registry[NotificationSettings.self].sender.address }
 
-    static func withInbound(_ script: @Sendable (SupportScene) async throws -> Void) async throws {
-        try await run { scene in
-            scene.settings.set(.supportInbound, to: true)
-            try await script(scene)
-        }
-    }
-
     @discardableResult
     func receive(_ mail: String) async throws -> APIResponse {
         // Signed ahead of time, because a loaded machine may take minutes to get to the request.

@@ -33,8 +33,7 @@ struct InboundScenario: Scenario {
         let isRepeated = next == Self.mailsLimit || next > 0 && world.cluster.draw(4) == 0
         let number = isRepeated ? world.cluster.draw(next) : next
         let id = try await world.client.attempt("inbound mail \(number) (\(name))") { node in
-            node.registry[ClusterSettings.self].set(.supportInbound, to: true)
-            return try await node.registry[SupportInbound.self].take(Self.mail(number)).caseID
+            try await node.registry[SupportInbound.self].take(Self.mail(number)).caseID
         }
         state.withLockedValue { state in
             if number == state.next { state.next += 1 }
