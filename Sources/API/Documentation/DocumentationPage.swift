@@ -77,7 +77,7 @@ struct DocumentationPage {
         for webhook in webhooks {
             page.raw("<article id=\"\(webhook.id)\">")
             page.element("h3", "`\(webhook.type)`")
-            page.paragraphs(webhook.summary + " " + webhook.details)
+            page.paragraphs(webhook.summary)
             page.table("Body", Self.rows(webhook.body))
             page.raw("</article>")
         }

@@ -4,14 +4,12 @@ package import APIRequestHandling
 package struct WebhookDescription: Sendable {
     package let type: String
     let summary: String
-    let details: String
     /// The body. Types with the same data share its schema, so that a generated client has one model for them.
     package let body: Schema
 
-    package init(_ type: String, _ summary: String, data: Schema, isOptIn: Bool = false) {
+    package init(_ type: String, _ summary: String, data: Schema) {
         self.type = type
         self.summary = summary
-        details = isOptIn ? "Sent only to webhooks that name this type in `events`." : ""
         body = Schema.object([
             .init(name: "type", schema: .string().described("The type of the request."), isRequired: true),
             .init(name: "timestamp", schema: .time, isRequired: true),
@@ -43,7 +41,7 @@ package struct WebhookDescription: Sendable {
         ]
         return .object([
             ("operationId", .string(id)), ("summary", .string(summary)), ("tags", .array([.string(chapter.title)])),
-            ("description", .string(details)), ("parameters", .array(parameters)),
+            ("parameters", .array(parameters)),
             ("requestBody", .object([("required", .bool(true)), ("content", content)])),
             ("responses", .object(responses.map { ($0, .object([("description", .string($1))])) })),
         ])

@@ -2,7 +2,7 @@ import APIDocumentation
 import APIRequestHandling
 import Domain
 
-/// The payloads of the opt-in webhook types, and the documentation of all types.
+/// The webhook payloads that no route shares, and the documentation of all types.
 enum WebhookSchemas {
     static let donationBalance = ResponseSchema<DonationBalancePayload>(
         "GiftBalance",
@@ -66,7 +66,7 @@ enum WebhookSchemas {
 
     private static func description(of type: WebhookEvent) -> WebhookDescription {
         guard let (summary, data) = contents[type] else { preconditionFailure("\(type.name) is not documented") }
-        return WebhookDescription(type.name, summary, data: data, isOptIn: type.isOptIn)
+        return WebhookDescription(type.name, summary, data: data)
     }
 
     private static let contents: [WebhookEvent: (String, Schema)] = [

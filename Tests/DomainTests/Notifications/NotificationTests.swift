@@ -56,6 +56,10 @@ import Testing
             ).record
         }
 
+        func status(of webhook: WebhookID) async throws -> Webhook.Status {
+            try await jobs.notifications.webhooks.webhook(webhook, by: organizer).record.effectiveStatus
+        }
+
         func change(_ name: String) async throws {
             let events = events(jobs)
             let version = try await events.event(event).version
@@ -324,6 +328,51 @@ import Testing
         try await given.jobs.runJobs()
         let last = await given.jobs.outside.posts.last?.headers.first { $0.name == "webhook-signature" }
         expectEqual(last?.value.split(separator: " ").count, 1)
+    }
+
+    @Test func aWebhookIsDisabledOnlyWhenADeliveryHasUsedUpItsRetries() async throws {
+        let given = try await DonationFixture()
+        let id = try await given.webhook().id
+        try await given.jobs.runJobsNowAndAfter(.days(4))
+        await given.jobs.outside.answer([.refusedForNow(reason: "HTTP 503")])
+        try await given.change("One")
+        try await given.jobs.runJobsNowAndAfter(.minutes(1))
+        await expectEqual(given.jobs.outside.posts.count, 2)
+        try await expectEqual(given.status(of: id), .active)
+
+        await given.jobs.outside.answer(Array(repeating: .refusedForNow(reason: "HTTP 503"), count: 100))
+        try await given.change("Two")
+        try await given.jobs.runJobsNowAndAfter(.hours(70), steps: 10)
+        try await expectEqual(given.status(of: id), .active)
+        try await given.jobs.runJobs(after: .hours(8))
+        try await expectEqual(given.status(of: id), .disabled)
+    }
+
+    @Test func anEndedWebhookGetsWhatItMissedInOrderOnceItIsEnabled() async throws {
+        let given = try await DonationFixture()
+        let id = try await given.webhook().id
+        let webhooks = given.jobs.notifications.webhooks
+        try await given.jobs.runJobs()
+        _ = try await given.jobs.accounts.endSessions(of: given.organizer, Actor(user: UserID(1 << 40), roles: .admin))
+        try await expectEqual(given.status(of: id), .disabled)
+        for name in ["One", "Two"] { try await given.change(name) }
+        try await given.jobs.runJobsNowAndAfter(.days(10), steps: 10)
+        let rotated = try await webhooks.replaceKey(of: id, by: given.organizer)
+        try await given.change("Three")
+        try await given.jobs.runJobsNowAndAfter(.hours(1))
+        await expectEmpty(given.jobs.outside.posts)
+        let inbox = try await given.jobs.notifications.inbox.list(of: given.organizer, PageRequest()).items
+        expectEqual(inbox.count { $0.kind == "webhook-paused" }, 1)
+
+        var change = Webhooks.Change()
+        change.status = .active
+        _ = try await webhooks.change(id, change, ifVersion: rotated.version, by: given.organizer)
+        // The days of waiting do not count as retries.
+        await given.jobs.outside.answer([.refusedForNow(reason: "HTTP 503")])
+        try await given.jobs.runJobsNowAndAfter(.hours(9), steps: 9)
+        let names = await given.jobs.outside.bodies.map { $0.split(separator: " ").last.map(String.init) ?? "" }
+        expectEqual(names, ["One", "One", "Two", "Three"])
+        try await expectEqual(given.status(of: id), .active)
     }
 
     @Test func aGoneWebhookIsDisabledAndItsOwnerNotified() async throws {

@@ -75,6 +75,11 @@ package enum NotificationSchemas {
         [.text("secret", "The key that signs requests. The previous key also signs for 24 hours.") { $0.secret }]
     )
 
+    private static let aboutEnd = """
+        Present if it is disabled because its author's account was recovered. Set `status` to `active`, and it gets \
+        the events that it has missed.
+        """
+
     private static func webhook(_ name: String, _ more: [ResponseSchema<Webhook>.Member]) -> ResponseSchema<Webhook> {
         ResponseSchema<Webhook>(
             name,
@@ -82,13 +87,14 @@ package enum NotificationSchemas {
             [
                 .id("id") { $0.id },
                 .text("url") { $0.url },
-                .member("events", .list(of: .text), .orAbsent, "The subscribed event types. Absent for the defaults.") {
+                .member("events", .list(of: .text), .orAbsent, "The subscribed event types. Absent for all.") {
                     $0.events?.map(\.name)
                 },
-                .choice("status", Webhook.Status.allCases.map(\.name)) { $0.status.name },
+                .choice("status", Webhook.Status.allCases.map(\.name)) { $0.effectiveStatus.name },
                 .time("pausedAt", .orAbsent, "Present if it was disabled because its author stopped being a manager.") {
                     $0.pausedAt
                 },
+                .time("endedAt", .orAbsent, aboutEnd) { $0.endedAt },
                 .time("createdAt") { $0.createdAt },
             ] + more
         )
@@ -99,9 +105,7 @@ package enum NotificationSchemas {
         let events: [WebhookEvent]?
     }
 
-    private static let defaultTypes =
-        "The subscribed types. If null, all except "
-        + WebhookEvent.optIn.map { "`\($0.name)`" }.joined(separator: ", ") + "."
+    private static let defaultTypes = "The subscribed types. If null, all types, including those of later releases."
 
     @Sendable static func webhookDraft(_ body: inout Body) -> WebhookDraft {
         WebhookDraft(

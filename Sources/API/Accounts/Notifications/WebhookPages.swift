@@ -24,13 +24,16 @@ struct WebhookPages: SimplePageGroup {
         /// Whether the webhook was disabled because the user who last set its URL or enabled it ceased to be a manager
         /// or an owner. It stays so until somebody enables it.
         let isPaused: Bool
+        /// Whether that user's account was recovered since.
+        let hasEnded: Bool
 
         init(_ webhook: Webhook) {
             link = webhook.pagePath
             url = webhook.url
             added = webhook.createdAt.consoleText
-            isActive = webhook.status == .active
+            isActive = webhook.effectiveStatus == .active
             isPaused = webhook.pausedAt != nil
+            hasEnded = webhook.endedAt != nil
         }
     }
 
@@ -40,17 +43,17 @@ struct WebhookPages: SimplePageGroup {
         let name: String
         let isTicked: Bool
 
-        /// Shows the defaults as ticked if nothing is, so that ticking an opt-in type adds to them.
+        /// Shows all types as ticked if none is, because that means the same.
         static func all(in form: Form) -> [TypeChoice] {
-            let ticked = WebhookPages.tickedTypes(in: form) ?? WebhookEvent.defaults
+            let ticked = WebhookPages.tickedTypes(in: form) ?? WebhookEvent.allCases
             return WebhookEvent.allCases.map { TypeChoice(name: $0.name, isTicked: ticked.contains($0)) }
         }
     }
 
-    /// Returns the ticked event types, or nil if none or exactly the defaults are ticked.
+    /// Returns the ticked event types, or nil if none or all are ticked.
     private static func tickedTypes(in form: Form) -> [WebhookEvent]? {
         let types = WebhookEvent.allCases.filter { form.isTicked($0.name) }
-        return types.isEmpty || types == WebhookEvent.defaults ? nil : types
+        return types.isEmpty || types == WebhookEvent.allCases ? nil : types
     }
 
     private static func read(_ form: inout Form) -> (url: String, types: [WebhookEvent]?) {
@@ -60,7 +63,7 @@ struct WebhookPages: SimplePageGroup {
     private static func suggest(_ webhook: Webhook, in form: inout Form) {
         form.suggest(webhook.url, for: "url")
         form.describe("url", label: "URL")
-        for type in webhook.events ?? WebhookEvent.defaults { form.suggest("on", for: type.name) }
+        for type in webhook.events ?? WebhookEvent.allCases { form.suggest("on", for: type.name) }
     }
 
     // MARK: Listing and adding

@@ -13,7 +13,8 @@ struct WebhookRoutes: SimpleRouteGroup {
         retried with the same ID until it gets a 2xx response, for up to three days. Its body stays the same, unless \
         an erasure removes personal data from it. Requests about the same object arrive in order, except for \
         redeliveries and for a refund that overtakes its donation. Respond quickly, and deduplicate by `webhook-id`. \
-        A webhook that returns 410, or fails for three days, is disabled, and the organization's owners are notified.
+        Respond with 2xx to types that you do not need. If a request gets 410, or still fails after three days, the \
+        webhook is disabled, and the organization's owners are notified.
         """
     static let problems = [tooMany]
 

@@ -100,23 +100,24 @@ extension Notices {
         [
             .english: .init(
                 "A webhook was paused",
-                "{user} set up the webhook {url}, and is no longer a manager. If you still need it, replace its "
-                    + "secret and enable it again."
+                "{user} set up the webhook {url}, and is no longer a manager or has had their account recovered. If "
+                    + "you still need it, check its URL, replace its secret and enable it again."
             ),
             .german: .init(
                 "Ein Webhook wurde angehalten",
-                "{user} hat den Webhook {url} eingerichtet und ist kein Manager mehr. Wenn Sie ihn noch brauchen,"
-                    + " ersetzen Sie seinen Schlüssel und schalten Sie ihn wieder ein."
+                "{user} hat den Webhook {url} eingerichtet und ist kein Manager mehr, oder das Konto wurde "
+                    + "wiederhergestellt. Wenn Sie den Webhook noch brauchen, prüfen Sie seine URL, ersetzen Sie "
+                    + "seinen Schlüssel und schalten Sie ihn wieder ein."
             ),
             .spanish: .init(
                 "Se ha pausado un webhook",
-                "{user} configuró el webhook {url} y ya no tiene la función de gestor. Si aún lo necesita, cambie"
-                    + " su clave y actívelo de nuevo."
+                "{user} configuró el webhook {url} y ya no tiene la función de gestor, o se ha recuperado su "
+                    + "cuenta. Si aún necesita el webhook, revise su URL, cambie su clave y actívelo de nuevo."
             ),
             .french: .init(
                 "Un webhook a été suspendu",
-                "{user} a configuré le webhook {url} et n'est plus gestionnaire. Si vous en avez encore besoin, "
-                    + "remplacez sa clé et réactivez-le."
+                "{user} a configuré le webhook {url} et n'est plus gestionnaire, ou son compte a été récupéré. Si "
+                    + "vous avez encore besoin du webhook, vérifiez son URL, remplacez sa clé et réactivez-le."
             ),
         ]
     )

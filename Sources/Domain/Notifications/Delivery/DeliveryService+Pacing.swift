@@ -5,6 +5,9 @@ extension DeliveryService {
     /// The attempts of a throttled email that are spaced only by the ``SendingRate``. Later ones back off as usual, in
     /// case the server refuses just this email.
     private static let pacedAttempts = 12
+    /// How often a delivery checks whether its ended webhook was enabled again. Each check counts as a failure in the
+    /// ``CircuitBreaker``, so that many waiting deliveries cause only one check per pause.
+    private static let endedWebhookDelay = Duration.minutes(5)
 
     /// Returns a lane's limit. Emails wait for a connection in order, so only a few bulk emails may be ahead of a
     /// receipt.
@@ -29,6 +32,7 @@ extension DeliveryService {
     }
 
     func delay(after tries: Int, _ result: CallResult, _ id: DeliveryID, _ channel: Channel) -> Duration {
+        if result == .webhookHasEnded { return Self.endedWebhookDelay }
         let isThrottled = channel == .email && DeliveryProvider.mail.party(of: result) == .throttle
         let failures = isThrottled ? tries - Self.pacedAttempts : tries
         guard failures > 0 else { return .milliseconds(250) }

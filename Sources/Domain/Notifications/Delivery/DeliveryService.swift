@@ -18,7 +18,8 @@ final class DeliveryService: Sendable {
     let organizers: any Organizers
     let policy: SecurityPolicy
     let providers: ProviderMonitor
-    let circuitBreaker = CircuitBreaker()
+    /// Refusals of the account open it too, because providers lock out a client that keeps logging in.
+    let circuitBreaker = CircuitBreaker(openedBy: [.outage, .account])
 
     init(
         services: Services,
@@ -244,6 +245,7 @@ final class DeliveryService: Sendable {
             return .refusedForGood(reason: "The webhook was removed.")
         }
         guard webhook.status == .active else { return .refusedForGood(reason: "The webhook is disabled.") }
+        guard try await run.snapshot.checkingRecovery(of: webhook).endedAt == nil else { return .webhookHasEnded }
         // The job that pauses the webhook may not have run yet.
         if let author = webhook.author,
             try await !organizers.upholdsGrants(of: author, for: organization, in: run.snapshot)
@@ -285,7 +287,7 @@ final class DeliveryService: Sendable {
             try delivery.step(.reject)
             if isRecipient { try await stopSending(after: delivery, run, txn) }
         case .refusedForNow, .unanswered:
-            if now.duration(since: run.firstTry) > Self.retryPeriod {
+            if try await hasUsedUpRetries(delivery, result, run, txn) {
                 try delivery.step(.expire)
             } else {
                 let delay = delay(after: run.attempt, result, id, delivery.channel)
@@ -299,10 +301,22 @@ final class DeliveryService: Sendable {
             try await templates.record(result.mailFate, reason: result.reason, of: id, old.tracking, at: now, txn)
         }
         txn.updateWaitingMail(delivery)
-        if case .webhook(let webhook, let organization) = delivery.target {
-            try await Webhooks.note(delivery, result, at: now, NotificationKeys.webhook(webhook, of: organization), txn)
-        }
+        try await txn.updateWebhook(after: delivery, result, at: now)
         return end
+    }
+
+    /// A delivery waits for an ended webhook until it is deleted, after ``Deliveries/kept``. Its retries begin anew when
+    /// a manager enables the webhook or changes its URL.
+    private func hasUsedUpRetries(
+        _ delivery: Delivery,
+        _ result: CallResult,
+        _ run: JobRun,
+        _ txn: Transaction
+    ) async throws -> Bool {
+        let now = services.now
+        guard result != .webhookHasEnded, now.duration(since: run.firstTry) > Self.retryPeriod else { return false }
+        guard let webhook = try await txn.webhook(of: delivery) else { return true }
+        return now.duration(since: webhook.authorizedAt) > Self.retryPeriod
     }
 
     /// Suppresses further messages to an address that has refused a delivery for good.

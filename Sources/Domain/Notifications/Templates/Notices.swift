@@ -141,22 +141,22 @@ extension Notices {
         [
             .english: .init(
                 "A webhook was disabled",
-                "The webhook {url} has failed for three days, or responded with 410 Gone. It will get no more "
-                    + "messages until it is enabled again."
+                "The webhook {url} has not accepted a message despite three days of retries, or responded with 410 "
+                    + "Gone. It will get no more messages until it is enabled again."
             ),
             .german: .init(
                 "Ein Webhook wurde abgeschaltet",
-                "Der Webhook {url} hat drei Tage lang keine Nachricht angenommen oder gemeldet, dass es ihn nicht mehr "
-                    + "gibt. Er bekommt keine Nachrichten, bis er wieder eingeschaltet wird."
+                "Der Webhook {url} hat eine Nachricht drei Tage lang nicht angenommen oder gemeldet, dass es ihn nicht "
+                    + "mehr gibt. Er bekommt keine Nachrichten, bis er wieder eingeschaltet wird."
             ),
             .spanish: .init(
                 "Se ha desactivado un webhook",
-                "El webhook {url} no ha aceptado ningún mensaje durante tres días, o ha indicado que ya no existe. No "
+                "El webhook {url} lleva tres días sin aceptar un mensaje, o ha indicado que ya no existe. No "
                     + "recibirá mensajes hasta que se active de nuevo."
             ),
             .french: .init(
                 "Un webhook a été désactivé",
-                "Le webhook {url} n'a accepté aucun message pendant trois jours, ou a indiqué qu'il n'existe plus. Il ne "
+                "Le webhook {url} a refusé un message pendant trois jours, ou a indiqué qu'il n'existe plus. Il ne "
                     + "recevra plus de messages avant d'être réactivé."
             ),
         ]

@@ -1,28 +1,39 @@
+import DomainAccounts
 public import DomainCore
+import KVStore
 
 /// An organization's endpoint that receives a request for each ``WebhookEvent`` that it subscribes to.
+///
+/// A webhook *ends* when the account of its ``author`` is recovered, because an intruder may have chosen its URL. It
+/// still gets a ``Delivery`` for each event, but these wait until a manager enables it again.
 public struct Webhook: Record, Hashable {
     public let id: WebhookID
     public let organization: OrganizationID
     public internal(set) var url: String
-    /// The subscribed event types, or nil for ``WebhookEvent/defaults``.
+    /// The subscribed event types, or nil for all.
     public internal(set) var events: [WebhookEvent]? {
         didSet { unknownEvents = [] }
     }
     /// Subscribed types of a later release. They are kept until a manager replaces ``events``.
     var unknownEvents: [UInt64] = []
-    public internal(set) var status: Status
+    /// The stored status, which stays `active` when the webhook ends. See ``effectiveStatus``.
+    public internal(set) var status: Status {
+        didSet { endedAt = nil }
+    }
     public let createdAt: Instant
     /// The current signing key.
     package private(set) var key: [UInt8]
     /// The previous key, which also signs until it expires.
     private(set) var previousKey: PreviousKey?
-    /// The time of the last successful request, accurate to an hour. Enabling the webhook again also sets it.
-    var lastSuccess: Instant?
     /// The manager who last chose the URL or enabled the webhook. Nil in webhooks of earlier releases.
-    package internal(set) var author: UserID?
+    package private(set) var author: UserID?
+    /// The time at which ``author`` did so. Webhooks of earlier releases use ``createdAt``.
+    private(set) var authorizedAt: Instant
     /// The time at which the webhook was disabled because its author was no longer a manager.
     package internal(set) var pausedAt: Instant?
+    /// The time of the recovery that has ended the webhook. A recovery writes no webhook, so this is stored only by the
+    /// next write. Read it through `RecordView.checkingRecovery(of:)`.
+    package internal(set) var endedAt: Instant?
     public var unknownFields = UnknownFields()
 
     /// Whether a webhook receives requests.
@@ -60,6 +71,7 @@ public struct Webhook: Record, Hashable {
         self.events = events
         self.key = key
         self.createdAt = createdAt
+        authorizedAt = createdAt
         status = .active
     }
 
@@ -77,9 +89,11 @@ public struct Webhook: Record, Hashable {
         let earlier = try reader.bytes(ifPresent: 9)
         let until = try reader.instant(ifPresent: 10)
         if let earlier, let until { previousKey = PreviousKey(bytes: earlier, until: until) }
-        lastSuccess = try reader.instant(ifPresent: 11)
+        // Field 11 was the time of the last success.
         author = try reader.id(ifPresent: 12)
         pausedAt = try reader.instant(ifPresent: 13)
+        authorizedAt = try reader.instant(ifPresent: 14) ?? createdAt
+        endedAt = try reader.instant(ifPresent: 15)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -93,13 +107,27 @@ public struct Webhook: Record, Hashable {
         writer.bytes(8, key)
         writer.bytes(9, previousKey?.bytes)
         writer.instant(10, previousKey?.until)
-        writer.instant(11, lastSuccess)
         writer.id(12, author)
         writer.instant(13, pausedAt)
+        writer.instant(14, authorizedAt == createdAt ? nil : authorizedAt)
+        writer.instant(15, endedAt)
+    }
+
+    /// The status that managers see: a webhook that has ended is disabled.
+    package var effectiveStatus: Status { endedAt == nil ? status : .disabled }
+
+    /// The user whose recovery ends the webhook. If an earlier release stored no author, only that of a personal
+    /// organization is known, because it has its owner's id.
+    var grantor: UserID { author ?? UserID(organization.rawValue) }
+
+    /// Records the manager who has chosen the URL or enabled the webhook.
+    mutating func authorize(by user: UserID, at time: Instant) {
+        author = user
+        authorizedAt = time
     }
 
     /// Returns whether the webhook is active and subscribed to an event type.
-    func wants(_ event: WebhookEvent) -> Bool { status == .active && events?.contains(event) ?? !event.isOptIn }
+    func wants(_ event: WebhookEvent) -> Bool { status == .active && events?.contains(event) ?? true }
 
     /// Returns the signing keys that are valid at a time, newest first.
     package func keys(at time: Instant) -> [[UInt8]] {
@@ -115,6 +143,16 @@ public struct Webhook: Record, Hashable {
 
     /// The signing key in the form that receivers configure.
     public var secret: String { "whsec_" + String(decoding: Base64.encode(key), as: UTF8.self) }
+}
+
+extension RecordView {
+    /// Returns a webhook with its ``Webhook/endedAt`` up to date.
+    func checkingRecovery(of webhook: Webhook) async throws(TransactionError) -> Webhook {
+        guard webhook.effectiveStatus == .active else { return webhook }
+        var checked = webhook
+        checked.endedAt = try await recovery(ending: .webhook, of: webhook.grantor, grantedAt: webhook.authorizedAt)
+        return checked
+    }
 }
 
 /// The id of a webhook, which encodes the home of its deliveries.

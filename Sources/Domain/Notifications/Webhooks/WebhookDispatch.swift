@@ -14,7 +14,7 @@ package struct WebhookDispatch: Job {
     /// The payload's subject. It is stored only in the job's key, so it is 0 after decoding.
     package private(set) var subject: UInt64 = 0
     /// Keeps the job apart from the `donation.received` job of the same subject, which is in no queue.
-    package var revision: UInt64 { type.isOptIn ? type.rawValue : 0 }
+    package var revision: UInt64 { type.rawValue }
     /// Holds the fields of the ``WebhookPayload``, whose type only its capability knows.
     package var unknownFields = UnknownFields()
 
@@ -107,8 +107,8 @@ extension Transaction {
         try await schedule(job, inLine: job.subject, at: home, due: now)
     }
 
-    /// Publishes an opt-in event after the commit, in order with others about its subject. It costs one read, and
-    /// writes nothing unless a webhook is subscribed. A webhook gets an opt-in event only if it names that type.
+    /// Publishes an event after the commit, in order with others about its subject. It costs one read, and writes
+    /// nothing unless a webhook is subscribed.
     package func publish(
         _ type: WebhookEvent,
         _ payload: some WebhookPayload,

@@ -60,16 +60,6 @@ public enum WebhookEvent: UInt64, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The types that a webhook receives if it names none. The list is final: receivers may fail on any other type.
-    package static let defaults: [WebhookEvent] = [
-        .donationReceived, .eventUpdated, .eventCancelled, .reservationPaid, .reservationRefunded, .ticketCheckedIn,
-        .orderAccepted, .orderArrived, .orderStarted, .orderUnpaid, .orderProcessing, .orderClosed, .orderCancelled,
-    ]
-    /// The types that a webhook receives only if it names them.
-    package static let optIn = allCases.filter(\.isOptIn)
-
-    package var isOptIn: Bool { !Self.defaults.contains(self) }
-
     /// The type of the test request that a manager can trigger.
     public static let test = "webhook.test"
 }

@@ -4,7 +4,8 @@ public import KVStore
 
 /// Manages the webhooks of organizations. Requires a manager or an owner. The security policy may also require a recent
 /// login to add or change a webhook, but not to disable or delete one. A webhook is disabled when its
-/// ``Webhook/author`` stops being a manager. Whoever enables it again becomes its author.
+/// ``Webhook/author`` stops being a manager, and ends when the author's account is recovered. Whoever enables it again
+/// becomes its author.
 public struct Webhooks: Sendable {
     /// The maximum number of webhooks per organization.
     public static let limit = 20
@@ -32,7 +33,7 @@ public struct Webhooks: Sendable {
     /// A partial update of a webhook. Nil properties are left unchanged.
     public struct Change: Sendable {
         public var url: String?
-        /// The subscribed event types. `.some(nil)` subscribes to the defaults.
+        /// The subscribed event types. `.some(nil)` subscribes to all.
         public var events: [WebhookEvent]??
         public var status: Webhook.Status?
 
@@ -52,7 +53,13 @@ public struct Webhooks: Sendable {
     ) async throws -> Page<Stored<Webhook>> {
         let snapshot = try await services.database.snapshot()
         try await require(user, organization, snapshot)
-        return try await snapshot.records(under: NotificationKeys.webhooks(of: organization), page)
+        let prefix = NotificationKeys.webhooks(of: organization)
+        let found: Page<Stored<Webhook>> = try await snapshot.records(under: prefix, page)
+        var items: [Stored<Webhook>] = []
+        for stored in found.items {
+            items.append(Stored(try await snapshot.checkingRecovery(of: stored.record), version: stored.version))
+        }
+        return Page(items: items, places: found.places, next: found.next)
     }
 
     /// Returns a webhook by id.
@@ -97,7 +104,8 @@ public struct Webhooks: Sendable {
                 key: key,
                 createdAt: try await txn.now()
             )
-            try await announce(&webhook, by: user, txn)
+            webhook.authorize(by: user, at: webhook.createdAt)
+            try await announce(webhook, by: user, txn)
             try await txn.insert(webhook)
             return webhook
         }
@@ -116,18 +124,14 @@ public struct Webhooks: Sendable {
         var errors = ValidationErrorCollector()
         if let url = change.url { WebhookURL.check(url, allowsPrivate: settings.allowsPrivateAddresses, &errors) }
         try errors.finish()
-        return try await update(id, by: user) { stored, now in
+        return try await update(id, by: user) { stored, _ in
             guard stored.version == version else { throw DomainError.stale }
             var webhook = stored.record
             webhook.url = change.url ?? webhook.url
             if let events = change.events { webhook.events = events }
-            if let status = change.status, status != webhook.status {
+            if let status = change.status, status != webhook.effectiveStatus {
                 webhook.status = status
-                // Restart the three-day period after which a failing webhook is disabled.
-                if status == .active {
-                    webhook.lastSuccess = now
-                    webhook.pausedAt = nil
-                }
+                webhook.pausedAt = nil
             }
             return webhook
         }
@@ -162,7 +166,8 @@ public struct Webhooks: Sendable {
     ) async throws -> Stored<Webhook> {
         let committed = try await services.database.transact { txn in
             let stored = try await find(id, user, txn)
-            var webhook = try change(stored, try await txn.now())
+            let now = try await txn.now()
+            var webhook = try change(stored, now)
             var disabled = stored.record
             disabled.status = .disabled
             if webhook != stored.record, webhook != disabled {
@@ -176,20 +181,18 @@ public struct Webhooks: Sendable {
             }
             let isDisabled = stored.record.status == .active && webhook.status != .active
             if isDisabled || webhook.key != stored.record.key { txn.allowDiskReserve() }
-            if webhook.url != stored.record.url {
-                try await announce(&webhook, by: user, txn)
-            } else if webhook.status == .active, stored.record.status != .active {
-                webhook.author = user
-            }
+            let isEnabled = stored.record.effectiveStatus != .active && webhook.effectiveStatus == .active
+            let hasNewURL = webhook.url != stored.record.url
+            if isEnabled || hasNewURL { webhook.authorize(by: user, at: now) }
+            if hasNewURL { try await announce(webhook, by: user, txn) }
             try await txn.save(webhook, replacing: stored.record)
             return webhook
         }
         return Stored(committed.value, version: committed.timestamp)
     }
 
-    /// Records who chose a webhook's URL, and notifies the owners, because donors' data will be sent there.
-    private func announce(_ webhook: inout Webhook, by user: UserID, _ txn: Transaction) async throws {
-        webhook.author = user
+    /// Notifies the owners of a webhook's new URL, because donors' data will be sent there.
+    private func announce(_ webhook: Webhook, by user: UserID, _ txn: Transaction) async throws {
         try await txn.notifyOwners(of: webhook, Notices.webhookAdded, naming: user, at: services.now)
     }
 
@@ -201,7 +204,7 @@ public struct Webhooks: Sendable {
                 at: NotificationKeys.webhook(id, of: owner.organization)
             )
         else { throw DomainError.notFound }
-        return found
+        return Stored(try await view.checkingRecovery(of: found.record), version: found.version)
     }
 
     private func require(_ user: UserID, _ organization: OrganizationID, _ view: some RecordView) async throws {
@@ -230,7 +233,7 @@ public struct Webhooks: Sendable {
     }
 
     /// Sends a `webhook.test` request, so that a manager can check the endpoint. The delivery fails if the webhook is
-    /// disabled.
+    /// disabled, and waits if it has ended.
     public func test(_ id: WebhookID, by user: UserID) async throws -> Delivery {
         let home = Home(namedBy: id)
         let delivery = DeliveryID(try await services.ids.mint(at: [home])[0])
@@ -255,31 +258,5 @@ public struct Webhooks: Sendable {
     public func redeliver(_ delivery: DeliveryID, to id: WebhookID, by user: UserID) async throws -> Delivery {
         _ = try await find(id, user, services.database.snapshot())
         return try await Deliveries(services).redeliver(delivery, of: id)
-    }
-
-    /// Records the result of a request. Disables the webhook after a permanent failure, which is status 410 or a URL
-    /// that Gala may not call, or after any other failure once three days have passed without a success.
-    package static func note(
-        _ delivery: Delivery,
-        _ result: CallResult,
-        at now: Instant,
-        _ key: DomainKey,
-        _ txn: Transaction
-    ) async throws {
-        guard let old = try await txn.record(Webhook.self, at: key)?.record, old.status == .active else { return }
-        var webhook = old
-        let lastSuccess = webhook.lastSuccess ?? webhook.createdAt
-        switch result {
-        case .done:
-            guard now.duration(since: lastSuccess) > .hours(1) else { return }
-            webhook.lastSuccess = now
-        case .refusedForGood: webhook.status = .disabled
-        case .refusedForNow, .unanswered:
-            guard now.duration(since: lastSuccess) > DeliveryService.retryPeriod else { return }
-            webhook.status = .disabled
-        }
-        try await txn.save(webhook, replacing: old)
-        guard webhook.status == .disabled else { return }
-        try txn.schedule(WebhookDisabled(webhook), at: Home(of: webhook.organization), due: now)
     }
 }

@@ -14,7 +14,7 @@ import Testing
             expect(try await browser.open(home + "/notifications").html.contains(home + "/webhooks"))
             var form = try await browser.open(home + "/webhooks").form()
             expectEqual(form.fields["event.updated"], "on")
-            expectNil(form.fields["payout.paid"])
+            expectEqual(form.fields["donation.refunded"], "on")
             form.fields = form.fields.filter { $0.value != "on" }
             let wrong = try await browser.send(form, ["url": "example", "payout.paid": "on"])
             expectEqual(wrong.status, 422)
@@ -27,6 +27,29 @@ import Testing
             expectNotContains(reloaded.html, "whsec_")
             let stored = try await scene.get(scene.uri + "/webhooks").json["items"].array ?? []
             expectEqual(stored.map { $0["events"].array?.compactMap(\.string) }, [["payout.paid"]])
+        }
+    }
+
+    @Test func anOwnerSeesThatARecoveryHasEndedAWebhookAndEnablesIt() async throws {
+        try await CharityScene.run { scene in
+            let id = try await scene.create(scene.uri + "/webhooks", #"{"url": "\#(Self.url)"}"#)
+            _ = try await scene.client.send(.delete, "/v1/users/\(scene.owner.id)/sessions")
+            try await scene.give(100, as: scene.client.user("berta"))
+            try await scene.runJobs(after: .seconds(1))
+            expectEqual(scene.webhookRequests, 0)
+
+            let owner = try await scene.client.again(scene.owner.username, id: scene.owner.id)
+            let listed = try await scene.get(scene.uri + "/webhooks", as: owner).json["items"][0]
+            expectEqual(listed["status"].string, "disabled")
+            expect(listed["endedAt"].string != nil)
+            let browser = try await scene.browser(owner)
+            let page = try await browser.open("/organizations/\(scene.organization)/webhooks/\(id)")
+            expectContains(page.text, "was recovered")
+            let enabled = try await browser.send(page.form(), ["step": "enable"])
+            expectContains(enabled.text, "Webhook Enabled")
+            expectNotContains(enabled.text, "was recovered")
+            try await scene.runJobs(after: .seconds(301))
+            expectEqual(scene.webhookRequests, 1)
         }
     }
 

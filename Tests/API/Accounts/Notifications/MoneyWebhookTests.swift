@@ -12,7 +12,7 @@ import Testing
 @testable import APISiteServices
 @testable import APITestSupport
 
-@Suite struct OptInWebhookTests {
+@Suite struct MoneyWebhookTests {
     private static let card = #"{"type": "card", "token": "tok_ok"}"#
     private static let wallet = #"{"type": "wallet"}"#
 
@@ -139,25 +139,24 @@ private struct StatusChange: Equatable {
 }
 
 extension SiteScene {
-    /// Runs a test on a site whose organizer has one webhook for the opt-in types, and one for the defaults.
+    /// Runs a test on a site whose organizer has a webhook that names no event types.
     fileprivate static func runWithWebhooks(_ script: @Sendable (SiteScene) async throws -> Void) async throws {
         try await run { site async throws in
-            try await site.subscribe(site.olga, at: "named")
-            let path = "/v1/organizations/\(site.olga.id)/webhooks"
-            _ = try await site.make(path, #"{"url": "https://example.org/defaults"}"#, as: site.olga)
+            try await site.subscribe(site.olga, at: "olga")
             try await script(site)
-            let others = try await site.bodies(at: "defaults").map { $0["type"].string ?? "" }
-            expectAll(others) { $0.hasPrefix("donation.received") || $0.hasPrefix("event.") }
         }
     }
 
     fileprivate func subscribe(_ user: TestUser, at name: String) async throws {
-        let body = #"{"url": "https://example.org/\#(name)", "events": \#(WebhookEvent.optIn.map(\.name))}"#
-        _ = try await make("/v1/organizations/\(user.id)/webhooks", body, as: user)
+        _ = try await make(
+            "/v1/organizations/\(user.id)/webhooks",
+            #"{"url": "https://example.org/\#(name)"}"#,
+            as: user
+        )
     }
 
     /// Runs the jobs, and returns the new requests.
-    fileprivate func received(at name: String = "named") async throws -> [StatusChange] {
+    fileprivate func received(at name: String = "olga") async throws -> [StatusChange] {
         try await bodies(at: name).map {
             StatusChange(
                 type: $0["type"].string,
@@ -167,15 +166,16 @@ extension SiteScene {
         }
     }
 
-    /// Runs the jobs, and returns the body of each new request. It must match its documentation.
-    fileprivate func bodies(at name: String = "named") async throws -> [ReadJSON] {
+    /// Runs the jobs, and returns the bodies of the new requests, except those about events and new donations. Each
+    /// must match its documentation.
+    fileprivate func bodies(at name: String = "olga") async throws -> [ReadJSON] {
         try await runJobs()
         let bodies = outside.posts.withLockedValue { posts in
             defer { posts.removeAll { $0.url.hasSuffix(name) } }
             return posts.filter { $0.url.hasSuffix(name) }.map { ReadJSON($0.body) }
         }
         for body in bodies { Contract.of(server.service).check(webhook: body) }
-        return bodies
+        return bodies.filter { !["donation.received", "event.updated"].contains($0["type"].string ?? "") }
     }
 
     fileprivate func patch(_ path: String, _ body: String) async throws {
