@@ -52,7 +52,8 @@ package enum AccessLinks {
     /// Returns whether a text or an attached mail has a link whose token was overwritten.
     package static func hasMaskedLink(_ bytes: [UInt8]) -> Bool {
         var isFound = false
-        _ = masked(bytes, depth: 0, isSecretTag: { _ in false }) { token in
+        let noTag: TagTest = { _ in false }
+        _ = masked(bytes, depth: 0, isSecretTag: noTag) { token in
             if token.count(where: { $0 == UInt8(ascii: "x") }) >= minTokenLength { isFound = true }
         }
         return isFound
