@@ -3,8 +3,8 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Links to the API keys that keep working when their creator is demoted, blocked or deleted: those of the cluster and
-/// of namespaces. They are revoked only on request, because a program may depend on them.
+/// Links to the API keys that keep working when their creator is demoted, blocked, deleted or recovered: those of the
+/// cluster and of namespaces. They are revoked only on request, because a program may depend on them.
 package struct RemainingKeys: Sendable {
     /// For the documentation of the routes that remove an admin.
     package static let details = """

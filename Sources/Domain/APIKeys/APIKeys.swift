@@ -34,7 +34,7 @@ package struct APIKeys: Sendable {
         let secret = APIKeySecret(try await services.ids.mint(), random: secrets.random(APIKeySecret.randomBytes))
         let created = try await services.database.transact { txn in
             try await requireManager(of: owner, actor, txn)
-            let now = try await txn.now()
+            let now = try await txn.timeOfGrant()
             if let expiry = draft.expiresAt, expiry <= now {
                 throw DomainError.invalid("/expiresAt", "out-of-range", "must be in the future")
             }
@@ -166,8 +166,7 @@ package struct APIKeys: Sendable {
     package enum Standing: Sendable {
         case valid, revoked
         /// The creator of an organization's key is blocked or erased, or has left it since, even if they have rejoined.
-        /// Lifting a block makes the key valid again. Under strict staff logins, a key is also suspended for good when
-        /// its creator resets their password or undoes a change of address, or an admin ends their sessions.
+        /// Lifting a block makes the key valid again. A recovery of the creator's account suspends it for good.
         case suspended
     }
 
@@ -207,11 +206,11 @@ extension RecordView {
         try await record(APIKey.self, at: APIKey.key(id))?.record
     }
 
-    /// Returns whether an organization's key is from an earlier membership of its creator, or from before an action
-    /// that treats their account as taken over. Only strict staff logins record such actions.
+    /// Returns whether an organization's key is from an earlier membership of its creator, or from before a recovery
+    /// of their account.
     fileprivate func hasEnded(_ key: APIKey) async throws(TransactionError) -> Bool {
         guard let organization = key.organization else { return false }
-        if let end = try await credentials(of: key.creator)?.keysEndedAt, key.createdAt <= end { return true }
+        if try await hasEnded(.apiKey, of: key.creator, grantedAt: key.createdAt) { return true }
         return try await joinTime(of: key.creator, in: organization).map { $0 > key.createdAt } ?? false
     }
 

@@ -9,9 +9,8 @@ import KVStore
 /// the store keeps only its digest. Revoking a key deletes its record and writes a `Revocation` for all nodes.
 ///
 /// An organization's key acts for its creator, with their current role. It is suspended while the creator is blocked,
-/// and ends for good if they are erased, or leave the organization, even if they join again. Under strict staff logins,
-/// it also ends when the account counts as taken over: its password is reset, a change of its address is undone, or an
-/// admin ends its sessions. The other keys belong to their programs, and outlive their creators' rights.
+/// and ends for good if they are erased, or leave the organization, even if they join again. It also ends when their
+/// account is recovered: see `PersonalGrant`. The other keys belong to their programs, and outlive their creators' rights.
 ///
 /// Keys are checked before any route runs, so the web layer creates ``APIKeys`` itself and nothing is registered here.
 package enum APIKeysCapability: Capability {
@@ -22,7 +21,7 @@ package enum APIKeysCapability: Capability {
 
 extension APIKeysCapability: RightsProvider {
     /// A key of a namespace or the cluster belongs to its program, and does not depend on the admin who created it.
-    package static let grants = [Grant("organization-api-keys", endsWith: [.block, .removal])]
+    package static let grants = [Grant("organization-api-keys", endsWith: [.block, .removal, .recovery])]
 
     package static let unconditionalJobs: [JobKind] = []
 }

@@ -5,7 +5,7 @@ package import DomainCore
 /// nothing: each job or request makes its own check. The unconditional jobs run even after a right has ended.
 extension CharitiesCapability: RightsProvider {
     package static let grants = [
-        Grant("team-invitations", endsWith: [.block, .removal, .hiding], jobs: [TeamInvitationJob.kind]),
+        Grant("team-invitations", endsWith: [.block, .removal, .hiding, .recovery], jobs: [TeamInvitationJob.kind]),
         Grant("organization-pages", endsWith: [.block, .hiding]),
         Grant("income-digests", endsWith: [.block, .removal], jobs: [OrganizerDigest.kind]),
         Grant(
@@ -13,7 +13,7 @@ extension CharitiesCapability: RightsProvider {
             endsWith: [.block, .removal, .hiding],
             jobs: [StatementMailingStep.kind, YearEndStep.kind]
         ),
-        Grant("setup-links", endsWith: [.block, .removal]),
+        Grant("setup-links", endsWith: [.block, .removal, .recovery]),
         Grant("receipt-mails", endsWith: [.hiding], jobs: [ReceiptMail.kind, InvoiceMail.kind]),
     ]
 

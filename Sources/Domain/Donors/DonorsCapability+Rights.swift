@@ -3,7 +3,11 @@ package import DomainCore
 
 extension DonorsCapability: RightsProvider {
     package static let grants = [
-        Grant("organizer-messages", endsWith: [.block, .removal, .hiding], jobs: [OrganizerMessageJob.kind]),
+        Grant(
+            "organizer-messages",
+            endsWith: [.block, .removal, .hiding, .recovery],
+            jobs: [OrganizerMessageJob.kind]
+        ),
         Grant("offline-receipts", endsWith: [.hiding], jobs: [OfflineReceiptJob.kind]),
     ]
 

@@ -4,7 +4,8 @@ package import DomainCore
 extension MeetingsCapability: RightsProvider {
     package static let grants = [
         Grant("meeting-notices", endsWith: [.block, .hiding], jobs: [MeetingNoticeJob.kind]),
-        Grant("meeting-links", endsWith: [.block, .hiding]), Grant("calendar-feeds", endsWith: [.block, .hiding]),
+        Grant("meeting-links", endsWith: [.block, .hiding]),
+        Grant("calendar-feeds", endsWith: [.block, .hiding, .recovery]),
         Grant("meeting-answer-notices", endsWith: [.removal], jobs: [MeetingFact.kind]),
     ]
 

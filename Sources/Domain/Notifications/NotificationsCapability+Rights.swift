@@ -4,7 +4,9 @@ package import DomainCore
 extension NotificationsCapability: RightsProvider {
     /// A webhook depends on the rights of its ``Webhook/author``, the manager who last chose its URL or enabled it.
     package static let grants = [
-        Grant("webhooks", endsWith: [.block, .removal], jobs: [WebhookLane.kind]),
+        Grant("webhooks", endsWith: [.block, .removal, .recovery], jobs: [WebhookLane.kind]),
+        Grant("push-devices", endsWith: [.recovery]),
+        Grant("phone-numbers", endsWith: [.recovery]),
         Grant("owner-notices", endsWith: [.block, .removal], jobs: [OwnersFanOut.kind]),
         Grant("delayed-mail", endsWith: [.block], jobs: [MailAdmission.kind]),
     ]

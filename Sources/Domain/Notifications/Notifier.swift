@@ -207,14 +207,18 @@ package final class Notifier: Sendable {
             let isLimited = Mailbox(of: user).isLimited
             targets.append(Target(channel: .email, limited: isLimited ? user.profile.email : nil))
         }
-        if settings.hasTextMessages, channels.contains(.sms), preferences.phone != nil, !preferences.hasStoppedTexts {
+        if settings.hasTextMessages, channels.contains(.sms), preferences.phone != nil, !preferences.hasStoppedTexts,
+            try await !snapshot.hasPhoneEnded(in: preferences, of: user.id)
+        {
             let isLimited = preferences.phoneStatus == .unconfirmed
             let budgets = [settings.textBudget(of: user.id)] + (isLimited ? [settings.unconfirmedTextBudget] : [])
             targets.append(Target(channel: .sms, limited: isLimited ? preferences.phone : nil, budgets: budgets))
         }
         if settings.push != nil, channels.contains(.push) {
             let devices: [Stored<Device>] = try await snapshot.allRecords(under: NotificationKeys.devices(of: user.id))
-            targets += devices.map { Target(channel: .push, device: $0.record.id) }
+            for device in devices.map(\.record) where try await !snapshot.hasEnded(device, of: user.id) {
+                targets.append(Target(channel: .push, device: device.id))
+            }
         }
         if channels.contains(.push) {
             let browsers = try await snapshot.allRecords(

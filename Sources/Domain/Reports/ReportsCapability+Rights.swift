@@ -3,7 +3,7 @@ package import DomainCore
 
 extension ReportsCapability: RightsProvider {
     package static let grants = [
-        Grant("report-schedules", endsWith: [.block, .removal, .hiding], jobs: [ReportSlotTimer.kind]),
+        Grant("report-schedules", endsWith: [.block, .removal, .hiding, .recovery], jobs: [ReportSlotTimer.kind]),
         Grant("report-files", endsWith: [.block, .removal], jobs: [ReportSlice.kind]),
     ]
 

@@ -13,12 +13,14 @@ struct AccountPages: PlatformPageGroup {
     private let platform: Platform
     private let users: UserAccounts
     private let sessions: Sessions
+    private let browsers: PageSessions
 
     init?(_ services: PageServices, _ platform: Platform) {
         guard let users = services.users else { return nil }
         self.platform = platform
         self.users = users
         sessions = services.api.sessions
+        browsers = services.sessions
     }
 
     var routes: [PageRoute] {
@@ -118,6 +120,7 @@ struct AccountPages: PlatformPageGroup {
         let wasSaved: Bool
         let security: SecurityView
         let push: PushView?
+        let recovery: RecoveryView?
     }
 
     @Sendable private func showSettings(_ call: PageCall) async throws -> PageReply {
@@ -153,8 +156,9 @@ struct AccountPages: PlatformPageGroup {
                 )
             },
             wasSaved: call.query["saved"] != nil,
-            security: try await SecurityView(account.record, chosen.chosen, call, users.accounts, platform),
-            push: try await PushView(call, platform)
+            security: try await SecurityView(account.record, chosen, call, users.accounts, platform),
+            push: try await PushView(call, browsers, platform),
+            recovery: try await RecoveryView(call, users.accounts)
         )
         return .page("settings", view, title: tr("Your settings"), form: form)
     }
@@ -303,6 +307,7 @@ struct AccountPages: PlatformPageGroup {
     @Sendable private func endSession(_ call: PageCall) async throws -> PageReply {
         let (user, own) = try call.session()
         let session: SessionID = try call.id("session")
+        if session == own { try await browsers.endPush(of: user, call.request) }
         try await sessions.close(session, of: user)
         return .redirect(session == own ? "/" : "/me/settings#sessions")
     }

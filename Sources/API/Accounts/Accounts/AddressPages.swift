@@ -123,9 +123,11 @@ struct AddressPages: PlatformPageGroup {
     }
 
     @Sendable private func showPhone(_ call: PageCall) async throws -> PageReply {
-        let chosen = try await notifications.inbox.preferences(of: call.session().user).chosen
-        guard let phone = chosen.phone, notifications.phones.isAvailable else { return .redirect("/me/settings") }
-        guard !chosen.isPhoneConfirmed else {
+        let preferences = try await notifications.inbox.preferences(of: call.session().user)
+        guard let phone = preferences.chosen.phone, notifications.phones.isAvailable else {
+            return .redirect("/me/settings")
+        }
+        guard !preferences.isPhoneConfirmed else {
             let links = [ResultView.Link("/me/settings", tr("Back to your settings"))]
             return ResultView(
                 .lit,

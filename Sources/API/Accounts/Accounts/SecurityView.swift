@@ -14,6 +14,8 @@ struct SecurityView: Sendable {
     let phone: Address?
     /// Whether the phone number has replied STOP to a text message.
     let hasStoppedTexts: Bool
+    /// Whether a recovery of the account has ended the phone number.
+    let hasPhoneEnded: Bool
     let showsAddresses: Bool
     let wasSent: Bool
     /// The time until which password resets go to a former address.
@@ -24,18 +26,20 @@ struct SecurityView: Sendable {
 
     init(
         _ user: User,
-        _ chosen: NoticePreferences,
+        _ preferences: Inbox.Preferences,
         _ call: PageCall,
         _ accounts: Accounts,
         _ platform: Platform
     ) async throws {
         async let factor = accounts.secondFactor(of: user.id, in: nil)
         async let former = accounts.resetEntry(of: user.id)
+        let chosen = preferences.chosen
         let hasMail = platform.notifications.hasMail
         let hasSMS = platform.notifications.phones.isAvailable
         email = hasMail ? Address(text: user.profile.email, isConfirmed: user.isEmailConfirmed) : nil
-        phone = hasSMS ? chosen.phone.map { Address(text: $0, isConfirmed: chosen.isPhoneConfirmed) } : nil
+        phone = hasSMS ? chosen.phone.map { Address(text: $0, isConfirmed: preferences.isPhoneConfirmed) } : nil
         hasStoppedTexts = phone != nil && chosen.hasStoppedTexts
+        hasPhoneEnded = phone != nil && preferences.hasPhoneEnded
         showsAddresses = email != nil || phone != nil
         wasSent = call.query["sent"] != nil
         let today = TimeText.parts(platform.services.now)

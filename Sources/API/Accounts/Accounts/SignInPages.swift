@@ -216,7 +216,10 @@ struct SignInPages: PageGroup {
     // MARK: Sign-out
 
     @Sendable private func signOut(_ call: PageCall) async throws -> PageReply {
-        if let caller = call.visitor.caller { try await sessions.sessions.close(caller) }
+        if let caller = call.visitor.caller {
+            if let user = caller.user { try await sessions.endPush(of: user, call.request) }
+            try await sessions.sessions.close(caller)
+        }
         var reply = sessions.removingGuestPasses(redirectingTo: "/")
         reply.cookie = .remove
         return reply
@@ -281,7 +284,7 @@ struct SignInPages: PageGroup {
         return ResultView(
             .lit,
             tr("Your password is set"),
-            tr("You can sign in with it now. All your sessions on other devices have ended."),
+            tr("You can sign in with it now. Your sessions have ended, and your settings show what else has."),
             [.init("/sign-in", tr("Sign in"))]
         ).page()
     }

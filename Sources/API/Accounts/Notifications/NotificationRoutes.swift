@@ -71,6 +71,7 @@ struct NotificationRoutes: SimpleRouteGroup {
             Route(
                 .post("/v1/users/me/devices"),
                 "Registers a device for push messages. Repeating a token returns the same device.",
+                details: "A recovery of the account ends its devices, so register the token after each login.",
                 for: .sessions,
                 body: NotificationSchemas.deviceToken,
                 reply: .value(ResponseSchema<UInt64>("Device", [.member("id", .id) { $0 }]), status: .created)

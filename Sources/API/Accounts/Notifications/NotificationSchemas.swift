@@ -134,7 +134,10 @@ package enum NotificationSchemas {
         [
             .choice("language", Language.allCases.map(\.rawValue)) { $0.chosen.language.rawValue },
             .text("phone", .orAbsent, "The number for text messages.") { $0.chosen.phone },
-            .flag("phoneConfirmed") { $0.chosen.isPhoneConfirmed },
+            .flag("phoneConfirmed") { $0.isPhoneConfirmed },
+            .flag("phoneEnded", "Whether a recovery of the account has ended the number. Confirm it again.") {
+                $0.hasPhoneEnded
+            },
             .flag("phoneOptedOut", "Whether the number has replied STOP. It gets only codes until it is confirmed.") {
                 $0.chosen.hasStoppedTexts
             },

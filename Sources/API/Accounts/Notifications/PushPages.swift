@@ -6,10 +6,16 @@ import Hummingbird
 import NIOCore
 
 /// Turns Web Push on and off for a browser. The buttons are on the settings page.
-struct PushPages: SimplePageGroup {
+struct PushPages: PlatformPageGroup {
     private static let settings = "/me/settings#push"
 
-    let platform: Platform
+    private let platform: Platform
+    private let sessions: PageSessions
+
+    init(_ services: PageServices, _ platform: Platform) {
+        self.platform = platform
+        sessions = services.sessions
+    }
 
     var routes: [PageRoute] {
         [
@@ -20,7 +26,7 @@ struct PushPages: SimplePageGroup {
         ]
     }
 
-    /// Registers a browser. With the field `renewal`, it renews the session's existing subscription instead.
+    /// Registers a browser. With the field `renewal`, it renews the browser's existing subscription instead.
     @Sendable private func subscribe(_ call: PageCall) async throws -> PageReply {
         let (user, session) = try call.session()
         let address = WebPushAddress(
@@ -29,7 +35,10 @@ struct PushPages: SimplePageGroup {
             secret: PushSubscriptionRoutes.decode(call.form.text("auth") ?? "")
         )
         if call.form.text("renewal") != nil {
-            try await call.repeating { try await platform.notifications.webPush.renew(address, of: user, in: session) }
+            let earlier = sessions.pushSession(in: call.request)
+            try await call.repeating {
+                try await platform.notifications.webPush.renew(address, of: user, in: earlier ?? session)
+            }
             return .redirect(Self.settings)
         }
         try await call.repeating {
@@ -41,7 +50,7 @@ struct PushPages: SimplePageGroup {
                 answer: PushSubscriptionRoutes.created
             )
         }
-        return .redirect(Self.settings)
+        return sessions.redirect(to: Self.settings, rememberingPushIn: session)
     }
 
     @Sendable private func unsubscribe(_ call: PageCall) async throws -> PageReply {
@@ -91,10 +100,11 @@ struct PushView: Sendable {
     let browsers: [Row]
 
     /// Returns nil if the cluster cannot send Web Push messages.
-    init?(_ call: PageCall, _ platform: Platform) async throws {
+    init?(_ call: PageCall, _ sessions: PageSessions, _ platform: Platform) async throws {
         let webPush = platform.notifications.webPush
         guard webPush.isAvailable else { return nil }
         let (user, session) = try call.session()
+        let ofBrowser = [session, sessions.pushSession(in: call.request)]
         let today = TimeText.parts(platform.services.now)
         key = Base64.encodeForAddresses(try await webPush.publicKey())
         browsers = try await webPush.subscriptions(of: user).map { subscription in
@@ -102,7 +112,7 @@ struct PushView: Sendable {
                 address: "/me/push/\(subscription.id)",
                 endpoint: subscription.address.endpoint,
                 since: TimeText.parts(subscription.createdAt).day(now: today),
-                isThis: subscription.session == session
+                isThis: ofBrowser.contains(subscription.session)
             )
         }
     }

@@ -9,8 +9,8 @@ package struct PushSubscriptionRoutes: PlatformRouteGroup {
     package static let title = "Web Push"
     package static let about = """
         A browser subscribes with the key from `/v1/push-key`, and registers the result. It then receives the topics \
-        that have the channel `push`, until the session that registered it ends. Messages are encrypted (RFC 8291) \
-        and carry `{id, kind, title, text, url, about}`.
+        that have the channel `push`, until the session that registered it is signed out or revoked. The expiry of \
+        that session does not end it. Messages are encrypted (RFC 8291) and carry `{id, kind, title, text, url, about}`.
         """
     package static let problems = [unavailable]
 

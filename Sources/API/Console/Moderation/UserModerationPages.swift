@@ -126,12 +126,12 @@ struct UserModerationPages: PlatformPageGroup {
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         let user: UserID = try call.id("user")
         let actor: Actor = try call.actor()
-        let endsRights = ["block", "remove-admin"].contains(call.form.text("step"))
+        if call.form.text("step") == "block" { return try await block(user, call) }
+        let endsRights = call.form.text("step") == "remove-admin"
         // The user's API keys for namespaces and the cluster are not revoked. The admin is sent to their list instead.
         let keys = endsRights ? try await RemainingKeys.of(user, in: users.accounts, actor) : nil
         try await call.repeating {
             switch call.form.text("step") {
-            case "block": users.revocations.note(try await users.accounts.block(user, actor))
             case "unblock": try await users.accounts.unblock(user, actor)
             case "clear-bounce": try await platform.notifications.bounces.clear(for: user)
             case "make-admin":
@@ -145,6 +145,17 @@ struct UserModerationPages: PlatformPageGroup {
             }
         }
         return .redirect(keys?.page ?? "/console/moderation/users/\(user)")
+    }
+
+    private func block(_ user: UserID, _ call: PageCall) async throws -> PageReply {
+        let choice = call.form.text("apiKeys").flatMap(RemainingKeys.Choice.init(rawValue:))
+        do {
+            var kept: RemainingKeys?
+            try await call.repeating { kept = try await users.block(user, keys: choice, call.actor()) }
+            return .redirect(kept?.page ?? "/console/moderation/users/\(user)")
+        } catch let error as DomainError where error == RemainingKeys.choiceNeeded {
+            throw FormRejection(form: call.form.withNotice("Please choose whether to revoke or keep their API keys"))
+        }
     }
 
     private static func requireConfirmation(_ call: PageCall) throws(FormRejection) {

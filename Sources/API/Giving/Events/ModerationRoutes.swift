@@ -13,8 +13,18 @@ struct ModerationRoutes: PlatformRouteGroup {
         Admins can hide, close and cancel any event, and block other users. With `events.listing: approved`, only \
         events of approved organizers appear on the start page and in its search. These routes are idempotent.
         """
-    static let problems = [ProblemKind.userBlocked]
+    static let problems = [ProblemKind.userBlocked, keyChoiceNeeded]
 
+    private static let keyChoiceNeeded = ProblemKind(
+        "key-choice-needed",
+        409,
+        "The user's API keys must be revoked or kept."
+    )
+    private static let keyChoice = QueryParameter(
+        "apiKeys",
+        .choice(RemainingKeys.Choice.self),
+        "What happens to the API keys that the user has created for the cluster or a namespace. Required if there are any."
+    )
     private static let state = QueryParameter("listing", .choice(Listing.self), "Only events in this state.")
 
     private let events: Events
@@ -144,14 +154,16 @@ struct ModerationRoutes: PlatformRouteGroup {
             Route(
                 .post("/v1/users/{id}/block"),
                 "Blocks a user: ends their sessions and refuses their logins.",
-                details: "Whatever acts in their name stops. Their events stay public until they are hidden. "
-                    + RemainingKeys.details,
+                details: """
+                    Whatever acts in their name stops. Their events stay public until they are hidden. If API keys are \
+                    kept, the `Link` header names their list, `/v1/api-keys?createdBy={id}`.
+                    """,
                 for: .admins,
+                query: [Self.keyChoice],
                 reply: RemainingKeys.linked(from: .nothing),
-                problems: [.ownRole]
+                problems: [.ownRole, Self.keyChoiceNeeded]
             ) { call in
-                let keys = try await RemainingKeys.of(call.id("id"), in: users.accounts, call.actor())
-                users.revocations.note(try await users.accounts.block(call.id("id"), call.actor()))
+                let keys = try await users.block(call.id("id"), keys: call.parameter(Self.keyChoice), call.actor())
                 return ((), keys)
             },
             Route(.post("/v1/users/{id}/unblock"), "Lets a blocked user log in again.", for: .admins, reply: .nothing) {

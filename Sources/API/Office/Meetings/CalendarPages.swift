@@ -38,6 +38,7 @@ struct CalendarPages: PlatformPageGroup {
         }
 
         let subscription: Feed?
+        let hasEnded: Bool
         let done: String?
     }
 
@@ -48,9 +49,11 @@ struct CalendarPages: PlatformPageGroup {
     ]
 
     @Sendable private func showFeed(_ call: PageCall) async throws -> PageReply {
-        let url = try await calendars.feedURL(of: call.user())
+        let state = try await calendars.feedState(of: call.user())
+        let url: String? = if case .on(let url) = state { url } else { nil }
         let view = FeedView(
             subscription: url.map { FeedView.Feed(url: $0, webcal: "webcal" + $0.drop { $0 != ":" }) },
+            hasEnded: state == .ended,
             done: call.query["done"].flatMap { Self.confirmations[$0] }
         )
         return .page("calendar-feed", view, title: "Meetings in your calendar").uncached

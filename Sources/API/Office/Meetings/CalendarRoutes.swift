@@ -60,11 +60,14 @@ struct CalendarRoutes: SimpleRouteGroup {
             Route(
                 .get(path),
                 "Returns the URL of the caller's feed, or 404 if they have none.",
+                details: "A recovery of the account, such as a password reset, ends the feed.",
                 for: .users,
                 reply: .value(CalendarSchemas.feed),
                 problems: [.notFound]
             ) { call in
-                guard let url = try await calendars.feedURL(of: call.user()) else { throw Problem.notFound() }
+                guard case .on(let url) = try await calendars.feedState(of: call.user()) else {
+                    throw Problem.notFound()
+                }
                 return url
             },
             Route(.delete(path), "Turns the caller's feed off. Idempotent.", for: .users, reply: .nothing) { call in

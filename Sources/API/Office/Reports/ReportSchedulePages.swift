@@ -114,6 +114,7 @@ struct ReportSchedulePages: PageGroup {
             case .ownerLeft: "Its author no longer manages the organization. An owner has to confirm its recipients."
             case .failing: "\(ReportLimits.failures) reports in a row have failed. Open the latest to see why."
             case .hidden: "The organization was hidden by an admin. Resume the schedule once it is shown again."
+            case .recovered: "Its author's account was recovered. Check its recipients before you resume it."
             case .requested, nil: nil
             }
         try await lookup.enter(schedule.organization, call)

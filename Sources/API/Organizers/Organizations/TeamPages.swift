@@ -56,7 +56,10 @@ struct TeamPages: PlatformPageGroup {
         let id: String
         let email: String
         let role: String
+        /// The role's value in the form that sends the invitation again.
+        let roleName: String
         let until: String
+        let hasEnded: Bool
         /// The link that accepts the invitation; nil if showing it needs a more recent login.
         let link: String?
     }
@@ -88,7 +91,9 @@ struct TeamPages: PlatformPageGroup {
                     id: invitation.id.description,
                     email: invitation.email,
                     role: invitation.role.label,
+                    roleName: invitation.role.name,
                     until: clock.text(invitation.expiresAt),
+                    hasEnded: invitation.hasEnded,
                     link: showsLinks ? platform.site + invitation.path : nil
                 )
             },

@@ -166,6 +166,9 @@ package struct TeamRoutes: PlatformRouteGroup {
             .id("invitedBy") { $0.inviter },
             .text("token", "The page `/invitation?code={token}` accepts the invitation.") { $0.token },
             .time("expiresAt") { $0.expiresAt },
+            .flag("ended", "Whether a recovery of the inviter's account has ended it. Invite the address again.") {
+                $0.hasEnded
+            },
         ]
     )
 

@@ -54,11 +54,11 @@ package struct PageSessions: Sendable {
     private static let cookieLifetimeSeconds = 30 * Int.secondsPerDay
     private static let maxNameLength = 40
     /// The lifetime of the device cookie, which is the longest that browsers allow.
-    private static let deviceLifetimeSeconds = 400 * Int.secondsPerDay
+    static let deviceLifetimeSeconds = 400 * Int.secondsPerDay
     private static let maxDeviceTokens = 5
 
     /// Browsers accept a `__Host-` cookie only from the same host and only over TLS.
-    private var cookieName: String { isSecure ? "__Host-gala" : "gala" }
+    var cookieName: String { isSecure ? "__Host-gala" : "gala" }
     /// A second cookie outlives the session, so that strangers' failed sign-ins do not delay this browser's.
     private var deviceCookieName: String { cookieName + "-device" }
 
@@ -190,7 +190,7 @@ package struct PageSessions: Sendable {
         return .set(SessionCookie(accessToken: "", key: parts.key, name: parts.name).text)
     }
 
-    private var attributes: String { "; Path=/; HttpOnly; SameSite=Lax" + (isSecure ? "; Secure" : "") }
+    var attributes: String { "; Path=/; HttpOnly; SameSite=Lax" + (isSecure ? "; Secure" : "") }
 
     /// Returns the `Set-Cookie` value for a change, or nil if the cookie is unchanged.
     func header(_ change: Visitor.CookieChange) -> String? {

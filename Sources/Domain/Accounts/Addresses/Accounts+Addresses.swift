@@ -113,9 +113,8 @@ extension Accounts {
         }
     }
 
-    /// Restores the address that a change replaced, and ends the user's sessions and reset links. Under strict staff
-    /// logins, it also ends the organizations' API keys that the user has created. The password stays, and the undo
-    /// links of later changes stop working.
+    /// Restores the address that a change replaced, and ends the user's sessions, reset links and each
+    /// ``PersonalGrant``. The password stays, and the undo links of later changes stop working.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: ``linkExpired``, or a store error.
@@ -136,7 +135,7 @@ extension Accounts {
             try await saveProfile(of: &user, replacing: old, txn)
             AddressIndex.update(from: (old, before), to: (user, former), txn)
             try await Self.endResets(of: id, txn)
-            return try await endSessionsAndKeys(of: id, Self.credentials(id, txn), txn)
+            return try await Self.recover(id, Self.credentials(id, txn), txn)
         }.value
     }
 

@@ -69,7 +69,7 @@ extension Snapshot {
 
     /// Returns the passes with which an account acts as its guest users.
     package func guestPasses(of account: UserID) async throws(TransactionError) -> [GuestPass] {
-        try await guestUsers(of: account).map {
+        try await unblockedGuestUsers(of: account).map {
             GuestPass($0, .address, GuestMark(visit: 0, isConfirmed: true), from: timestamp.instant)
         }
     }

@@ -108,14 +108,20 @@ extension Transaction {
 }
 
 extension Snapshot {
-    /// Returns one page of a user's records, merged with those of their guest users.
+    /// Returns the guest users as whom an account reads and acts. A block closes a guest user's records to the account
+    /// too. Only exports, erasures and tax documents still cover them.
+    package func unblockedGuestUsers(of account: UserID) async throws(TransactionError) -> [UserID] {
+        try await unblocked(guestUsers(of: account))
+    }
+
+    /// Returns one page of a user's records, merged with those of their guest users who are not blocked.
     package func records<R: Record>(
         _ type: R.Type = R.self,
         ofUserAndGuest user: UserID,
         under prefix: (UserID) -> DomainKey,
         _ page: PageRequest
     ) async throws(TransactionError) -> Page<Stored<R>> {
-        let owners = [user] + (try await guestUsers(of: user))
+        let owners = [user] + (try await unblockedGuestUsers(of: user))
         let found = try await entries(under: owners.map(prefix), page)
         var items: [Stored<R>] = []
         for entry in found.items { items.append(try Stored(entry.entry, at: entry.key)) }

@@ -30,6 +30,8 @@ package struct Grant: Sendable {
         case removal
         /// An admin hides the organization or the object.
         case hiding
+        /// The account that set it up is recovered. The grant must be a ``PersonalGrant``.
+        case recovery
     }
 
     package let name: String

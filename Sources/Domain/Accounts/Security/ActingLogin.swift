@@ -23,7 +23,7 @@ package final class ActingLogin: Sendable {
         package var hasWithheldRole = false
     }
 
-    private let credential: Credential
+    let credential: Credential
     /// The client's IP address.
     let client: String?
     private let state = Mutex(Findings())

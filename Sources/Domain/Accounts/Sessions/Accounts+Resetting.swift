@@ -27,8 +27,8 @@ extension Accounts {
         _ = try await currentReset(token, services.database.snapshot())
     }
 
-    /// Sets a new password for the token's user and ends all their sessions. Under strict staff logins, it also ends
-    /// the organizations' API keys that they have created. A second factor stays.
+    /// Sets a new password for the token's user, and ends all their sessions and each ``PersonalGrant`` that they have
+    /// set up. A second factor stays.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: ``resetExpired``, or a store error.
@@ -40,7 +40,7 @@ extension Accounts {
             let now = try await txn.now()
             txn.delete(PasswordReset.key(name))
             try txn.schedule(PasswordWasChanged(reset.user, at: now), at: Home(of: reset.user), due: services.now)
-            return try await endSessionsAndKeys(of: reset.user, changed, txn)
+            return try await Self.recover(reset.user, changed, txn)
         }.value
     }
 

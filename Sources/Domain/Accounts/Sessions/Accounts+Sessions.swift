@@ -75,7 +75,7 @@ extension Accounts {
             guard credentials.passwordHash == candidate.passwordHash else { throw Self.sessionEnded }
             let step = try await secondStep(code, of: user, transaction)
             guard step != .failed else { return nil }
-            try await Self.evictSessions(user, now, transaction)
+            try await evictSessions(user, now, transaction)
             var family = makeFamily(now)
             family.recordLogin(at: now, withSecondFactor: step == .passed)
             try transaction.insert(family, at: .session(session, of: user))
@@ -140,25 +140,23 @@ extension Accounts {
         return revocation
     }
 
-    /// Ends all sessions of a user and revokes their access tokens. Under ``SecurityPolicy/hasStrictStaffLogins``, it
-    /// also ends, for good, the organizations' API keys that they have created. Requires an admin. Safe to repeat.
+    /// Ends all sessions of a user and revokes their access tokens. It also ends each ``PersonalGrant`` that they have
+    /// set up. Requires an admin. Safe to repeat.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: `forbidden`, `not-found` if there is no such user, or a store error.
     public func endSessions(of user: UserID, _ actor: Actor) async throws -> Revocation {
         try actor.require(.admin)
         return try await services.database.transact { transaction in
-            try await endSessionsAndKeys(of: user, try await Self.credentials(user, transaction), transaction)
+            try await Self.recover(user, try await Self.credentials(user, transaction), transaction)
         }.value
     }
 
-    /// Ends the sessions of an account that may have been taken over. Under strict staff logins, it also ends the
-    /// organizations' API keys that the account has created.
-    func endSessionsAndKeys(of user: UserID, _ credentials: Credentials, _ txn: Transaction) async throws -> Revocation
-    {
+    /// Ends the sessions and each ``PersonalGrant`` of an account that may have been taken over.
+    static func recover(_ user: UserID, _ credentials: Credentials, _ txn: Transaction) async throws -> Revocation {
         var credentials = credentials
-        if policy.hasStrictStaffLogins { credentials.keysEndedAt = try await txn.now() }
-        return try await Self.endSessions(of: user, credentials, txn)
+        credentials.recovery = Recovery(time: try await txn.now(), endsEveryGrant: true)
+        return try await endSessions(of: user, credentials, txn)
     }
 
     /// Ends all sessions of a user within a transaction, and writes `credentials` with a new epoch.
@@ -178,8 +176,8 @@ extension Accounts {
         return revocation
     }
 
-    /// Changes a user's password and ends all their sessions except `session`. Unlike a password reset, it never ends
-    /// their API keys.
+    /// Changes a user's password and ends all their sessions except `session`. Unlike a password reset, it ends no
+    /// ``PersonalGrant``.
     ///
     /// - Parameter candidate: The credentials that the old password was verified against.
     /// - Returns: The revocation, which the node should apply immediately.
@@ -252,14 +250,20 @@ extension Accounts {
         try await transaction.allRecords(under: .sessions(user)).map(\.record)
     }
 
-    /// Deletes expired sessions, and evicts the least recently used ones so that one more fits within the limit.
-    private static func evictSessions(_ user: UserID, _ now: Instant, _ transaction: Transaction) async throws {
-        let families = try await families(user, transaction)
+    /// Deletes expired sessions, and evicts the least recently used ones so that one more fits within the limit. Those
+    /// of a ``SessionHolder`` stay, and do not count.
+    private func evictSessions(_ user: UserID, _ now: Instant, _ transaction: Transaction) async throws {
+        var families = try await Self.families(user, transaction)
+        guard families.count >= Self.sessionLimit || families.contains(where: { $0.expiresAt <= now }) else { return }
+        for holder in sessionHolders {
+            let held = try await holder.heldSessions(of: user, in: transaction)
+            families.removeAll { held.contains($0.session) }
+        }
         let active = families.filter { $0.expiresAt > now }.sorted { $0.expiresAt < $1.expiresAt }
         for family in families where family.expiresAt <= now {
             transaction.delete(.session(family.session, of: user))
         }
-        for family in active.prefix(max(0, active.count - sessionLimit + 1)) {
+        for family in active.prefix(max(0, active.count - Self.sessionLimit + 1)) {
             transaction.delete(.session(family.session, of: user))
             try await RevocationLog.append(.session(family.session, of: user), transaction)
         }

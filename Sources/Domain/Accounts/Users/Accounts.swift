@@ -9,9 +9,10 @@ public struct Accounts: Sendable {
     package let secrets: any SecretMaker
     @Boxed package var policy: SecurityPolicy
     let observers: [any ProfileObserver.Type]
+    let sessionHolders: [any SessionHolder.Type]
     private let requests: Requests
 
-    /// - Parameter capabilities: May be empty only for a caller that changes no profile.
+    /// - Parameter capabilities: May be empty only for a caller that changes no profile and opens no session.
     package init(
         _ services: Services,
         secrets: any SecretMaker,
@@ -19,6 +20,7 @@ public struct Accounts: Sendable {
         capabilities: [any Capability.Type]
     ) {
         observers = capabilities.compactMap { $0 as? any ProfileObserver.Type }
+        sessionHolders = capabilities.compactMap { $0 as? any SessionHolder.Type }
         self.services = services
         _policy = Boxed(wrappedValue: policy)
         requests = Requests(services)

@@ -21,9 +21,8 @@ package struct Credentials: Record {
     /// When the user last became an admin, and who appointed them. Nil if that was below feature level 6.
     var promotedAt: Instant?
     var promotedBy: UserID?
-    /// The organizations' API keys that the user has created until this time are invalid. Under strict staff logins, it
-    /// is set by a password reset, by undoing an address change, and when an admin ends the user's sessions.
-    package internal(set) var keysEndedAt: Instant?
+    /// It has ended each ``PersonalGrant`` that the user had set up until then.
+    var recovery: Recovery?
     package var unknownFields = UnknownFields()
 
     init(passwordHash: String) {
@@ -39,7 +38,9 @@ package struct Credentials: Record {
         keptSession = try reader.id(ifPresent: 4)
         promotedAt = try reader.instant(ifPresent: 5)
         promotedBy = try reader.id(ifPresent: 6)
-        keysEndedAt = try reader.instant(ifPresent: 7)
+        let recoveredAt = try reader.instant(ifPresent: 7)
+        let endsEveryGrant = try reader.flag(ifPresent: 8) ?? false
+        recovery = recoveredAt.map { Recovery(time: $0, endsEveryGrant: endsEveryGrant) }
         guard floor <= epoch else { throw RecordError("credentials have a floor above their epoch") }
     }
 
@@ -50,7 +51,8 @@ package struct Credentials: Record {
         writer.id(4, keptSession)
         writer.instant(5, promotedAt)
         writer.id(6, promotedBy)
-        writer.instant(7, keysEndedAt)
+        writer.instant(7, recovery?.time)
+        writer.flag(8, recovery?.endsEveryGrant == true ? true : nil)
     }
 
     /// Returns whether a session's token from the given epoch is valid.

@@ -27,6 +27,8 @@ package struct TeamInvitation: Record, Hashable {
     private let secret: [UInt8]
     /// The end of the token in another owner's copy. It is not stored.
     private var holderSuffix: String?
+    /// In a copy, whether a recovery of the inviter's account has ended the invitation. It is not stored.
+    package private(set) var hasEnded = false
     package var unknownFields = UnknownFields()
 
     static let lifetime = Duration.days(14)
@@ -72,15 +74,21 @@ package struct TeamInvitation: Record, Hashable {
         writer.bytes(8, secret)
     }
 
+    var createdAt: Instant { expiresAt.advanced(by: .zero - Self.lifetime) }
+
     /// `ORGANIZATION-INVITATION-SECRET`. The secret is hexadecimal, so that a link never ends in punctuation.
     package var token: String { "\(organization)-\(id)-" + (holderSuffix ?? Self.hexadecimal(secret)) }
 
     /// Returns the invitation as a user may see it. Only the inviter gets the token that was emailed. Any other user
     /// gets `ORGANIZATION-INVITATION-DIGEST-USER`, which also stops working when that user loses the right to invite.
-    func copy(for user: UserID, _ secrets: any SecretMaker) -> TeamInvitation {
-        guard user != inviter else { return self }
+    /// A recovery of that user's account changes the digest, because an intruder may have read it.
+    func copy(for user: UserID, _ secrets: any SecretMaker, in view: some RecordView) async throws -> TeamInvitation {
         var copy = self
-        let digest = secrets.digest(Array(user.description.utf8), key: secret).prefix(secret.count)
+        copy.hasEnded = try await view.hasEnded(.teamInvitation, of: inviter, grantedAt: createdAt)
+        guard user != inviter else { return copy }
+        let recovery = try await view.recovery(ending: .teamInvitation, of: user, grantedAt: createdAt)
+        let holder = user.description + (recovery.map { "-\($0.milliseconds)" } ?? "")
+        let digest = secrets.digest(Array(holder.utf8), key: secret).prefix(secret.count)
         copy.holderSuffix = "\(Self.hexadecimal(Array(digest)))-\(user)"
         return copy
     }
@@ -121,6 +129,7 @@ extension Snapshot {
     /// because jobs do not know the operator accounts.
     func mayMail(_ invitation: TeamInvitation) async throws -> Bool {
         if try await isHidden(invitation.organization) { return false }
+        if try await hasEnded(.teamInvitation, of: invitation.inviter, grantedAt: invitation.createdAt) { return false }
         if invitation.isByAdmin { return try await !isBlocked(invitation.inviter) }
         return try await effectiveRole(of: invitation.inviter, in: invitation.organization, for: .standingGrant)
             == .owner

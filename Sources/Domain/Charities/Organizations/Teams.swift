@@ -64,7 +64,7 @@ package struct Teams: Sendable {
             let open = try await txn.allRecords(TeamInvitation.self, under: TeamInvitation.keys(of: id)).map(\.record)
             let replaced = open.filter { FoldedAddress($0.email) == FoldedAddress(email) }
             guard open.count - replaced.count < Self.invitationLimit else { throw DomainError.tooManyInvitations }
-            let now = try await txn.now()
+            let now = try await txn.timeOfGrant()
             for old in replaced { try await txn.remove(old) }
             let new = TeamInvitation(number, to: id, email: email, role: role, by: actor, secret: secret, at: now)
             try await txn.insert(new)
@@ -94,7 +94,12 @@ package struct Teams: Sendable {
         let snapshot = try await services.database.snapshot()
         try await services.require(.owner, in: id, actor, snapshot)
         let found: Page<Stored<TeamInvitation>> = try await snapshot.records(under: TeamInvitation.keys(of: id), page)
-        return found.map { Stored($0.record.copy(for: actor.user, secrets), version: $0.version) }
+        var copies: [Stored<TeamInvitation>] = []
+        for item in found.items {
+            let copy = try await item.record.copy(for: actor.user, secrets, in: snapshot)
+            copies.append(Stored(copy, version: item.version))
+        }
+        return Page(items: copies, places: found.places, next: found.next)
     }
 
     /// Withdraws an invitation, if it is still open. Requires an owner.
@@ -164,8 +169,8 @@ package struct Teams: Sendable {
         // The holder is the inviter, or the other owner or admin who listed this copy of the token. It is not the
         // invitee.
         let holder = found.holder(ofToken: token)
-        let copy = found.copy(for: holder, secrets)
-        guard copy.hasToken(token), try await isAuthorized(found.inviter, found, operators, view),
+        let copy = try await found.copy(for: holder, secrets, in: view)
+        guard copy.hasToken(token), !copy.hasEnded, try await isAuthorized(found.inviter, found, operators, view),
             try await isAuthorized(holder, found, operators, view)
         else { throw DomainError.invitationEnded }
         return copy

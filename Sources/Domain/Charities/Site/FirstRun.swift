@@ -55,7 +55,7 @@ package struct FirstRun: Sendable {
             guard try await txn.siteOwners().current == nil else {
                 throw DomainError(.conflict, "site-already-set-up", "The site already has a charity or an operator.")
             }
-            let link = SetupLink(digest: digest(of: token), by: actor.user, at: try await txn.now())
+            let link = SetupLink(digest: digest(of: token), by: actor.user, at: try await txn.timeOfGrant())
             txn.put(link, at: SetupLink.key)
             return Link(path: "/setup?token=" + token, expiresAt: link.expiresAt)
         }.value
@@ -77,7 +77,8 @@ package struct FirstRun: Sendable {
 
     private func link(_ token: String, at now: Instant, in view: some RecordView) async throws -> SetupLink {
         guard let link = try await view.record(SetupLink.self, at: SetupLink.key)?.record,
-            link.digest == digest(of: token), now < link.expiresAt, try await isAdmin(link.author, in: view)
+            link.digest == digest(of: token), now < link.expiresAt, try await isAdmin(link.author, in: view),
+            try await !view.hasEnded(.setupLink, of: link.author, grantedAt: link.createdAt)
         else { throw DomainError.setupLinkInvalid }
         return link
     }

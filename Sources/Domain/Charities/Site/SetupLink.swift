@@ -25,6 +25,8 @@ struct SetupLink: Record, Hashable {
         personalData: .retained("only the id of an admin")
     )
 
+    var createdAt: Instant { expiresAt.advanced(by: .zero - Self.lifetime) }
+
     init(digest: [UInt8], by author: UserID, at now: Instant) {
         self.digest = digest
         self.author = author

@@ -57,7 +57,7 @@ package struct OrganizerMessages: Sendable {
             }
             guard try await txn.isApproved(organization) else { throw DomainError.organizationNotApproved }
             try context.requireMail()
-            let now = try await txn.now()
+            let now = try await txn.timeOfGrant()
             try await requireQuota(of: organization, at: now, txn)
             let message = OrganizerMessage(id, draft, of: organization, by: user, at: now)
             txn.put(message, at: message.key)
@@ -128,6 +128,7 @@ extension RecordView {
     func maySend(_ message: OrganizerMessage) async throws -> Bool {
         if let id = message.draft.event, try await event(id)?.isHiddenByAdmin == true { return false }
         guard try await isApproved(message.organization) else { return false }
+        if try await hasEnded(.organizerMessage, of: message.author, grantedAt: message.createdAt) { return false }
         return try await mayPublish(message.author, for: message.organization)
     }
 

@@ -9,7 +9,7 @@ extension RequestSubject.Kind {
 }
 
 /// The secret of a user's feed. It is stored as it is, so that its owner can look the URL up again; it protects only
-/// data that the same store holds. The URL does not expire, and still works after a change of password.
+/// data that the same store holds. The URL does not expire, but a recovery of the account ends it.
 struct CalendarFeed: Record, Hashable {
     let secret: [UInt8]
     let createdAt: Instant
@@ -71,10 +71,20 @@ package struct MeetingCalendars: Sendable {
 
     // MARK: Feeds
 
-    /// Returns the URL of a user's feed, or nil if they have none.
-    package func feedURL(of user: UserID) async throws -> String? {
-        let feed = try await database.snapshot().record(CalendarFeed.self, at: CalendarFeed.key(of: user))
-        return feed.map { url(of: $0.record, user) }
+    package enum FeedState: Hashable, Sendable {
+        case off
+        case on(url: String)
+        /// A recovery of the account has ended it.
+        case ended
+    }
+
+    package func feedState(of user: UserID) async throws -> FeedState {
+        let snapshot = try await database.snapshot()
+        guard let feed = try await snapshot.record(CalendarFeed.self, at: CalendarFeed.key(of: user))?.record else {
+            return .off
+        }
+        if try await snapshot.hasEnded(.calendarFeed, of: user, grantedAt: feed.createdAt) { return .ended }
+        return .on(url: url(of: feed, user))
     }
 
     /// Gives a user's feed a new URL. The former one stops working.
@@ -86,7 +96,7 @@ package struct MeetingCalendars: Sendable {
         let secret = secrets.random(CalendarFeed.secretBytes)
         return try await meetings.requests.run(key, .init(.calendarFeed, user)) { txn in
             guard try await !txn.isErased(user) else { throw DomainError.notFound }
-            let feed = CalendarFeed(secret: secret, createdAt: try await txn.now())
+            let feed = CalendarFeed(secret: secret, createdAt: try await txn.timeOfGrant())
             // Replacing a feed ends the access through its old URL.
             if try await txn.get(CalendarFeed.key(of: user).bytes) != nil { txn.allowDiskReserve() }
             txn.put(feed, at: CalendarFeed.key(of: user))
@@ -135,8 +145,9 @@ package struct MeetingCalendars: Sendable {
         guard let bytes = Base64.decodeForAddresses(token.hasSuffix(".ics") ? token.dropLast(4) : token[...]),
             bytes.count == 8 + CalendarFeed.secretBytes,
             let user = UserID(checking: bytes.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }),
-            let secret = try await snapshot.record(CalendarFeed.self, at: CalendarFeed.key(of: user))?.record.secret,
-            secret.equalsInConstantTime(bytes[8...]),
+            let feed = try await snapshot.record(CalendarFeed.self, at: CalendarFeed.key(of: user))?.record,
+            feed.secret.equalsInConstantTime(bytes[8...]),
+            try await !snapshot.hasEnded(.calendarFeed, of: user, grantedAt: feed.createdAt),
             try await !snapshot.isErased(user), try await !snapshot.isBlocked(user)
         else { throw DomainError.notFound }
         return user

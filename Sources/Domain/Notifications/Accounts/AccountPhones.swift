@@ -3,7 +3,8 @@ package import DomainCore
 import KVStore
 
 /// Confirms users' phone numbers with a code sent by text message. A number is confirmed for one user at a time. An
-/// unconfirmed number gets notifications too, but within lower daily limits.
+/// unconfirmed number gets notifications too, but within lower daily limits. A number that a recovery of the account has
+/// ended must be confirmed again.
 package struct AccountPhones: Sendable {
     package static let noPhone = DomainError(
         .conflict,
@@ -29,7 +30,7 @@ package struct AccountPhones: Sendable {
         _ = try await accounts.services.database.transact { txn in
             let preferences = try await Self.preferences(of: user, txn)
             guard isAvailable, let phone = preferences.phone else { throw Self.noPhone }
-            guard !preferences.isPhoneConfirmed else { return }
+            guard try await Self.needsCode(preferences, of: user, txn) else { return }
             for allowance in allowances(of: user, phone) { try await allowance.require(at: txn.now(), txn) }
             try await sendCode(to: user, txn)
         }
@@ -42,7 +43,7 @@ package struct AccountPhones: Sendable {
         let isRight = try await accounts.services.database.transact { txn in
             var preferences = try await Self.preferences(of: user, txn)
             guard let phone = preferences.phone else { throw Self.noPhone }
-            if preferences.isPhoneConfirmed { return true }
+            guard try await Self.needsCode(preferences, of: user, txn) else { return true }
             guard try await Self.useCode(typed.filter { !$0.isWhitespace }, of: user, txn) else { return false }
             if let holder = try await txn.record(UsernameEntry.self, at: Self.holder(of: phone))?.record.user {
                 var other = try await Self.preferences(of: holder, txn)
@@ -50,6 +51,7 @@ package struct AccountPhones: Sendable {
                 txn.put(other, at: NotificationKeys.preferences(of: holder))
             }
             preferences.phoneStatus = .confirmed
+            preferences.phoneGrantedAt = try await txn.timeOfGrant()
             preferences.hasStoppedTexts = false
             txn.put(preferences, at: NotificationKeys.preferences(of: user))
             txn.put(UsernameEntry(user), at: Self.holder(of: phone))
@@ -77,8 +79,18 @@ package struct AccountPhones: Sendable {
         preferences.phone = phone
         preferences.hasStoppedTexts = false
         preferences.phoneStatus = phone == nil ? nil : .unconfirmed
+        preferences.phoneGrantedAt = phone == nil ? nil : try await txn.timeOfGrant()
         guard isAvailable, let phone, try await allowances(of: user, phone).take(at: txn.now(), txn) else { return }
         try await sendCode(to: user, txn)
+    }
+
+    private static func needsCode(
+        _ preferences: NoticePreferences,
+        of user: UserID,
+        _ txn: Transaction
+    ) async throws -> Bool {
+        guard preferences.isPhoneConfirmed else { return true }
+        return try await txn.hasPhoneEnded(in: preferences, of: user)
     }
 
     /// Deletes the code and the index entry of a user's current number.

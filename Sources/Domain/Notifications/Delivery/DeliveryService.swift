@@ -170,6 +170,9 @@ final class DeliveryService: Sendable {
             if preferences?.hasStoppedTexts == true, !notice.isPhoneCode {
                 return .refusedForGood(reason: "The recipient has opted out of text messages.")
             }
+            if !notice.isPhoneCode, try await snapshot.hasPhoneEnded(in: preferences, of: user) {
+                return .refusedForGood(reason: "A recovery of the account has ended the phone number.")
+            }
             if settings.usesTwilio { return await sendThroughTwilio(storedNotification, notice, text, to: phone) }
             return await post(encoder.textMessage(phone, text.title), settings.sms, delivery, run)
         case .push:
@@ -178,6 +181,9 @@ final class DeliveryService: Sendable {
             guard let device, let found = try await run.snapshot.record(Device.self, at: devices.appending(device))
             else {
                 return .refusedForGood(reason: "The device was removed.")
+            }
+            if try await snapshot.hasEnded(found.record, of: user) {
+                return .refusedForGood(reason: "A recovery of the account has ended the device.")
             }
             let body = encoder.pushMessage(found.record.token, text.title, text.text, storedNotification.subject)
             return await post(body, settings.push, delivery, run)

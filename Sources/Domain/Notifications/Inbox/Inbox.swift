@@ -177,8 +177,12 @@ public struct Inbox: Sendable {
         public let chosen: NoticePreferences
         /// Whether email to the user's address has bounced.
         public let isBounced: Bool
+        /// Whether a recovery of the account has ended the phone number. Confirming the number renews it.
+        public let hasPhoneEnded: Bool
         /// The version to pass to a conditional update.
         public let version: Timestamp
+
+        package var isPhoneConfirmed: Bool { chosen.isPhoneConfirmed && !hasPhoneEnded }
     }
 
     /// Returns a user's preferences.
@@ -195,6 +199,7 @@ public struct Inbox: Sendable {
         return Preferences(
             chosen: chosen,
             isBounced: chosen.isBounced(account.record.profile.email),
+            hasPhoneEnded: try await view.hasPhoneEnded(in: chosen, of: user),
             version: max(stored?.version ?? .zero, account.version)
         )
     }
@@ -226,9 +231,11 @@ public struct Inbox: Sendable {
                 if let channels = change.topics[topic] { chosen.choose(channels, for: topic) }
             }
             txn.put(chosen, at: NotificationKeys.preferences(of: user))
-            return (chosen, known.isBounced)
+            let hasPhoneEnded = try await txn.hasPhoneEnded(in: chosen, of: user)
+            return (chosen, known.isBounced, hasPhoneEnded)
         }
-        return Preferences(chosen: committed.value.0, isBounced: committed.value.1, version: committed.timestamp)
+        let (chosen, isBounced, hasEnded) = committed.value
+        return Preferences(chosen: chosen, isBounced: isBounced, hasPhoneEnded: hasEnded, version: committed.timestamp)
     }
 
     /// Stops the email that an unsubscribe token names: a topic, or one sender's, for a user or an address. Idempotent.
@@ -249,7 +256,8 @@ public struct Inbox: Sendable {
 
     // MARK: Devices
 
-    /// Registers a device for push messages and returns its id. The same token returns the same device.
+    /// Registers a device for push messages and returns its id. The same token returns the same device, and renews it
+    /// if a recovery of the account has ended it.
     public func addDevice(token: String, of user: UserID) async throws -> UInt64 {
         var errors = ValidationErrorCollector()
         errors.check("/token", token, characters: 1...1_000)
@@ -258,9 +266,16 @@ public struct Inbox: Sendable {
         return try await services.database.transact { txn in
             let key = NotificationKeys.devices(of: user)
             let known: [Stored<Device>] = try await txn.allRecords(under: key)
-            if let device = known.first(where: { $0.record.token == token }) { return device.record.id }
+            if let device = known.first(where: { $0.record.token == token })?.record {
+                if try await txn.hasEnded(device, of: user) {
+                    let renewed = Device(id: device.id, token: token, at: try await txn.timeOfGrant())
+                    txn.put(renewed, at: key.appending(device.id))
+                }
+                return device.id
+            }
             if known.count >= Device.limit, let oldest = known.first { txn.delete(key.appending(oldest.record.id)) }
-            try txn.insert(Device(id: id, token: token), at: key.appending(id))
+            let device = Device(id: id, token: token, at: try await txn.timeOfGrant())
+            try txn.insert(device, at: key.appending(id))
             return id
         }.value
     }

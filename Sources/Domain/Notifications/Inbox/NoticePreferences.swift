@@ -8,6 +8,8 @@ public struct NoticePreferences: Record, Hashable {
     public internal(set) var phone: String?
     /// Nil without a number, and for a number that was stored below feature level 3.
     var phoneStatus: AddressStatus?
+    /// When the number was entered or last confirmed. Nil if that was before feature level 9.
+    var phoneGrantedAt: Instant?
     /// Whether the number has opted out at the provider. It gets only codes until it is confirmed again or replaced.
     package internal(set) var hasStoppedTexts = false
     /// The address to which email is suppressed because it bounced, if any.
@@ -61,6 +63,7 @@ public struct NoticePreferences: Record, Hashable {
         }
         phoneStatus = try reader.choice(ifPresent: 5)
         hasStoppedTexts = try reader.flag(ifPresent: 6) ?? false
+        phoneGrantedAt = try reader.instant(ifPresent: 7)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -72,6 +75,7 @@ public struct NoticePreferences: Record, Hashable {
         writer.numbers(4, bits.map { $0 << 16 | $1 }.sorted())
         writer.choice(5, phoneStatus)
         writer.flag(6, hasStoppedTexts ? true : nil)
+        writer.instant(7, phoneGrantedAt)
     }
 
     private static func bits(_ channels: Set<Channel>) -> UInt64 {
@@ -107,23 +111,28 @@ struct Device: Record, Hashable {
     let id: UInt64
     /// The push provider's token for the device.
     let token: String
+    /// Nil if it was registered before feature level 9.
+    let registeredAt: Instant?
     var unknownFields = UnknownFields()
 
     /// The maximum number of devices per user. Adding another replaces the oldest.
     static let limit = 10
 
-    init(id: UInt64, token: String) {
+    init(id: UInt64, token: String, at now: Instant) {
         self.id = id
         self.token = token
+        registeredAt = now
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
         id = try reader.number(1)
         token = try reader.text(2)
+        registeredAt = try reader.instant(ifPresent: 3)
     }
 
     func write(to writer: inout RecordWriter) {
         writer.number(1, id)
         writer.text(2, token)
+        writer.instant(3, registeredAt)
     }
 }

@@ -24,8 +24,7 @@ extension DeliveryService {
             ),
             let key = try await run.snapshot.record(VAPIDKey.self, at: VAPIDKey.key)
         else { return .refusedForGood(reason: "The subscription was removed.") }
-        let sessions = try await Accounts(services, secrets: secrets, capabilities: []).sessions(of: user)
-        guard sessions.contains(where: { $0.id == subscription.record.session }) else {
+        if try await run.snapshot.isSignedOut(subscription.record.session, of: user) {
             return .refusedForGood(reason: "The browser's session has ended.", isRecipient: true)
         }
         let content = WebPushMessage.Content(

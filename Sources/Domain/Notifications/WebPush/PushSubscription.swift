@@ -7,7 +7,8 @@ package struct PushSubscriptionID: Identifier {
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A browser that receives a user's notifications for as long as the session that registered it lasts.
+/// A browser that receives a user's notifications until the session that registered it is signed out or revoked. It
+/// outlasts the expiry of that session.
 package struct PushSubscription: Record, Hashable {
     package let id: PushSubscriptionID
     package let session: SessionID

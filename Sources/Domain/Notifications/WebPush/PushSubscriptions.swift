@@ -1,11 +1,11 @@
 package import DomainAccounts
 package import DomainCore
-import KVStore
+package import KVStore
 
 /// Users' Web Push subscriptions, and the key that browsers subscribe with.
 ///
-/// Ending a session writes nothing here. A subscription whose session is over is hidden and gets no message, and the
-/// next delivery or registration deletes it.
+/// Ending a session writes nothing here. A subscription whose session was signed out or revoked is hidden and gets no
+/// message, and the next delivery or registration deletes it.
 package struct PushSubscriptions: Sendable {
     package static let unavailable = DomainError(.conflict, "push-unavailable", "This site sends no Web Push messages.")
 
@@ -44,15 +44,11 @@ package struct PushSubscriptions: Sendable {
         }.value
     }
 
-    /// Lists the subscriptions whose sessions last, oldest first.
+    /// Lists the subscriptions that receive messages, oldest first.
     package func subscriptions(of user: UserID) async throws -> [PushSubscription] {
-        let all = try await database.snapshot().allRecords(
-            PushSubscription.self,
-            under: PushSubscription.keys(of: user)
-        )
-        if all.isEmpty { return [] }
-        let sessions = try await accounts.sessions(of: user).map(\.id)
-        return all.map(\.record).filter { sessions.contains($0.session) }
+        let snapshot = try await database.snapshot()
+        let all = try await snapshot.allRecords(PushSubscription.self, under: PushSubscription.keys(of: user))
+        return try await Self.signedIn(all.map(\.record), of: user, snapshot)
     }
 
     /// Registers a browser and sends it a first message. A known endpoint keeps its id, and takes the new keys and session.
@@ -151,12 +147,22 @@ package struct PushSubscriptions: Sendable {
 
     /// Deletes the subscriptions of ended sessions, and the oldest others so that one more fits.
     private func evict(from all: [PushSubscription], of user: UserID, _ txn: Transaction) async throws {
-        if all.isEmpty { return }
-        let sessions = try await accounts.sessions(of: user).map(\.id)
-        let kept = all.filter { sessions.contains($0.session) }.suffix(PushSubscription.limit - 1)
+        let kept = try await Self.signedIn(all, of: user, txn).suffix(PushSubscription.limit - 1)
         for subscription in all where !kept.contains(subscription) {
             txn.delete(PushSubscription.key(subscription.id, of: user))
         }
+    }
+
+    private static func signedIn(
+        _ all: [PushSubscription],
+        of user: UserID,
+        _ view: some RecordView
+    ) async throws -> [PushSubscription] {
+        var kept: [PushSubscription] = []
+        for subscription in all where try await !view.isSignedOut(subscription.session, of: user) {
+            kept.append(subscription)
+        }
+        return kept
     }
 
     private static func choosePush(for user: UserID, _ txn: Transaction) async throws {
@@ -164,6 +170,12 @@ package struct PushSubscriptions: Sendable {
         if Topic.allCases.contains(where: { preferences.channels(of: $0).contains(.push) }) { return }
         for topic in Topic.allCases { preferences.choose(preferences.channels(of: topic).union([.push]), for: topic) }
         txn.put(preferences, at: NotificationKeys.preferences(of: user))
+    }
+}
+
+extension NotificationsCapability: SessionHolder {
+    package static func heldSessions(of user: UserID, in txn: Transaction) async throws -> [SessionID] {
+        try await txn.allRecords(PushSubscription.self, under: PushSubscription.keys(of: user)).map(\.record.session)
     }
 }
 

@@ -13,6 +13,9 @@ package struct ReportSchedule: Record, Hashable {
         case failing = 3
         /// The organization was hidden when a slot was due. Showing it again does not resume the schedule.
         case hidden = 4
+        /// The account of the schedule's owner was recovered. It is stored as ``requested`` with a flag, which releases
+        /// before feature level 9 can read.
+        case recovered = 5
 
         package var name: String { self == .ownerLeft ? "owner-left" : "\(self)" }
     }
@@ -40,6 +43,8 @@ package struct ReportSchedule: Record, Hashable {
     /// The number of reports in a row that have failed.
     var failures = 0
     package let createdAt: Instant
+    /// When its owner last changed it. Nil if nobody has since feature level 9.
+    var changedAt: Instant?
     package var unknownFields = UnknownFields()
 
     init(_ id: ReportScheduleID, _ draft: ReportSchedules.Draft, timeZone: String, by owner: UserID, at now: Instant) {
@@ -77,6 +82,8 @@ package struct ReportSchedule: Record, Hashable {
         lastSlot = try reader.localTime(ifPresent: 14)
         failures = try reader.tally(15)
         createdAt = try reader.instant(16)
+        changedAt = try reader.instant(ifPresent: 17)
+        if try reader.flag(ifPresent: 18) == true, pauseReason == .requested { pauseReason = .recovered }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -91,11 +98,13 @@ package struct ReportSchedule: Record, Hashable {
         writer.text(9, recurrence)
         writer.choice(10, period)
         writer.numbers(11, recipients.map(\.rawValue))
-        writer.choice(12, pauseReason)
+        writer.choice(12, pauseReason == .recovered ? PauseReason.requested : pauseReason)
         writer.instant(13, nextAt)
         writer.localTime(14, lastSlot)
         writer.tally(15, failures)
         writer.instant(16, createdAt)
+        writer.instant(17, changedAt)
+        writer.flag(18, pauseReason == .recovered ? true : nil)
     }
 
     package func series() throws(RecurrenceError) -> OccurrenceSeries {

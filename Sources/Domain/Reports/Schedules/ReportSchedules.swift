@@ -77,7 +77,7 @@ package struct ReportSchedules: Sendable {
                 subject: id.rawValue,
                 in: txn
             )
-            let now = try await txn.now()
+            let now = try await txn.timeOfGrant()
             let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
             var schedule = ReportSchedule(id, draft, timeZone: zone.name, by: user, at: now)
             try await schedule.source.resolve(for: organization, in: txn).validate(for: schedule.format)
@@ -110,12 +110,16 @@ package struct ReportSchedules: Sendable {
         let organization = organization ?? .personal(user)
         try await access.requireOrganizer(user, of: organization, in: snapshot)
         let list = ReportKeys.schedules(of: organization)
-        return try await snapshot.page(ReportSchedule.ofOrganization, under: list, page)
+        let found = try await snapshot.page(ReportSchedule.ofOrganization, under: list, page)
+        var schedules: [Stored<ReportSchedule>] = []
+        for item in found.items { schedules.append(try await snapshot.current(item)) }
+        return Page(items: schedules, places: found.places, next: found.next)
     }
 
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
     package func schedule(_ id: ReportScheduleID, for user: UserID) async throws -> Stored<ReportSchedule> {
-        try await find(id, user, database.snapshot())
+        let snapshot = try await database.snapshot()
+        return try await snapshot.current(find(id, user, snapshot))
     }
 
     private func find(
@@ -142,7 +146,7 @@ package struct ReportSchedules: Sendable {
         let committed = try await database.transact { txn -> (ReportSchedule, unchangedSince: Timestamp?) in
             let found = try await find(id, user, txn)
             guard found.version == version ?? found.version else { throw DomainError.stale }
-            var schedule = found.record
+            var schedule = try await txn.current(found).record
             try await apply(change, to: &schedule, in: txn)
             if schedule == found.record { return (schedule, found.version) }
             if found.record.pauseReason == .ownerLeft, schedule.pauseReason == nil {
@@ -163,6 +167,7 @@ package struct ReportSchedules: Sendable {
             let losesRecipients = Set(schedule.recipients).isStrictSubset(of: found.record.recipients)
             if isPaused || losesRecipients { txn.allowDiskReserve() }
             schedule.owner = user
+            schedule.changedAt = try await txn.timeOfGrant()
             try await txn.save(schedule, replacing: found.record)
             if schedule.nextAt != found.record.nextAt { try await txn.scheduleRecheck(of: schedule) }
             return (schedule, nil)

@@ -66,7 +66,11 @@ struct ReportSlotTimer: Job {
                     for: schedule.organization,
                     in: txn
                 ) {
-                    try await job.run(&schedule, as: id, reports, in: txn)
+                    if try await txn.hasEnded(schedule) {
+                        try await txn.pauseAfterRecovery(&schedule)
+                    } else {
+                        try await job.run(&schedule, as: id, reports, in: txn)
+                    }
                 } else {
                     // The owner is blocked or no longer a manager, so their schedules are paused and passed on. A block
                     // alone does not do that earlier, because it may be lifted before the next slot.

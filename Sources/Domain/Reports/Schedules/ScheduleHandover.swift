@@ -89,6 +89,30 @@ extension Notices {
             ),
         ]
     )
+    .adding(
+        variant: "recovered",
+        [
+            .english: .init(
+                "A scheduled report is paused",
+                "Its author's account was recovered, for example by a password reset. Check its recipients, and resume it."
+            ),
+            .german: .init(
+                "Ein geplanter Bericht ist angehalten",
+                "Das Konto, mit dem er geplant wurde, wurde wiederhergestellt, etwa durch ein neues Passwort. Prüfen Sie "
+                    + "die Empfänger, und setzen Sie ihn fort."
+            ),
+            .spanish: .init(
+                "Hay un informe programado en pausa",
+                "La cuenta de quien lo programó se ha recuperado, por ejemplo al restablecer la contraseña. Revise sus "
+                    + "destinatarios y reanúdelo."
+            ),
+            .french: .init(
+                "Un rapport planifié est suspendu",
+                "Le compte de son auteur a été récupéré, par exemple par une réinitialisation du mot de passe. Vérifiez "
+                    + "ses destinataires, puis reprenez-le."
+            ),
+        ]
+    )
     .action(en: "See the schedules", de: "Zeitpläne ansehen", es: "Ver la programación", fr: "Voir la planification")
     .exempt(.recipient)
 }

@@ -40,7 +40,7 @@ private struct TicketsByDate {
         let snapshot = try await context.services.database.snapshot()
         self.context = context
         self.snapshot = snapshot
-        holders = [user] + (try await snapshot.guestUsers(of: user))
+        holders = [user] + (try await snapshot.unblockedGuestUsers(of: user))
         var tickets: [TicketIndexEntry] = []
         for holder in holders {
             let pending = snapshot.all(PendingListing.ofHolder, under: Table.pendingListingsOfUsers.rows(of: holder))

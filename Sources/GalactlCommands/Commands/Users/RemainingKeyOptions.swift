@@ -6,6 +6,11 @@ struct RemainingKeyOptions: ParsableArguments {
     @Flag(help: "Also revoke the API keys that the user has created for the cluster or a namespace.")
     var revokeKeys = false
 
+    static func keys(of user: String, _ cluster: ClusterConnection) async throws -> [APIKeyRow] {
+        let listed: [APIKeyRow] = try await cluster.list("/v1/api-keys", query: "&createdBy=\(user)")
+        return listed.filter { $0.organizationId == nil }
+    }
+
     /// Reports on standard error, so that the command's own output stays as it is.
     ///
     /// - Parameter command: The arguments of `galactl user` that repeat the command.
@@ -23,8 +28,7 @@ struct RemainingKeyOptions: ParsableArguments {
         _ cluster: ClusterConnection,
         say: (String) -> Void
     ) async throws {
-        let listed: [APIKeyRow] = try await cluster.list("/v1/api-keys", query: "&createdBy=\(user)")
-        let keys = listed.filter { $0.organizationId == nil }
+        let keys = try await Self.keys(of: user, cluster)
         if keys.isEmpty { return }
         guard revokeKeys else {
             return say(

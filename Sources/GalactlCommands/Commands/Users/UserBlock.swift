@@ -8,6 +8,9 @@ struct UserBlock: AsyncParsableCommand {
         discussion: """
             Their recurring donations are skipped. Their events stay public: see galactl event hide.
 
+            API keys that they have created for the cluster or a namespace work without their account. If there are \
+            any, the command lists them and blocks nobody, unless it has --revoke-keys or --keep-keys.
+
             EXAMPLES
               galactl user block amelie
               galactl user block amelie --revoke-keys
@@ -17,12 +20,32 @@ struct UserBlock: AsyncParsableCommand {
     @Argument(help: "The username or numeric user ID.")
     var user: String
     @OptionGroup var keys: RemainingKeyOptions
+    @Flag(help: "Let the API keys that the user has created for the cluster or a namespace keep working.")
+    var keepKeys = false
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        let found = try await connection.withCluster { try await $0.request(.POST, "block", ofUser: user) }
+        let found = try await connection.withCluster { try await block($0) }
         try Done(done: "\(found.username) (id \(found.id)) is blocked").write(connection.output)
         try await keys.review(of: found.id, repeating: "block \(found.id)", connection)
+    }
+
+    /// Returns the user who is blocked. Their keys still work: ``RemainingKeyOptions`` then names each that it revokes.
+    func block(_ cluster: ClusterConnection) async throws -> UserView {
+        if keys.revokeKeys, keepKeys { throw Failure.usage("give either --revoke-keys or --keep-keys, not both") }
+        let found = try await cluster.user(UserReference(user))
+        let remaining = keys.revokeKeys || keepKeys ? [] : try await RemainingKeyOptions.keys(of: found.id, cluster)
+        guard remaining.isEmpty else {
+            throw Failure.usage(
+                """
+                \(found.username) is not blocked yet. They have created these API keys, which a block does not end:
+                \(remaining.table)
+                Repeat the command with --revoke-keys, or with --keep-keys if programs still need them.
+                """
+            )
+        }
+        _ = try await cluster.request(.POST, "/v1/users/\(found.id)/block?apiKeys=keep", isSafeToRetry: true)
+        return found
     }
 }
 

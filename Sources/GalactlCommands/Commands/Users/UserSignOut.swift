@@ -7,7 +7,8 @@ struct UserSignOut: AsyncParsableCommand {
         abstract: "End all sessions of a user.",
         discussion: """
             Revokes the user's refresh tokens immediately, and their access tokens on every node within two seconds. \
-            Roles and password are unchanged, so the user can log in again. The command is idempotent.
+            It also ends what a password reset ends, such as their invitations, webhooks and calendar feed. Roles and \
+            password are unchanged, so the user can log in again, and renew these.
 
             EXAMPLE
               galactl user sign-out amelie

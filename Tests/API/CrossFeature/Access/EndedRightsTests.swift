@@ -301,6 +301,8 @@ extension CharityScene {
         case .hiding: try await moderate(uri + "/hide")
         case .removal:
             try await requireComparison(client.send(.delete, uri + "/members/\(user.id)", as: owner).status, ==, 204)
+        case .recovery:
+            try await requireComparison(client.send(.delete, "/v1/users/\(user.id)/sessions").status, ==, 204)
         case nil: break
         }
     }
