@@ -257,6 +257,18 @@ wait_until_ready() {
     rm -f "$beginning"
 }
 
+# After more than a day off, the nodes start no payment until the date is confirmed. This machine's clock is trusted.
+confirm_date() {
+    local report
+    for _ in $(seq 30); do
+        report=$("$bin/galactl" doctor 2>&1) || true
+        [[ $report == *'no payment starts'* ]] || return 0
+        "$bin/galactl" clock confirm "$(date -u +%F)" >/dev/null || sleep 1
+    done
+    echo "the date could not be confirmed: $report" >&2
+    exit 1
+}
+
 # Asks a node: ask METHOD URL BODY [header …]
 ask() {
     local method=$1 url=$2 body=$3
@@ -319,6 +331,7 @@ start)
     if has_site; then start_sandbox; fi
     start_nodes
     wait_until_ready
+    confirm_date
     if has_site; then
         first_donation
         touch "$donated"
