@@ -168,6 +168,8 @@ class Gala(Peer):
             },
             "data": {"directory": str(self.directory / f"data{node}")},
             "security": {"accounts": f"{security}/accounts.json", "tokenKeys": f"{security}/token-keys.json"},
+            # Nobody approves the benchmarks' organizers.
+            "events": {"listing": "all"},
             "log": {"level": "notice"},
         }
 

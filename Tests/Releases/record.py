@@ -260,11 +260,11 @@ def record_installation(folder, programs, files):
 
 
 def record_installations(folder, programs):
-    with tempfile.TemporaryDirectory(prefix="gala-release-") as written:
-        subprocess.run(["sh", installations.SCRIPT, programs, written], check=True)
-        for kind in installations.KINDS:
-            say(f"recording the installation by {kind}")
-            record_installation(Folder(folder.path / kind), programs, pathlib.Path(written, kind))
+    for kind in installations.KINDS:
+        say(f"recording the installation by {kind}")
+        with tempfile.TemporaryDirectory(prefix="gala-release-") as written:
+            subprocess.run(["sh", installations.SCRIPT, programs, written, kind], check=True)
+            record_installation(Folder(folder.path / kind), programs, pathlib.Path(written))
 
 
 def record_everything(folder, programs):

@@ -74,6 +74,7 @@ class Charity:
         self.owner = Client(self.cluster).sign_up("olga")
         self.organization = self.create("/v1/organizations", {"name": "Village Wells"})
         self.owner.must("PUT", f"/v1/organizations/{self.organization}/profile", PROFILE)
+        self.cluster.operator.must("POST", f"/v1/organizations/{self.organization}/approve")
         event = {"currency": "USD", "goal": 2_000_000, "organizationId": self.organization}
         causes = [self.create("/v1/events", event | {"name": f"Well {number}"}) for number in range(CAUSES)]
         self.cause = causes[-1]

@@ -135,6 +135,7 @@ def check_offer(client, receiver, associate):
     eventually(lambda: subscriber.requests, "an associate subscribes")
     manager, requester = client.sign_up("mia"), client.sign_up("rita")
     organization = "/v1/organizations/" + manager.call("POST", "/v1/organizations", {"name": "Help"})["id"]
+    client.cluster.operator.must("POST", f"{organization}/approve")
     place = {"latitude": 52.52, "longitude": 13.405}
     zone = {"name": "Mitte", "radiusMeters": 5000, **place}
     draft = {"name": "Tür & Tor ~ 24/7 🔑", "currency": "EUR", "zones": [zone], "offerSeconds": 60}

@@ -37,6 +37,7 @@ class Charity:
         admin.must("PUT", f"/v1/organizations/{operator}/profile", PROFILE | OPERATOR)
         self.configure("site.operator", operator)
         self.agency = Agency(cluster, "crawl", 10, searchSeconds=86_400)
+        cluster.operator.must("POST", f"/v1/organizations/{self.agency.id}/approve")
         self.id, self.owner, self.api = self.agency.id, self.agency.manager, f"/v1/organizations/{self.agency.id}"
         self.donor, self.staff = Person(cluster, "dora", "Dora Giver", 50_000), Person(cluster, "sam", "Sam Steward")
         self.helper = self.agency.helper()

@@ -55,6 +55,7 @@ class Manager(User):
     def __init__(self, cluster):
         super().__init__(cluster, "manager")
         self.path = "/v1/organizations/" + self.call("POST", "/v1/organizations", {"name": "Helping Hands"})["id"]
+        cluster.operator.must("POST", f"{self.path}/approve")
 
     def service(self, **members):
         zone = {"name": "City", **PLACE, "radiusMeters": 1_000}

@@ -77,6 +77,7 @@ class Scene:
         self.cluster = cluster
         self.mia, self.alan, self.rita = User(cluster, "mia", 1), User(cluster, "alan", 2), User(cluster, "rita", 3)
         self.organization = "/v1/organizations/" + self.mia.call("POST", "/v1/organizations", {"name": "Help"})["id"]
+        cluster.operator.must("POST", f"{self.organization}/approve")
         hook = {"url": cluster.host.serve_http(Receiver) + "/hook"}
         self.webhook_secret = self.mia.call("POST", f"{self.organization}/webhooks", hook)["secret"]
         self.mia.call("PUT", f"{self.organization}/associates/{self.alan.id}", {"skills": []})

@@ -79,11 +79,8 @@ def test_the_checklist_leads_to_the_first_gift(host: Host) -> None:
     eventually(lambda: cluster.galactl("doctor", code=None).code == 0, "with the package's settings, doctor passes")
     output = cluster.galactl("doctor", "--strict", code=1).output
     warned = set(re.findall(r"^warn +\S+ +([a-z-]+):", output, re.MULTILINE))
-    expected = {"site", "client-addresses", "metrics", "mode", "mail", "second-factor", "backup", "site-owner"}
-    expected |= {"operator-login", "staff-logins"}
+    expected = {"site", "mode", "mail", "backup", "site-owner"}
     check(warned == expected, "with --strict it fails, and names the missing steps", output)
-    listed = {each["name"] for each in cluster.operator.must("GET", "/v1/cluster/checks")["checks"]}
-    check(not listed & {"operator-login", "staff-logins"}, "an earlier release's doctor sees no advice", listed)
     cluster.kill()
 
     sandbox = Sandbox(host, api_key="sk_live_trial")

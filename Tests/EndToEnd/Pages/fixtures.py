@@ -15,6 +15,9 @@ def settings(host):
         # Journeys set up their data by card, and go on as soon as they have the response.
         "gateway": {"answerSeconds": 20},
         "dispatch": {"socialSecrets": write_json(host.directory / "social.json", {"secrets": ["whsec_" + SOCIAL_KEY]})},
+        # The journeys' organizers are new, and their sums have no fees.
+        "events": {"listing": "all"},
+        "payments": {"feesBorneBy": "platform"},
         # The sandbox receives them.
         "webhooks": {"privateAddresses": "allow"},
         "log": {"level": "notice"},

@@ -1,6 +1,7 @@
 """Realistic sample data for the cluster: users, causes and events."""
 import datetime
 import itertools
+import time
 
 from harness import PASSWORD, Client, wait_for
 
@@ -19,6 +20,7 @@ class Person(Client):
         self.keys = itertools.count()
         # A browser's storage state, once they have signed in there.
         self.cookies = None
+        self.cookie_time = time.monotonic()
         person = {"username": username, "password": PASSWORD, "name": name, "email": f"{username}@example.org"}
         self.id = self.post("/v1/users", person)["id"]
         self.renew_session()

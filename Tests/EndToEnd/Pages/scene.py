@@ -1,8 +1,12 @@
 """What a journey acts on."""
 
 import re
+import time
 
 from harness import Client
+
+# An older login could cease to be recent during a journey, and its sensitive actions would ask for a new one.
+COOKIE_SECONDS = 600
 
 
 class Scene:
@@ -13,11 +17,14 @@ class Scene:
 
     def visitor(self, person=None, **options):
         """Opens a window for a guest, or for a person, who signs in at their first visit."""
+        if person and time.monotonic() > person.cookie_time + COOKIE_SECONDS:
+            person.cookies = None
         visitor = self.browser.visitor(storage_state=person and person.cookies, **options)
         if person and not person.cookies:
             visitor.sign_in(person.username)
             visitor.pages.clear()
             person.cookies = visitor.context.storage_state()
+            person.cookie_time = time.monotonic()
         return visitor
 
     def inspect(self, visitor, name):

@@ -105,10 +105,11 @@ class Treasurer:
         v.fill("Email address for donors", "hello@choir.example")
         self.upload("Logo", photos.portrait(size=(800, 600)))
         v.fill("Time zone", "europe/london")
-        v.fill("Bank account", IBAN.lower().replace(" ", ""))
         v.press("Create the organization")
         assert self.name in v.menus(), f"the organization is not set up: {v.text()[:300]}"
         self.organization = v.page.url.rpartition("/")[2]
+        # An owner would need a second factor that is a day old.
+        self.cluster.operator.must("PUT", f"/v1/organizations/{self.organization}/bank-account", {"bankAccount": IBAN})
 
     def invite_a_colleague(self):
         v, name = self.v, f"{self.person.username}-colleague"
@@ -220,9 +221,10 @@ class Treasurer:
 
 
 def approve_the_payout(scene, treasurer, **mode):
-    with scene.visitor(scene.sample.hana, width=PHONE, **mode) as admin:
-        admin.go("/")
-        admin.activate(admin.page.get_by_role("link", name="Console", exact=True))
+    """The sample's admin is less than a day old, so the operator approves, as it may with test money."""
+    with scene.visitor(width=PHONE, **mode) as admin:
+        admin.sign_in(scene.cluster.credentials["username"], scene.cluster.credentials["password"])
+        admin.go("/console")
         admin.navigate("Money")
         admin.follow("for New robes")
         admin.sees(treasurer.name, "Registered charity 1123456", IBAN, "The same")

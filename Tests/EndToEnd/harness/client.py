@@ -18,6 +18,8 @@ PASSWORD = "an otter in the bathtub"
 RETRY_SECONDS = 90
 # The share of an access token's lifetime after which its client signs in again.
 RENEWAL_SHARE = 0.8
+# It does so after this time at the latest, because sensitive actions need a login of the last 15 minutes.
+RECENT_LOGIN_SECONDS = 720
 
 
 def profile(name):
@@ -78,19 +80,21 @@ class Client:
         self.sign_in_again()
 
     def sign_in_again(self):
+        self.adopt(Client(self.cluster).must("POST", "/v1/sessions", self.next_login(), timeout=90))
+
+    def next_login(self):
         """Uses up a recovery code if the user has a second factor, because a node's clock may be shifted."""
-        code = {"code": self.recovery_codes.pop()} if self.recovery_codes else {}
-        self.adopt(Client(self.cluster).must("POST", "/v1/sessions", self.credentials | code, timeout=90))
+        return self.credentials | ({"code": self.recovery_codes.pop()} if self.recovery_codes else {})
 
     def adopt(self, session):
         self.session, self.token = session, session["accessToken"]
-        self.renewal_time = time.monotonic() + RENEWAL_SHARE * session["expiresIn"]
+        self.renewal_time = time.monotonic() + min(RENEWAL_SHARE * session["expiresIn"], RECENT_LOGIN_SECONDS)
 
     def renew_if_due(self, node):
         """Lets a trial outlast an access token. If this attempt fails, the next request repeats it."""
         with self.renewal_lock, contextlib.suppress(OSError):
             if self.session and self.token == self.session["accessToken"] and time.monotonic() > self.renewal_time:
-                response = Client(self.cluster).send("POST", "/v1/sessions", self.credentials, node=node)
+                response = Client(self.cluster).send("POST", "/v1/sessions", self.next_login(), node=node)
                 if response.status in (200, 201):
                     self.adopt(response.json)
 

@@ -101,13 +101,13 @@ class Visitor:
             raise Failed(f"{path} returned {response and response.status}")
         return response
 
-    def sign_in(self, username):
+    def sign_in(self, username, password=PASSWORD):
         self.go("/sign-in")
-        self.submit_credentials(username)
+        self.submit_credentials(username, password)
 
-    def submit_credentials(self, username):
+    def submit_credentials(self, username, password=PASSWORD):
         self.field("Username").fill(username)
-        self.field("Password").fill(PASSWORD)
+        self.field("Password").fill(password)
         self.press("Sign in")
         self.page.wait_for_url(lambda url: "/sign-in" not in url)
 

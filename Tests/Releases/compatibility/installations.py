@@ -6,10 +6,11 @@ with other addresses.
 """
 import contextlib
 import json
-import pathlib
 import re
 import time
 import urllib.parse
+
+from harness import ROOT
 
 from .accounts import PASSWORD, person
 from .actor import FORM, Actor
@@ -21,7 +22,7 @@ from .payments import DONATE, card
 from .player import Player
 from .story import Story
 
-SCRIPT = pathlib.Path(__file__).with_name("install.sh")
+SCRIPT = ROOT / "Tests/EndToEnd/Installations/install.sh"
 # The number of nodes, and the operator's credentials.
 KINDS = {"package": (1, "node1/etc/admin.json"), "compose": (3, "operator/admin.json")}
 # A donor, an organization's owner, and an admin.
