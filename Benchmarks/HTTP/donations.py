@@ -105,9 +105,19 @@ class GivingGala(peers.Gala):
                 self.start_node(node)
             self.wait_until_ready()
             self.wait_until_spread()
+            self.confirm_date()
         except BaseException:
             self.end()
             raise
+
+    def confirm_date(self):
+        """A cluster that was prepared more than a day ago takes no gift before this."""
+        body = json.dumps({"date": time.strftime("%Y-%m-%d")})
+        headers = {"Authorization": f"Bearer {self.token}", "Content-Type": "application/json"}
+        for node in peers.NODES:
+            status, response = self.ask(node, "POST", "/v1/cluster/clock/confirm", body, headers, timeout=15)
+            if status >= 300:
+                raise peers.Trouble(f"the date was not confirmed: {response}")
 
     def wait_until_spread(self, seconds=30, calm=2):
         """Whoever started first leads everything, and hands over in steps until each node has its share."""
