@@ -48,8 +48,6 @@ from harness import Failed  # isort: skip (`compatibility` puts it on the path)
 HERE = pathlib.Path(__file__).resolve().parent
 # How long a response may differ while leaders change.
 SETTLING_SECONDS = 5
-# They were recorded with the basic login rules, which their other checks keep, but `galactl setup` made sites strict.
-STRICT_RELEASES = ["acea2bb1"]
 # `--short` omits the two oldest releases, because a32339c has every capability that they have.
 OLDEST_RELEASES = ["364f874", "f683285"]
 # It uses only these backups: the latest one without a key, and the latest encrypted one, which is of an earlier level.
@@ -107,8 +105,7 @@ def report(folder, check, breaks):
 
 
 def check_data(folder, options):
-    flags = ["--security-staff-logins", "strict"] if folder.path.name in STRICT_RELEASES else []
-    return replay(folder, folder.upgraded(options.programs, *flags))
+    return replay(folder, folder.upgraded(options.programs))
 
 
 def check_kills(folder, options):
@@ -178,13 +175,14 @@ def check_continuous_backup(_, player):
 
 
 def check_operator(_, player):
-    """With the recorded settings, none of the stricter rules for operators applies."""
+    """Whatever the recorded settings say, a proxy can pass on the operator's token, but not the password."""
     login = {name: player.variables[f"admin.{name}"] for name in ("username", "password")}
     proxied = {"X-Forwarded-For": "192.0.2.1"}
     token = {"Authorization": "Bearer " + player.variables["root.token"]}
-    responses = [player.deployment.send(1, "POST", "/v1/sessions", login, proxied)]
-    responses += [player.deployment.send(1, "GET", path, None, proxied | token) for path in ("/metrics", "/v1/backup")]
-    breaks = [(each.request, "/status", f"is {each.status}") for each in responses if each.status >= 300]
+    send = player.deployment.send
+    responses = [(send(1, "POST", "/v1/sessions", login, proxied), 403)]
+    responses += [(send(1, "GET", path, None, proxied | token), 200) for path in ("/metrics", "/v1/backup")]
+    breaks = [(each.request, "/status", f"is {each.status}") for each, status in responses if each.status != status]
     return breaks, "the password and a token through a proxy"
 
 

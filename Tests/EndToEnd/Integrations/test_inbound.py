@@ -111,7 +111,6 @@ def exim(cluster):
     settings = {
         "store": {"partitions": 2},
         "inbound": {"secrets": write_json(cluster.directory / "inbound.json", {"secrets": [SECRET]})},
-        "support": {"inbound": True},
     }
     with exim.forwarding():
         cluster.configure(settings, defaults=exim.settings).bootstrap()

@@ -26,7 +26,6 @@ def site(own_host):
     settings = {
         "store": {"partitions": 2},
         "inbound": {"secrets": write_json(cluster.directory / "inbound.json", {"secrets": [SECRET]})},
-        "support": {"inbound": True},
     }
     with postfix.running():
         cluster.configure(settings, defaults=postfix.settings).bootstrap()

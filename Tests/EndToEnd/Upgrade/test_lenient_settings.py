@@ -15,9 +15,9 @@ LENIENT = {
     },
     "http": {"metrics": "open"},
 }
-GRACE_SECONDS = 1
+GRACE_SECONDS = 5
 # A difference in the access settings becomes an incident after six grace periods.
-OBSERVED_SECONDS = 12 * GRACE_SECONDS
+OBSERVED_SECONDS = 7 * GRACE_SECONDS
 
 
 def open_site(cluster):

@@ -47,14 +47,16 @@ def picture():
 
 def profile(story, mia):
     mia("a charity", "POST /v1/organizations", {"name": "Village Hall"}, save="saved.charity")
-    Actor(story, "root")("it is approved", f"POST {CHARITY}/approve")
+    root = Actor(story, "root")
+    root("it is approved", f"POST {CHARITY}/approve")
     mia("its profile", f"PUT {CHARITY}/profile", {
         "slug": "hall-${run}", "legalName": "Village Hall e. V.", "address": "Mühlenweg 14\nKöln",
         "registrationNumber": "VR 1234", "contactEmail": "hall@example.org", "timeZone": "Asia/Tokyo",
         "taxYearStart": "01-01", "privacyNotice": "We keep your address for receipts.", "terms": "https://example.org/t",
     })
-    mia("its bank account", f"PUT {CHARITY}/bank-account", {"bankAccount": IBAN})
-    mia("a mistyped IBAN", f"PUT {CHARITY}/bank-account", {"bankAccount": IBAN[:-1] + "1"}, refused=True)
+    # An owner would need a second factor that is a day old.
+    root("its bank account", f"PUT {CHARITY}/bank-account", {"bankAccount": IBAN})
+    root("a mistyped IBAN", f"PUT {CHARITY}/bank-account", {"bankAccount": IBAN[:-1] + "1"}, refused=True)
     mia("no logo", f"DELETE {CHARITY}/logo")
     mia("a logo", f"PUT {CHARITY}/logo", **picture())
     mia("a daily digest", f"PUT {CHARITY}/notification-settings", {"frequency": "daily"})

@@ -12,8 +12,11 @@ import tarfile
 from . import migration, texts
 from .books import is_login
 from .comparison import WITH
-from .deployment import deployed
+from .deployment import SANDBOX, deployed
 from .player import Player
+
+# The recordings were made with these defaults. As the changelog says, a site that wants to keep them must set them.
+FORMER_DEFAULTS = {"GALA_EVENTS_LISTING": "all", "GALA_PAYMENTS_FEES_BORNE_BY": "platform"}
 
 
 class Folder:
@@ -23,6 +26,14 @@ class Folder:
     @property
     def start(self):
         return self.read("start.json")
+
+    @property
+    def nodes(self):
+        """The recorded command lines, with the former defaults."""
+        nodes = self.start["nodes"]
+        for name in nodes.keys() - {SANDBOX}:
+            nodes[name]["environment"] = FORMER_DEFAULTS | nodes[name].get("environment", {})
+        return nodes
 
     @property
     def has_additions(self):
@@ -46,7 +57,15 @@ class Folder:
         (self.path / name).write_bytes(lzma.compress(content) if name.endswith(".xz") else content)
 
     def steps(self, part):
-        return [json.loads(line) for line in (self.path / f"{part}.jsonl").read_text().splitlines()]
+        return [self.amended(json.loads(line)) for line in (self.path / f"{part}.jsonl").read_text().splitlines()]
+
+    def amended(self, step):
+        """Applies the corrections that change a request, as a client must change it after the upgrade."""
+        for each in self.corrections:
+            if "sends" in each and fnmatch.fnmatchcase(label(step), each["what"]):
+                for part, members in each["sends"].items():
+                    step["request"][part] = step["request"].get(part, {}) | members
+        return step
 
     def write(self, part, steps):
         lines = [json.dumps(step, ensure_ascii=False) + "\n" for step in steps]
@@ -58,7 +77,7 @@ class Folder:
 
     def is_corrected(self, label, pointer):
         """Whether a difference is deliberate."""
-        patterns = (each["what"] for each in self.corrections if "grows" not in each)
+        patterns = (each["what"] for each in self.corrections if not each.keys() & {"grows", "sends"})
         return any(fnmatch.fnmatchcase(f"{label} {pointer}", pattern) for pattern in patterns)
 
     def expected(self, step):
@@ -84,23 +103,23 @@ class Folder:
         return [(part, step) for part in names if self.has(part + ".jsonl") for step in self.steps(part)]
 
     @contextlib.contextmanager
-    def opened(self, programs, *flags, archive="data", migrate=migration.confirm):
+    def opened(self, programs, archive="data", migrate=migration.confirm):
         """Starts the programs on the stored data, and migrates it if it is old. Yields a player."""
-        with deployed(programs, self.start["nodes"]) as deployment:
+        with deployed(programs, self.nodes) as deployment:
             self.unpack(archive, deployment.directory)
             if "restore" in self.start:
                 self.unpack("backup", deployment.directory)
             if self.needs_migration and migrate:
-                migrate(deployment, self.start["variables"], *flags)
+                migrate(deployment, self.start["variables"])
             else:
-                deployment.start(*flags)
+                deployment.start()
             # `run` is part of every new name, so that none collides with a stored one.
             yield Player(deployment, {**self.start["variables"], "run": "r" + secrets.token_hex(4)})
 
     @contextlib.contextmanager
-    def upgraded(self, programs, *flags):
+    def upgraded(self, programs):
         """Yields a player on the stored data, and all steps."""
-        with self.opened(programs, *flags) as player:
+        with self.opened(programs) as player:
             yield player, self.parts("stored", "pending", "routes", "commands")
 
     @contextlib.contextmanager

@@ -87,9 +87,9 @@ class Operator:
             node.wait_until_ready()
 
 
-def confirm(deployment, variables, *flags):
+def confirm(deployment, variables):
     """Starts the nodes, and returns once they serve."""
-    deployment.start(*flags, probe="/livez")
+    deployment.start(probe="/livez")
     operator = Operator(deployment, variables)
     operator.find_nodes_waiting()
     operator.finalize()

@@ -59,6 +59,7 @@ SETTINGS = {
     "placement.splitBytes": 0,
     "placement.splitRequestsPerSecond": 0,
     "events.listing": "all",
+    "payments.feesBorneBy": "platform",
     "dispatch.socialSecrets": "social.json",
     "dispatch.commissionBasisPoints": 1200,
 }
