@@ -5,7 +5,7 @@ package import DomainTickets
 /// All commitments of one ``Promiser``, one for each level.
 ///
 /// Clerks, cheques, card payments and reminders all change this one record, so they take effect one after the other.
-package struct PartyCommitments: Record, Hashable {
+package struct PartyCommitments: DatedRecord, Hashable {
     static let levelsLimit = 50
 
     /// A card donation whose outcome is not known yet. There is at most one.

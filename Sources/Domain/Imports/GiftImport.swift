@@ -15,7 +15,7 @@ import KVStore
 /// although the request that confirms a reconciled statement usually finishes it first. ``ImportExpiry`` deletes an
 /// unconfirmed import. A confirmed import skips `running` if its file is a duplicate or has no usable row. This record
 /// remains after the file has been deleted.
-package struct GiftImport: Record, Hashable {
+package struct GiftImport: DatedRecord, Hashable {
     /// The raw values are persisted.
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
         /// The file is still arriving, and staff cannot see the import yet.

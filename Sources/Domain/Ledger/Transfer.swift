@@ -4,7 +4,7 @@ package import KVStore
 /// A double-entry movement of money between two accounts. Immutable, except that a pending transfer is resolved once.
 ///
 /// The API calls a transfer a *transaction*. A donation has one transfer for each of its causes.
-public struct Transfer: Record, Hashable {
+public struct Transfer: DatedRecord, Hashable {
     /// The id, which also encodes a ``Home``.
     public let id: TransferID
     /// The source account.

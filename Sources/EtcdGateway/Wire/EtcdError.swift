@@ -142,7 +142,7 @@ extension EtcdError {
         case .overloaded: self = .tooManyRequests
         case .diskFull: self = .noSpace
         case .stopping: self = .stopped
-        case .refused, .unreadable: self.init(.internal, "gala: \(error)")
+        case .refused, .unreadable, .timeIsLate: self.init(.internal, "gala: \(error)")
         }
     }
 }

@@ -62,7 +62,7 @@ extension KeyValueError {
         case .conflict: self = .overloaded
         case .snapshotTooOld: self = .snapshotTooOld
         case .noLeader: self = .noLeader
-        case .overloaded: self = .overloaded
+        case .overloaded, .timeIsLate: self = .overloaded
         case .diskFull: self = .diskFull
         case .stopping: self = .stopping
         case .unknown: self = .outcomeUnknown

@@ -28,6 +28,9 @@ public final class NodeView: @unchecked Sendable {
     /// - Parameter now: The time of the node's monotonic clock.
     public func clusterTime(at now: MonotonicTime) -> Timestamp { lock.withShared { clock.now(now) } }
 
+    /// See ``Database/isTimeLate``.
+    package func isTimeLate(at now: MonotonicTime) -> Bool { lock.withShared { clock.dateCheck.isLate(at: now) } }
+
     /// See ``Database/recoveredAt``.
     package var recoveredAt: Timestamp { lock.withShared { recoveryTime } }
 

@@ -138,6 +138,8 @@ public struct NodeState: Hashable, Sendable {
     var isDiskTight = false
     /// Whether committed entries or reads are waiting for the disk, so that the node should be given no leadership.
     var isStalled = false
+    /// See ``DateCheck``.
+    var isTimeVerified = false
 
     var room: DiskSpace { isFull ? .nothing : shedsWrites ? .little : .enough }
 
@@ -164,7 +166,7 @@ public enum AdminOutcome: Hashable, Sendable {
 ///
 ///     state       1  draining + 2 × sheds writes + 4 × stopping + 8 × full       later field 1: see ``NodeLevels``
 ///                    + 16 × reserve spent + 32 × disk tight + 64 × stalled       later field 2: see ``MemberReport``
-///                                                                                later field 3: clock skew, 8 bytes
+///                    + 128 × time verified                                       later field 3: clock skew, 8 bytes
 ///                                                                                later field 10: see ``NodeUsage``
 ///     outcome     2  done 0, unfinished 1, not found 2, refused 3, no leader 4 │ text
 enum NodeResponse: Hashable, Sendable {
@@ -181,6 +183,7 @@ enum NodeResponse: Hashable, Sendable {
             let flags: [UInt8] = [
                 state.isDraining ? 1 : 0, state.shedsWrites ? 2 : 0, state.isEnding ? 4 : 0, state.isFull ? 8 : 0,
                 state.isReserveSpent ? 16 : 0, state.isDiskTight ? 32 : 0, state.isStalled ? 64 : 0,
+                state.isTimeVerified ? 128 : 0,
             ]
             bytes.append(flags.reduce(0, |))
             state.levels.encodeField(into: &bytes)
@@ -234,7 +237,8 @@ enum NodeResponse: Hashable, Sendable {
                     },
                     usage: try usage.laterField(10).map { bytes throws(FieldError) in try NodeUsage(encoded: bytes) },
                     isDiskTight: flags & 32 != 0,
-                    isStalled: flags & 64 != 0
+                    isStalled: flags & 64 != 0,
+                    isTimeVerified: flags & 128 != 0
                 )
             )
         case 2:

@@ -18,6 +18,8 @@ public enum TransactionError: Error, Hashable, Sendable {
     case diskFull
     /// The node is shutting down. Nothing changed; retry on another node.
     case stopping
+    /// The writes would carry a wrong date; see ``Database/isTimeLate``. Nothing changed.
+    case timeIsLate
     /// The outcome is unknown: the transaction may have committed, or may commit later.
     case unknown
     /// This program cannot read the stored data.

@@ -52,6 +52,9 @@ extension Node: LoopTransactionBackend {
     /// Reads the loop's last published state.
     public var estimatedNow: Timestamp { view.clusterTime(at: now) }
 
+    /// Reads the loop's last published state.
+    public var isTimeLate: Bool { view.isTimeLate(at: now) }
+
     public func attempt(age: TransactionAge?) -> TransactionAttempt { attempts.next(age: age) }
 }
 

@@ -282,8 +282,9 @@ public final class Node: Sendable {
             }
             loop.onClocks = { [logger] report in
                 guard report.needsConfirmation else { return logger.notice("cluster time follows the clocks again") }
+                let waiting = report.isLate ? "payments, timers and expiry" : "timers and expiry"
                 logger.error(
-                    "the clocks are far ahead of cluster time, so timers and expiry wait: see `galactl doctor`",
+                    "the clocks are far ahead of cluster time, so \(waiting) wait: see `galactl doctor`",
                     metadata: ["seconds": "\(report.medianSkew / 1_000)"]
                 )
             }

@@ -15,7 +15,7 @@ extension MetricFamily {
                 "gala_clock_unconfirmed",
                 .gauge,
                 help: "1 while the nodes' clocks are so far ahead that cluster time waits for a confirmation.",
-                value: report.needsConfirmation ? 1 : 0
+                value: report.needsConfirmation || report.isLate ? 1 : 0
             ),
         ]
     }

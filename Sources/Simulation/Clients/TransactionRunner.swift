@@ -380,7 +380,7 @@ final class TransactionRunner {
         case .noLeader, .overloaded, .diskFull, .stopping, .unknown:
             preferredNode = nil
             retry(turn, after: chance.milliseconds(1...30))
-        case .invalid, .unreadable:
+        case .invalid, .unreadable, .timeIsLate:
             world.fail("\(name) failed unexpectedly: \(error)")
         }
     }

@@ -145,6 +145,9 @@ extension SimulatedNode: LoopTransactionBackend {
     /// Reads the loop's state; zero if the process is dead.
     public var estimatedNow: Timestamp { process.loop?.clusterTime ?? .zero }
 
+    /// Reads the loop's state; false if the process is dead.
+    public var isTimeLate: Bool { process.loop?.isTimeLate ?? false }
+
     /// Returns a new attempt, or a placeholder if the process is dead.
     public func attempt(age: TransactionAge?) -> TransactionAttempt {
         if let loop = process.loop { return loop.transactionAttempt(age: age) }

@@ -118,7 +118,7 @@ final class ChangeSubscribers: Workload {
         switch error {
         case .snapshotTooOld: subscriber.cursor = nil
         case .noLeader, .overloaded, .stopping, .diskFull, .conflict: tally.refused += 1
-        case .invalid, .refused, .unknown, .unreadable:
+        case .invalid, .refused, .unknown, .unreadable, .timeIsLate:
             return world.fail("subscriber \(subscriber.number) got an unexpected error: \(error)")
         }
         retry(subscriber, subscriber.turn, after: subscriber.chance.milliseconds(1...30), world)

@@ -10,10 +10,10 @@ import Testing
     private static let day: Int64 = 86_400_000
 
     /// At noon on 15 January 2027, in cluster time.
-    private func check(_ skews: [Int64]) -> SetupCheck {
+    private func check(_ skews: [Int64], isLate: Bool = false) -> SetupCheck {
         let clocks = skews.enumerated().map { ClockReport.Clock(node: UInt64($0 + 1), skew: $1) }
         let time = Timestamp(milliseconds: 1_800_014_400_000)
-        return ClockRoutes.check(ClockReport(time: time, clocks: clocks, maxStep: Self.day, nodes: 3))
+        return ClockRoutes.check(ClockReport(time: time, clocks: clocks, maxStep: Self.day, nodes: 3, isLate: isLate))
     }
 
     @Test func doctorFailsUntilAJumpIsConfirmed() {
@@ -21,6 +21,8 @@ import Testing
         expectEqual(found.status, .failed)
         expectContains(found.detail, "cluster time is at 2027-01-15")
         expectSuffix(found.detail, "galactl clock confirm 2027-01-22")
+        expectContains(found.detail, "timers and expiry do not follow")
+        expectContains(check([7 * Self.day, 7 * Self.day, 0], isLate: true).detail, "no payment starts")
     }
 
     @Test func doctorWarnsOfOtherSkew() {

@@ -19,7 +19,10 @@ _parent = concurrent.futures.ThreadPoolExecutor(1)
 
 
 def faketime(host, offset, preload=()):
-    """Returns a command prefix that shifts the wall clock, as in "+3d". Unlike faketime(1), it does not fork."""
+    """Returns a command prefix that shifts the wall clock, as in "+3d". Unlike faketime(1), it does not fork.
+
+    If `offset` is the path of a file that holds it, the clock follows a change of that file within a second.
+    """
     library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
     if not library:
         raise Failed("libfaketime is missing: install the Debian package faketime")
@@ -29,8 +32,12 @@ def faketime(host, offset, preload=()):
     libraries = ":".join(map(str, [*preload, timers, library]))
     # With libfaketime's workaround for glibc, a timed wait on the monotonic clock can return at once, and then spins.
     real_monotonic = ["FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0"]
+    if isinstance(offset, pathlib.Path):
+        shift = [f"FAKETIME_TIMESTAMP_FILE={offset}", "FAKETIME_CACHE_DURATION=1"]
+    else:
+        shift = [f"FAKETIME={offset}"]
     # libfaketime moves the environment of the first process that loads it, and Swift would then lose its arguments.
-    return ["env", f"LD_PRELOAD={libraries}", f"FAKETIME={offset}", *real_monotonic, "env"]
+    return ["env", f"LD_PRELOAD={libraries}", *shift, *real_monotonic, "env"]
 
 
 def tail(log, count=25):

@@ -19,6 +19,44 @@ import Testing
 
     private func waiting(_ nodes: FaultCluster) -> [Bool?] { nodes.loops.map { $0.clockReport?.needsConfirmation } }
 
+    private func late(_ nodes: FaultCluster) -> [Bool] { nodes.loops.map(\.isTimeLate) }
+
+    @Test func afterThreeDaysOffTheTimeIsLateFromItsFirstTimestampUntilItIsConfirmed() throws {
+        let nodes = try FaultCluster()
+        nodes.cluster.afterEachAction = { [unowned nodes] in
+            for loop in nodes.loops where loop.clusterTime > .zero && !loop.isTimeLate {
+                expectComparison(loop.clusterTime.milliseconds + 60_000, >, nodes.cluster.milliseconds)
+            }
+        }
+        try nodes.restart(after: Self.day * 3)
+        for node: UInt64 in 1...3 { try nodes.restart(only: [node]) }
+        expectEqual(late(nodes), [true, true, true])
+        try expectEqual(confirm(nodes), .done)
+        expectEqual(late(nodes), [true, true, true], "work that has read the old time may still be under way")
+        nodes.run(seconds: 6)
+        expectEqual(late(nodes), [false, false, false])
+    }
+
+    @Test func aJumpInARunningClusterLeavesTheTimeRightThroughARollingRestart() throws {
+        let nodes = try FaultCluster()
+        nodes.setClocks(wrongBy: Self.day * 3)
+        nodes.run(seconds: 2)
+        expectEqual(waiting(nodes), [true, true, true])
+        expectEqual(late(nodes), [false, false, false])
+        for node: UInt64 in 1...3 {
+            try nodes.restart(only: [node])
+            nodes.run(seconds: 3)
+            expectEqual(late(nodes), [false, false, false])
+        }
+    }
+
+    @Test func theTimeIsAlsoLateAfterALongLossOfTheMajority() throws {
+        let nodes = try FaultCluster { $0.transactions.maxClockStep = .seconds(20) }
+        try nodes.restart(only: [2, 3], after: .seconds(40))
+        nodes.run(seconds: 5)
+        expectEqual(late(nodes), [true, true, true])
+    }
+
     @Test func oneStartWithClocksTwoYearsAheadLeavesNoTrace() throws {
         let nodes = try FaultCluster()
         try nodes.restart(clockError: Self.day * 730)
@@ -45,6 +83,7 @@ import Testing
         try nodes.restart(after: .seconds(14 * 3_600))
         expectComparison(abs(try nodes.timeError), <, 10)
         expectEqual(waiting(nodes), [false, false, false])
+        expectEqual(late(nodes), [false, false, false])
     }
 
     @Test func aClusterThatWasOffForAWeekServesAndCatchesUpWhenConfirmed() throws {
@@ -120,7 +159,9 @@ import Testing
         let step = NodeRequest.stepTime(past: Timestamp(1 << 58))
         try expectEqual(NodeRequest(encoded: step.encoded), step)
         expectThrows(FieldError.self) { try NodeRequest(encoded: [1, 6, 9, 8]) }
-        let state = NodeResponse.state(NodeState(shedsWrites: true, isReserveSpent: true, clockSkew: -77))
+        let state = NodeResponse.state(
+            NodeState(shedsWrites: true, isReserveSpent: true, clockSkew: -77, isTimeVerified: true)
+        )
         try expectEqual(NodeResponse(encoded: state.encoded), state)
     }
 }

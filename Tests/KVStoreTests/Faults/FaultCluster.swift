@@ -58,6 +58,14 @@ final class FaultCluster {
         try awaitService()
     }
 
+    /// Stops some nodes, and starts them again after `pause`. The others keep running.
+    func restart(only nodes: [UInt64], after pause: Duration = .zero) throws {
+        for node in nodes { cluster.node(node).kill() }
+        cluster.run(milliseconds: UInt64(pause.nanoseconds / 1_000_000))
+        for node in nodes { try cluster.node(node).start(options) }
+        try awaitService()
+    }
+
     func setClocks(of nodes: [UInt64] = [1, 2, 3], wrongBy error: Duration) {
         for node in nodes { cluster.node(node).clockError = error.nanoseconds / 1_000_000 }
     }

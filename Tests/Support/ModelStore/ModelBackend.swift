@@ -47,6 +47,12 @@ public final class ModelBackend: TransactionBackend, RecoveryWitness {
         set { state.withLockedValue { $0.recoveredAt = newValue } }
     }
 
+    /// Whether the cluster was off for long, and waits for a confirmation of the date.
+    public var isTimeLate: Bool {
+        get { state.withLockedValue { $0.isTimeLate } }
+        set { state.withLockedValue { $0.isTimeLate = newValue } }
+    }
+
     public func advance(by duration: Duration) {
         locked { $0.elapsedNanoseconds += UInt64(duration.nanoseconds) }
     }

@@ -20,6 +20,7 @@ struct ModelState {
     var pressure = NodePressure()
     var fitsOnDisk: @Sendable (TransactionDraft) -> Bool = { _ in true }
     var recoveredAt = Timestamp.zero
+    var isTimeLate = false
     var directCommits = 0
     var commits = 0
     /// The number of partitions of each commit, while they are being counted.

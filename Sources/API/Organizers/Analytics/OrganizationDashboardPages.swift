@@ -24,6 +24,7 @@ struct OrganizationDashboardPages: SimplePageGroup {
 
     private struct View: Sendable {
         let organization: String
+        let isTimeLate: Bool
         let figures: OrganizationFigures
         let nextSteps: NextSteps?
         let waiting: [NextSteps.Step]
@@ -40,6 +41,7 @@ struct OrganizationDashboardPages: SimplePageGroup {
         let books = try await Books(of: id, for: actor.user, platform.services).overview()
         let view = View(
             organization: id.description,
+            isTimeLate: platform.services.database.isTimeLate,
             figures: figures,
             nextSteps: steps,
             waiting: try await WaitingWork(of: id, books, for: actor.user, platform).steps,

@@ -103,6 +103,11 @@ struct ProblemView: Sendable {
         case (503, "gateway-unavailable"):
             headline = tr("Payments are temporarily unavailable")
             lead = problem.message
+        case (503, ProblemKind.dateUnconfirmed.code):
+            headline = tr("Payments are temporarily unavailable")
+            lead = tr(
+                "Our server was off for a while, and its date has to be confirmed. You have not been charged. Please try again later."
+            )
         case (503, _):
             headline = tr("This site is temporarily unavailable")
             lead =

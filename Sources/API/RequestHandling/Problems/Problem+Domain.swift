@@ -41,6 +41,7 @@ extension Problem {
             case .noLeader: Problem(KeyValueError.noLeader, location: location)
             case .diskFull: Problem(KeyValueError.diskFull, location: location)
             case .stopping: Problem(KeyValueError.stopping, location: location)
+            case .timeIsLate: .dateUnconfirmed
             case .overloaded: .overloaded("The store's queues are full.")
             case .conflict: .overloaded("Too many concurrent updates to the same data.")
             case .unreadable(let reason): Problem(KeyValueError.unreadable(reason), location: location)
@@ -51,6 +52,14 @@ extension Problem {
 }
 
 extension Problem {
+    package static let dateUnconfirmed = Problem(
+        status: .serviceUnavailable,
+        code: "date-unconfirmed",
+        title: "Payments wait until the server's date is confirmed.",
+        detail: TransactionError.lateTimeAdvice,
+        headers: [.retryAfter: "60"]
+    )
+
     /// Returns the title for an error's code. Specifics belong in the detail.
     private static func title(_ error: DomainError) -> String {
         ProblemKind.byCode[error.code]?.title ?? title(error.kind)

@@ -26,10 +26,14 @@ extension ProblemKind {
     package static let noLeader = ProblemKind(Problem(KeyValueError.noLeader, location: ""))
     package static let diskFull = ProblemKind(Problem(KeyValueError.diskFull, location: ""))
     package static let stopping = ProblemKind(Problem(KeyValueError.stopping, location: ""))
+    package static let dateUnconfirmed = ProblemKind(.dateUnconfirmed)
     package static let outcomeUnknown = ProblemKind(Problem(KeyValueError.outcomeUnknown, location: ""))
 }
 
 extension Operation {
+    /// The routes that write none of the site's records.
+    private static let storePaths = ["/v1/kv", "/v1/namespaces", "/v1/cluster", "/v1/backup", "/v1/restore"]
+
     /// All problems that the operation can return, sorted by status and code.
     package var allProblems: [ProblemKind] {
         // Any request can have a malformed head.
@@ -44,6 +48,8 @@ extension Operation {
         if usesStore {
             kinds.formUnion([.unreadable, .overloaded, .noLeader, .stopping, .diskFull])
             if !isRead { kinds.insert(.outcomeUnknown) }
+            // The records that a service writes decide whether its operation depends on the date.
+            if !isRead, !Self.storePaths.contains(where: { path.hasPrefix($0) }) { kinds.insert(.dateUnconfirmed) }
         }
         return kinds.sorted { ($0.status, $0.code) < ($1.status, $1.code) }
     }

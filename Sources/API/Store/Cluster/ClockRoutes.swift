@@ -8,7 +8,8 @@ package struct ClockRoutes: CoreRouteGroup {
     static let title = "Clock"
     static let about = """
         Timers and expiry follow cluster time, which never goes back. It follows a large jump of the nodes' clocks, or \
-        a long time during which the cluster was off, only after an admin or an operator has confirmed the date.
+        a long time during which the cluster was off, only after an admin or an operator has confirmed the date. \
+        After such an outage, payments wait for that confirmation too.
         """
     static let problems = [refused]
 
@@ -35,8 +36,15 @@ package struct ClockRoutes: CoreRouteGroup {
                 problems: [Self.refused]
             ) { call in
                 try Self.check(try await database.confirmClocks(within: Self.span(of: call.body)))
+                try await awaitPayments()
             }
         ]
+    }
+
+    /// Waits until this node takes payments again, so that a script can make one next. That takes about four seconds.
+    private func awaitPayments() async throws {
+        let deadline = ContinuousClock.now + .seconds(6)
+        while database.isTimeLate, ContinuousClock.now < deadline { try await Task.sleep(for: .milliseconds(100)) }
     }
 
     @Sendable private static func date(_ body: inout Body) -> CalendarDate {
@@ -73,9 +81,14 @@ package struct ClockRoutes: CoreRouteGroup {
         let shown = day(Int64(report.time.milliseconds) + median)
         let own = day(Int64(report.time.milliseconds))
         if report.needsConfirmation {
+            let effect = report.isLate ? "no payment starts" : "timers and expiry do not follow them"
             let detail =
-                "the nodes' clocks show \(shown), but cluster time is at \(own), and timers and expiry do not follow "
-                + "them. If the clocks are wrong, correct them. If they are right, run galactl clock confirm \(shown)"
+                "the nodes' clocks show \(shown), but cluster time is at \(own), and \(effect). "
+                + "If the clocks are wrong, correct them. If they are right, run galactl clock confirm \(shown)"
+            return SetupCheck("clock", .failed, detail)
+        }
+        if report.isLate {
+            let detail = "no payment starts until most nodes have compared their clocks, which takes a few seconds"
             return SetupCheck("clock", .failed, detail)
         }
         let outliers = report.clocks.filter { $0.skew.distance(to: median).magnitude > toleratedSkew }

@@ -53,10 +53,12 @@ extension Accounts {
         return isRight ? .passed : .failed
     }
 
-    /// Returns how far the nodes' clocks are behind, as a negative duration, while cluster time falls back to them.
-    /// That takes hours after the restore of a backup from the future, and an app's codes follow the true time.
+    /// Returns how far the nodes' clocks are ahead, while they are nearer than cluster time to the true time that an
+    /// app's codes follow. After the restore of a backup from the future, cluster time takes hours to fall back to them.
+    /// After a long outage it is late, and an admin has to sign in to learn why payments wait.
     func clockSkew() async -> Duration {
-        guard let report = try? await services.database.clockReport(), (-report.maxStep..<0).contains(report.medianSkew)
+        guard let report = try? await services.database.clockReport(),
+            report.isLate || (-report.maxStep..<0).contains(report.medianSkew)
         else { return .zero }
         return .milliseconds(report.medianSkew)
     }

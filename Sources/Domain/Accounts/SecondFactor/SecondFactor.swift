@@ -52,7 +52,7 @@ package struct SecondFactor: Record {
     ///
     /// From the fifth consecutive failure, app codes are refused for 30 seconds, doubling up to an hour. Recovery codes
     /// are too long to guess and always work, so that an intruder with only the password cannot lock the owner out.
-    /// `clockSkew` corrects `now` for app codes while cluster time is ahead of the true time.
+    /// `clockSkew` corrects `now` for app codes while cluster time differs from the true time.
     mutating func accept(
         _ code: OneTimeCode,
         at now: Instant,

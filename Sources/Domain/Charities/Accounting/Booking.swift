@@ -8,7 +8,7 @@ import KVStore
 /// Most offline gifts have no booking, because their one line is derived from the gift's record. A gift gets a booking
 /// if it is refunded, bounces, or is entered, changed or removed after its month was closed. The books then read the
 /// booking instead of the record.
-struct Booking: Record, Hashable {
+struct Booking: DatedRecord, Hashable {
     let organization: OrganizationID
     let subject: UInt64
     /// The lines in the order of their booking days. The lines of closed months keep their indexes.

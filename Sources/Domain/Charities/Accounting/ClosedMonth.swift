@@ -4,7 +4,7 @@ import KVStore
 /// A *closing*, which closes all days after the previous closing up to the end of a month. The record never changes.
 ///
 /// It holds everything that the export of those days depends on, apart from the lines.
-package struct ClosedMonth: Record, Hashable {
+package struct ClosedMonth: DatedRecord, Hashable {
     package let lastDay: CalendarDate
     package let closedAt: Instant
     /// The last commit whose ledger entries belong to the closed days.

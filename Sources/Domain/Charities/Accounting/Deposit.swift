@@ -9,7 +9,7 @@ package struct DepositID: Identifier {
 }
 
 /// Cheques and cash that were paid in together, and are one line of the bank statement.
-package struct Deposit: Record, Hashable {
+package struct Deposit: DatedRecord, Hashable {
     package static let giftCounts = 1...200
     /// The most gifts from before the first day of the books. Each of them is rebooked in the deposit's transaction.
     static let maxHistoryGifts = 40

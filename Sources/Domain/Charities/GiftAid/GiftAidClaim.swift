@@ -94,7 +94,7 @@ package struct GiftAidSchedule: Hashable, Sendable {
     var effectiveLines: [GiftAidLine] { claim.isWithdrawn ? [] : adjustments + gifts }
 }
 
-extension GiftAidSchedule: Record {
+extension GiftAidSchedule: DatedRecord {
     package init(from reader: inout RecordReader) throws(RecordError) {
         claim = try reader.record(1)
         gifts = try reader.records(2)

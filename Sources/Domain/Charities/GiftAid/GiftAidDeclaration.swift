@@ -80,7 +80,7 @@ package struct GiftAidDeclaration: Hashable, Sendable {
     }
 }
 
-extension GiftAidDeclaration: Record {
+extension GiftAidDeclaration: DatedRecord {
     package init(from reader: inout RecordReader) throws(RecordError) {
         id = try reader.id(1)
         organization = try reader.id(2)

@@ -4,7 +4,7 @@ package import DomainTickets
 import KVStore
 
 /// An invoice for tickets, with everything that it prints. Once issued, only its status changes.
-package struct SaleInvoice: Record, Hashable {
+package struct SaleInvoice: DatedRecord, Hashable {
     package struct Line: Record, Hashable {
         /// The quantity and the ticket type.
         package let text: String

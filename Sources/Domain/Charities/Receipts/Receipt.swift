@@ -6,7 +6,7 @@ package import DomainNotifications
 ///
 /// A document without ``issuedAt`` is a draft. Once it is issued, its printed content never changes: only whether it is
 /// valid, and who holds it. See ``Receipts`` for its states, and for its donor, addressee, holders and proxy.
-package struct Receipt: Record, Hashable {
+package struct Receipt: DatedRecord, Hashable {
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         /// One organization's part of a donation.
         case donation = 1

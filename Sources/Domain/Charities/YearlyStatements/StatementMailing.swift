@@ -10,7 +10,7 @@ package import KVStore
 /// gets one statement even if a step fails.
 ///
 /// A mailing that began below feature level 4 collects all payers and then the contacts.
-package struct StatementMailing: Record, Hashable {
+package struct StatementMailing: DatedRecord, Hashable {
     package let organization: OrganizationID
     package let year: Int
     package let startedAt: Instant

@@ -20,7 +20,7 @@ import KVStore
 /// The web pages read only this record and its rows, so they show what the last task found. The rows and counts omit
 /// anonymous donors. If the task `issue` may send email, it ends by starting a ``StatementMailing`` for them, at most
 /// once a day.
-package struct YearEnd: Record, Hashable {
+package struct YearEnd: DatedRecord, Hashable {
     /// The raw values are persisted.
     package enum Task: UInt64, Hashable, Sendable, CaseIterable {
         /// Finds the documents that donors lack, and changes none.

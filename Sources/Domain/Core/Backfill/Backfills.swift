@@ -116,7 +116,8 @@ package struct Backfills: Sendable {
         do {
             if !rows.isEmpty { try await plan.scans[progress.scan].visit(rows, snapshot, database) }
         } catch {
-            progress.lastError = String("\(error)".prefix(500))
+            let isTimeLate = error as? TransactionError == .timeIsLate
+            progress.lastError = isTimeLate ? TransactionError.lateTimeAdvice : String("\(error)".prefix(500))
             try? await store(progress, of: plan)
             throw error
         }

@@ -116,6 +116,10 @@ package struct IdempotentRequest {
                 throw TransientRefusal()
             }
             refusal = error
+        } catch TransactionError.timeIsLate {
+            // The request may be a retry of one from before the outage.
+            guard let earlier = try await recorded(of: subject) else { throw TransactionError.timeIsLate }
+            return earlier
         } catch let error as DomainError {
             if let earlier = try await recorded(of: subject) { return earlier }
             refusal = error

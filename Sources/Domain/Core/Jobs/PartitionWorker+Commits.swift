@@ -14,6 +14,8 @@ extension PartitionWorker {
     private static let sharedCommitTimeout = Duration.seconds(15)
     /// The interval at which a home's lane checks whether the shared lane has released the home.
     private static let handoverInterval = Duration.milliseconds(10)
+    /// The interval at which a job is tried while it waits for a confirmation of the date.
+    private static let lateTimeDelay = Duration.seconds(10)
 
     // MARK: Lanes
 
@@ -213,6 +215,9 @@ extension PartitionWorker {
         case TransactionError.refused(.checkFailed, job.key.bytes):
             // Another node won the race.
             forget(job)
+        case TransactionError.timeIsLate:
+            // The wait may be long, so the job leaves its room in the queue to those that can run.
+            putOff(job, until: now.advanced(by: Self.lateTimeDelay))
         case let error as TransactionError where !error.isCausedByJob: retryLater(job)
         case is CancellationError: retryLater(job)
         default: await postpone(job, "\(error)", now)
@@ -283,7 +288,7 @@ extension TransactionError {
     var isCausedByJob: Bool {
         switch self {
         case .invalid, .refused, .unreadable: true
-        case .conflict, .snapshotTooOld, .noLeader, .overloaded, .diskFull, .stopping, .unknown: false
+        case .conflict, .snapshotTooOld, .noLeader, .overloaded, .diskFull, .stopping, .timeIsLate, .unknown: false
         }
     }
 }

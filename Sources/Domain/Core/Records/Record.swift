@@ -10,6 +10,8 @@
 /// **An older version preserves the fields of a newer one**: fields that a reader does not know are kept in
 /// ``unknownFields`` and written back. Any other input that a writer could not have produced is an error.
 public protocol Record: Sendable {
+    /// Whether this is a ``DatedRecord``. A requirement is cheaper to test with every write than a conformance.
+    static var isDated: Bool { get }
     /// Fields written by a newer version, preserved on rewrite.
     var unknownFields: UnknownFields { get set }
     /// Reads the fields, in ascending order.

@@ -86,13 +86,13 @@ extension RecordView {
 
 extension Transaction {
     /// Writes a record, replacing any existing value.
-    public func put(_ record: some Record, at key: DomainKey) { put(record.encoded, at: key.bytes) }
+    public func put(_ record: some Record, at key: DomainKey) { put(encode(record), at: key.bytes) }
 
     /// Writes a record at a new key. The transaction is refused with `check-failed` if the key exists.
     ///
     /// - Parameter isNew: See ``Transaction/insert(_:at:isNew:)-([UInt8],_,_)``.
     public func insert(_ record: some Record, at key: DomainKey, isNew: Bool = false) throws(TransactionError) {
-        try insert(record.encoded, at: key.bytes, isNew: isNew)
+        try insert(encode(record), at: key.bytes, isNew: isNew)
     }
 
     public func delete(_ key: DomainKey) { delete(key.bytes) }

@@ -10,7 +10,7 @@ extension Transaction {
     /// - Parameter isNew: See ``Transaction/insert(_:at:isNew:)-([UInt8],_,_)``.
     package func insert<R: TableRecord>(_ record: R, isNew: Bool = false) async throws(TransactionError) {
         let key = R.table.key(record)
-        try insert(record.encoded, at: key.bytes, isNew: isNew)
+        try insert(encode(record), at: key.bytes, isNew: isNew)
         try await updateDerivedRows(from: nil, to: record, at: key)
     }
 
@@ -18,7 +18,7 @@ extension Transaction {
     package func save<R: TableRecord>(_ record: R, replacing old: R?) async throws(TransactionError) {
         let key = R.table.key(record)
         precondition(old.map(R.table.key) ?? key == key, "a record's key never changes")
-        put(record.encoded, at: key.bytes)
+        put(encode(record), at: key.bytes)
         try await updateDerivedRows(from: old, to: record, at: key)
     }
 
@@ -31,11 +31,11 @@ extension Transaction {
     // These overloads make a write that bypasses the indexes a compile error, since warnings are errors.
 
     @available(*, deprecated, message: "use save(_:replacing:), which keeps indexes and timers up to date")
-    package func put(_ record: some TableRecord, at key: DomainKey) { put(record.encoded, at: key.bytes) }
+    package func put(_ record: some TableRecord, at key: DomainKey) { put(encode(record), at: key.bytes) }
 
     @available(*, deprecated, message: "use insert(_:), which keeps indexes and timers up to date")
     package func insert(_ record: some TableRecord, at key: DomainKey, isNew: Bool = false) throws(TransactionError) {
-        try insert(record.encoded, at: key.bytes, isNew: isNew)
+        try insert(encode(record), at: key.bytes, isNew: isNew)
     }
 
     private func updateDerivedRows<R: TableRecord>(

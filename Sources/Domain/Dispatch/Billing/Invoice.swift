@@ -5,7 +5,7 @@ package import KVStore
 
 /// The invoice of an order that closed without a waiver, or the credit note of one of its refunds. It never changes,
 /// even by an erasure.
-package struct Invoice: Record, Hashable {
+package struct Invoice: DatedRecord, Hashable {
     package let id: InvoiceID
     package let number: InvoiceNumber
     package let order: OrderID

@@ -5,7 +5,7 @@ package import KVStore
 
 /// The names on a donation's receipt, as at its settlement. The date and the amounts are in the ``Donation``, where
 /// they never change.
-package struct IssuedReceipt: Record, Hashable {
+package struct IssuedReceipt: DatedRecord, Hashable {
     package let donation: DonationID
     /// The donor's name, or nil for an operator account. It stays after the donor's erasure.
     package let donor: String?

@@ -20,7 +20,7 @@ package struct OfflineGiftID: Identifier {
 ///   in them. It counts for its donor and its cause, but not as income.
 ///
 /// ``payment`` presents the gift as an `OfflinePayment`, which has the rules for refunds, bounces and corrections.
-package struct OfflineGift: Record, Hashable {
+package struct OfflineGift: DatedRecord, Hashable {
     package typealias Method = OfflinePayment.Method
 
     /// The largest gift, in minor units. A million such gifts still fit into a counter.

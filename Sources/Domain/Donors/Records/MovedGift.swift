@@ -3,7 +3,7 @@ import DomainDonations
 
 /// Assigns an online gift to a donor other than its payer. The donation itself is the payer's, and does not change.
 /// An issued receipt stays as it is until staff replace it.
-struct MovedGift: TableRecord, Hashable {
+struct MovedGift: TableRecord, DatedRecord, Hashable {
     let organization: OrganizationID
     let transfer: TransferID
     let donation: DonationID

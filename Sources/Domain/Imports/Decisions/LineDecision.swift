@@ -6,7 +6,7 @@ package import DomainDonors
 ///
 /// A decision is found without any donor record, so it survives a renaming, a bounce and an erasure. Outside bank
 /// statements, a line that became a gift needs no decision, because ``ImportedRow`` counts the line.
-package struct LineDecision: Record, Hashable {
+package struct LineDecision: DatedRecord, Hashable {
     /// The raw values are persisted.
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         case gift = 1

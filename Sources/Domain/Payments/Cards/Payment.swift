@@ -14,7 +14,7 @@ import DomainEvents
 /// The ``purpose`` names the top-up, donation, reservation or order that is paid for. The ``intent`` is the gateway's
 /// object for the charge, and a payment never gets a second one. A payment is *open* (``isOpen``) until its outcome
 /// and, after a success, the gateway's fee are known. ``PaymentJob`` polls open payments.
-public struct Payment: Record, Hashable {
+public struct Payment: DatedRecord, Hashable {
     public let id: PaymentID
     public let payer: UserID
     public let money: Money

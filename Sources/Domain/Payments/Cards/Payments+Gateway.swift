@@ -9,15 +9,21 @@ import KVStore
 extension Payments {
     /// Returns this node's gateway.
     ///
-    /// - Throws: ``GatewayUnavailable`` if the node has no gateway, if the ledger's mode cannot be read, or if the two
-    ///   modes differ.
+    /// - Throws: ``GatewayUnavailable`` if the node has no gateway, if the ledger's mode cannot be read, if the two
+    ///   modes differ, or if cluster time is late.
     package func matchingGateway() async throws(GatewayUnavailable) -> any PaymentGateway {
         guard let gateway else { throw GatewayUnavailable(reason: "No payment gateway is configured.") }
+        try requireCurrentTime()
         let mode: GatewayMode?
         do { mode = try await ledger.storedMode() } catch {
             throw GatewayUnavailable(reason: "The store cannot be read now.")
         }
         guard let mode, mode != ledger.gatewayMode else { return gateway }
         throw GatewayUnavailable(reason: "The ledger is in \(mode.rawValue) mode, and this node's gateway is not.")
+    }
+
+    /// Keeps the gateway from moving money, and from being asked about any, while the result could not be booked.
+    func requireCurrentTime() throws(GatewayUnavailable) {
+        if services.database.isTimeLate { throw GatewayUnavailable(reason: TransactionError.lateTimeAdvice) }
     }
 }

@@ -9,7 +9,7 @@ import DomainCore
 /// A dispute has no stored status, because the bank can take and return money in several parts. Instead, ``shares``
 /// says which accounts bear the chargeback now. A payment can have several disputes, and their amounts add up to its
 /// ``Payment/disputed``. An inquiry by the bank that moves no money has no record.
-struct Dispute: Record, Hashable {
+struct Dispute: DatedRecord, Hashable {
     /// The gateway's id.
     let id: String
     let payment: PaymentID

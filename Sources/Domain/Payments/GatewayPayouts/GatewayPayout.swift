@@ -2,7 +2,7 @@ package import DomainCore
 
 /// A transfer of the gateway's balance to the platform's bank, which the gateway makes and ``Reconciliation`` records.
 /// It is unrelated to a ``Payout``, which pays an organizer or an associate. Amounts are in the payout's currency.
-package struct GatewayPayout: Record, Hashable {
+package struct GatewayPayout: DatedRecord, Hashable {
     /// The raw values are persisted.
     package enum State: UInt64, Sendable {
         /// The payout's balance transactions have not all been read.

@@ -7,7 +7,7 @@ package import DomainLedger
 /// The ledger spreads these transfers over the accounts of all associates and homes, and names no seller. The commit
 /// that makes such a transfer therefore also writes this record, which waits until the site's charity has booked it. It
 /// is written on a platform too, where nobody books it.
-package struct OrderMovement: Record, Hashable {
+package struct OrderMovement: DatedRecord, Hashable {
     /// The raw values are persisted.
     package enum Part: UInt64, Sendable {
         /// A card or wallet payment without its tax.

@@ -22,7 +22,7 @@ public struct PayoutID: HomedIdentifier {
 ///
 /// A ``GatewayPayout`` is a different thing: the gateway moves its balance to the platform's bank, nobody approves that
 /// in Gala, and no event's balance changes.
-public struct Payout: Record, Hashable {
+public struct Payout: DatedRecord, Hashable {
     public let id: PayoutID
     /// The event whose money is paid. If an associate is paid, this is event 0, which never exists.
     public let event: EventID

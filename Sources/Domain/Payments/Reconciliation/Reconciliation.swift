@@ -76,6 +76,7 @@ package final class Reconciliation: Sendable {
         guard let gateway = payments.gateway else {
             throw GatewayUnavailable(reason: "This node has no payment gateway to reconcile with: set gateway.url.")
         }
+        try payments.requireCurrentTime()
         let mode = try await payments.ledger.adoptEarlierData()
         if let mode, mode != payments.ledger.gatewayMode {
             throw GatewayUnavailable(reason: "The ledger is in \(mode.rawValue) mode, and this node's gateway is not.")
@@ -116,11 +117,11 @@ package final class Reconciliation: Sendable {
     }
 
     /// Starts a run if one is due and no other node has claimed it. No run is due while the ledger's mode differs from
-    /// the gateway's, or before the first payment unless the cluster has lost data.
+    /// the gateway's, while cluster time is late, or before the first payment unless the cluster has lost data.
     ///
     /// - Returns: The report, or nil if there was no run.
     package func runIfDue() async throws -> ReconciliationReport? {
-        guard isSupported else { return nil }
+        guard isSupported, !services.database.isTimeLate else { return nil }
         // Create the ledger id before the first payment needs it, so that every backup has it.
         _ = try await payments.ledger.id()
         if let mode = try await payments.ledger.storedMode() {

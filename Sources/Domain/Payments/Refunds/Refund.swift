@@ -13,7 +13,7 @@ public import DomainCore
 ///
 /// The ``shares`` say which accounts fund the refund. They are debited in the first commit, and their transfers stay
 /// pending while the refund is processing. The refunds of a card payment never exceed its amount.
-public struct Refund: Record, Hashable {
+public struct Refund: DatedRecord, Hashable {
     public let id: RefundID
     /// The recipient of the refund.
     public let payer: UserID

@@ -231,7 +231,7 @@ extension TransactionError {
     fileprivate var isTemporary: Bool {
         switch self {
         case .invalid, .refused, .unreadable: false
-        case .conflict, .snapshotTooOld, .noLeader, .overloaded, .diskFull, .stopping, .unknown: true
+        case .conflict, .snapshotTooOld, .noLeader, .overloaded, .diskFull, .stopping, .timeIsLate, .unknown: true
         }
     }
 }

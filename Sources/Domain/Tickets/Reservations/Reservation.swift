@@ -25,7 +25,7 @@ package import DomainPayments
 /// A reservation that was paid has exactly one ``Ticket`` per place, and its refunds never exceed ``total``. The status
 /// `paid` means that the tickets were issued: a ``StaffOrder`` has that status even while its invoice is unpaid. The
 /// record is stored with its holder, so that the reservations of a busy event are spread over the cluster.
-public struct Reservation: Record, Hashable {
+public struct Reservation: DatedRecord, Hashable {
     public let id: ReservationID
     public let event: EventID
     /// The user that holds and pays for the places. A transfer of a ticket does not change it. For a staff order

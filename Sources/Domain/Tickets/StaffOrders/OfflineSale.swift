@@ -2,7 +2,7 @@ package import DomainCore
 
 /// A payment for a staff order that the organization received directly. The payment is in the organization's books, and
 /// not in Gala's ledger.
-package struct OfflineSale: Record, Hashable {
+package struct OfflineSale: DatedRecord, Hashable {
     /// The methods that can pay an order. The raw values are those of ``OfflinePayment/Method``.
     package enum Method: UInt64, Hashable, Sendable, CaseIterable {
         case cash = 1

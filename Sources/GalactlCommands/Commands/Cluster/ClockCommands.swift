@@ -17,9 +17,10 @@ struct ClockCommands: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Confirm today's date, so that cluster time steps to the nodes' clocks. This is irreversible.",
             discussion: """
-                Needed after the cluster was off for longer than store.maxClockStepSeconds, a day by default. Timers \
-                that have become due then fire, and holds, sessions and idempotency keys expire. If the nodes' clocks \
-                show another date, nothing changes and the command exits with 1. It is safe to repeat.
+                Needed after the cluster was off for longer than store.maxClockStepSeconds, a day by default. The site \
+                then takes payments again, timers that have become due fire, and holds, sessions and idempotency keys \
+                expire. If the nodes' clocks show another date, nothing changes and the command exits with 1. It is \
+                safe to repeat.
 
                 EXAMPLE
                   galactl clock confirm 2027-01-04

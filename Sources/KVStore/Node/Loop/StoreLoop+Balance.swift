@@ -13,7 +13,8 @@ extension StoreLoop {
             isReserveSpent: store.diskLevel >= .collecting,
             clockSkew: clockSkew,
             isDiskTight: store.diskLevel >= .tight,
-            isStalled: isStalled
+            isStalled: isStalled,
+            isTimeVerified: hasRecentTime && transactions.clock.dateCheck.isVerified
         )
     }
 

@@ -20,38 +20,58 @@ package struct ClockReport: Hashable, Sendable {
     package let maxStep: Int64
     /// The number of nodes in the cluster.
     package let nodes: Int
+    /// See ``Database/isTimeLate``.
+    package let isLate: Bool
 
-    package init(time: Timestamp, clocks: [Clock], maxStep: Int64, nodes: Int) {
+    package init(time: Timestamp, clocks: [Clock], maxStep: Int64, nodes: Int, isLate: Bool) {
         precondition(!clocks.isEmpty, "a report must have the node's own clock")
         self.time = time
         self.clocks = clocks
         self.maxStep = maxStep
         self.nodes = nodes
+        self.isLate = isLate
     }
+
+    var hasMajority: Bool { clocks.count > nodes / 2 }
 
     /// The skew of the median clock, which is the one that the oracle follows.
     package var medianSkew: Int64 { clocks.map(\.skew).sorted()[(clocks.count - 1) / 2] }
 
     /// Whether the clocks are so far ahead that cluster time waits for an operator's confirmation.
-    package var needsConfirmation: Bool { clocks.count > nodes / 2 && medianSkew > maxStep }
+    package var needsConfirmation: Bool { hasMajority && medianSkew > maxStep }
 }
 
 /// Reports clock skew, and carries an operator's confirmation to the oracle; see ``TimestampOracle``.
 extension StoreLoop {
-    /// Nil until the node has cluster time.
+    /// Whether the oracle has responded lately. If not, cluster time may be far behind this node's estimate.
+    var hasRecentTime: Bool {
+        let clock = transactions.clock
+        return clock.isSet && environment.clock.now - clock.receivedAt <= options.transactions.maxClockStep
+    }
+
+    /// See ``Database/isTimeLate``.
+    package var isTimeLate: Bool { transactions.clock.dateCheck.isLate(at: environment.clock.now) }
+
+    /// Nil unless the node has a recent cluster time.
     var clockSkew: Int64? {
-        guard transactions.clock.isSet else { return nil }
+        guard hasRecentTime else { return nil }
         return Int64(clamping: environment.calendar.milliseconds) - Int64(clusterTime.milliseconds)
     }
 
-    /// Nil until the node has cluster time.
+    /// Nil unless the node has a recent cluster time.
     package var clockReport: ClockReport? {
         guard clockSkew != nil else { return nil }
         let clocks = ([node] + peers).sorted().compactMap { id in
             state(of: id)?.clockSkew.map { ClockReport.Clock(node: id.rawValue, skew: $0) }
         }
         let maxStep = options.transactions.maxClockStep.nanoseconds / 1_000_000
-        return ClockReport(time: clusterTime, clocks: clocks, maxStep: maxStep, nodes: peers.count + 1)
+        return ClockReport(
+            time: clusterTime,
+            clocks: clocks,
+            maxStep: maxStep,
+            nodes: peers.count + 1,
+            isLate: isTimeLate
+        )
     }
 
     func watchClocks() {

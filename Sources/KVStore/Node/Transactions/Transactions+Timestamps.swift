@@ -89,13 +89,22 @@ extension Transactions {
             }
             loop.store.journal.setFloors(first, requestedAfter: resets)
             let given = batcher.given(first, to: batchRequest.batch)
-            if let last = given.last {
-                clock.observe(last.timestamp, at: loop.environment.clock.now)
-                loop.view.set(clock)
-            }
+            if let last = given.last { observe(last.timestamp) }
             for given in given { give(given.timestamp, to: given.caller) }
             sendNextBatch()
         }
+    }
+
+    /// Publishes a new estimate together with its ``DateCheck``, so that no thread sees a late time without knowing it.
+    private func observe(_ timestamp: Timestamp) {
+        let now = loop.environment.clock.now
+        if !loop.hasRecentTime { clock.dateCheck.revokeVerification() }
+        clock.observe(timestamp, at: now)
+        if !clock.dateCheck.isVerified, let report = loop.clockReport {
+            let hasVerifiedPeer = loop.peers.contains { loop.state(of: $0)?.isTimeVerified == true }
+            clock.dateCheck.update(report, hasVerifiedPeer: hasVerifiedPeer, at: now)
+        }
+        loop.view.set(clock)
     }
 
     /// Refreshes cluster time periodically. Even a node that needs no timestamps needs the time for deadlines.

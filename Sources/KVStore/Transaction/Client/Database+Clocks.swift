@@ -1,5 +1,9 @@
 /// The operators' view of cluster time. Only a store loop has clocks.
 extension Database {
+    /// Whether cluster time has stood still for longer than it makes up by itself, and waits for an operator to confirm
+    /// the date. It is false after a jump of the clocks in a running cluster; see ``DateCheck``. Reading it is cheap.
+    public var isTimeLate: Bool { backend.isTimeLate }
+
     /// Returns nil if this node has no cluster time yet.
     package func clockReport() async throws(TransactionError) -> ClockReport? {
         guard let node = backend as? any LoopTransactionBackend else { return nil }

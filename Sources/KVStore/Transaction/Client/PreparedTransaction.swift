@@ -21,6 +21,7 @@ extension Database {
             deadline: .zero
         )
         try body(transaction)
+        try transaction.checkDate()
         return PreparedTransaction(draft: transaction.draft, attempt: transaction.attempt)
     }
 

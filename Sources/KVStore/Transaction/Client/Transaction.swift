@@ -22,6 +22,7 @@ public final class Transaction {
     private(set) var hasUsedTime = false
     private var mayUseReserve = false
     private var isExpiry = false
+    private var isDated = false
     private(set) var attempt: TransactionAttempt
     /// The error of a failed locking read. The lock may or may not be held, so this attempt must not lock or commit
     /// anything more, even if the closure catches the error.
@@ -238,6 +239,15 @@ public final class Transaction {
     package func allowExpiryReserve() {
         allowDiskReserve()
         isExpiry = true
+    }
+
+    /// Declares that the transaction's writes carry today's date. It then fails with `timeIsLate` while
+    /// ``Database/isTimeLate`` holds.
+    package func markDated() { isDated = true }
+
+    /// Called before the commit.
+    func checkDate() throws(TransactionError) {
+        if isDated, backend.isTimeLate { throw .timeIsLate }
     }
 
     // MARK: Locks

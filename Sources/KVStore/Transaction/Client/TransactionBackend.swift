@@ -83,9 +83,15 @@ public protocol TransactionBackend: Sendable {
 
     /// This node's estimate of cluster time; zero before it has one.
     var estimatedNow: Timestamp { get }
+
+    /// See ``Database/isTimeLate``.
+    var isTimeLate: Bool { get }
 }
 
 extension TransactionBackend {
+    /// By default, a backend has no clocks with which to compare its time.
+    public var isTimeLate: Bool { false }
+
     /// The default implementation does not support callbacks and returns false.
     public func commit(
         _ draft: TransactionDraft,

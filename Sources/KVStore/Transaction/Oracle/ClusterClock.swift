@@ -9,6 +9,9 @@ struct ClusterClock {
     /// The highest timestamp received from the oracle. Unlike the estimate, it is below all timestamps issued from now
     /// on.
     private(set) var greatest = Timestamp.zero
+    /// When the last timestamp arrived.
+    private(set) var receivedAt = MonotonicTime.zero
+    var dateCheck = DateCheck()
 
     /// The maximum lead of the estimate over the oracle.
     private static let maxLead = Duration.seconds(2)
@@ -18,6 +21,7 @@ struct ClusterClock {
 
     /// Updates the estimate with a timestamp from the oracle.
     mutating func observe(_ timestamp: Timestamp, at now: MonotonicTime) {
+        receivedAt = now
         // A delayed response must not move the clock back.
         let isNewest = timestamp > greatest
         greatest = max(greatest, timestamp)
