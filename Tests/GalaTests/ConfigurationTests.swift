@@ -165,22 +165,36 @@ import Testing
         file.replacing(#""http": {"#, with: #""http": {"trustedProxies": \#(json), "#)
     }
 
-    @Test func securityPolicyKeepsReleasedBehaviorUnlessSet() throws {
+    @Test func aDeletedSettingIsIgnoredInEverySource() throws {
+        for setting in DeletedSettings.all {
+            let name = setting.name
+            let parts = name.split(separator: ".")
+            let file = #"{"\#(parts[0])": {"\#(parts[1])": true}}"#
+            let sources = [
+                try Settings(file: Array(file.utf8), environment: [:], commandLine: [:]),
+                try Settings(file: nil, environment: [SettingName.variable(of: name): "x"], commandLine: [:]),
+                try Settings(file: nil, environment: [:], commandLine: [name: "x"]),
+            ]
+            for settings in sources { expectEqual(settings.ignored.map(\.setting), [setting]) }
+            let arguments = CapabilitySettings.rewriting([SettingName.option(of: name), "x"])
+            expectEqual(arguments, ["--\(CapabilitySettings.option)=\(name)=x"])
+            try expectEqual(read(Self.file, [:], [name: "x"]), read())
+            expect(!SettingName.allNames.contains(name), "\(name) still exists")
+        }
+    }
+
+    @Test func securityPolicyHasTheShippedValuesUnlessSet() throws {
         try expectEqual(read().policy, .init())
-        expect(try read(Self.fileWithProxies("[]")).policy.knowsClientAddresses)
+        expect(try read().policy.listsApprovedOnly)
         let options = [
-            "security.declinesPerUser": "3", "security.declinesPerAddress": "7", "security.commonPasswords": "Refuse",
-            "security.secondFactor": "admins", "notifications.unconfirmedPerDay": "0", "events.listing": "approved",
-            "http.metrics": "token",
+            "security.declinesPerUser": "3", "security.declinesPerAddress": "7",
+            "notifications.unconfirmedPerDay": "0", "events.listing": "all",
         ]
         let policy = try read(Self.file, [:], options).policy
         expectEqual(policy.declinesPerUser, 3)
         expectEqual(policy.declinesPerAddress, 7)
         expectEqual(policy.unconfirmedPerDay, 0)
-        expect(policy.refusesCommonPasswords)
-        expect(policy.requiresAdminSecondFactor)
-        expect(policy.listsApprovedOnly)
-        expect(policy.metricsRequireToken)
+        expect(!policy.listsApprovedOnly)
         expectEqual(
             violations(Self.file, [:], ["events.listing": "some"]),
             ["--events-listing: must be all or approved"]

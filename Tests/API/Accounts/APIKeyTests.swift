@@ -210,11 +210,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true], ["reset", "sign-out"])
-    func recoveringAnAccountEndsItsKeysOnlyUnderStrictLogins(isStrict: Bool, step: String) async throws {
-        var policy = SecurityPolicy()
-        policy.hasStrictStaffLogins = isStrict
-        let site = try await MailScene(policy)
+    @Test(arguments: ["reset", "sign-out"]) func recoveringAnAccountEndsItsKeys(step: String) async throws {
+        let site = try await MailScene()
         try await site.server.test { client async throws in
             let ada = try await client.user("ada")
             let gifts = "/v1/organizations/\(ada.id)/gifts"
@@ -230,7 +227,7 @@ import Testing
             }
             site.server.advance(seconds: 1)
             let new = try await client.apiKey(of: ada.id, [.readGifts], as: client.again("ada", id: ada.id))
-            try await expectEqual(client.send(.get, gifts, old.headers).status, (isStrict ? 403 : 200))
+            try await expectEqual(client.send(.get, gifts, old.headers).status, 403)
             try await expectEqual(client.send(.get, gifts, new.headers).status, 200)
         }
     }

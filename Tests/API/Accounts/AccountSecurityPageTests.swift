@@ -123,9 +123,7 @@ import Testing
     }
 
     @Test func anAdminIsLedToTheSetUpAndThenSignsInWithACode() async throws {
-        var policy = SecurityPolicy()
-        policy.requiresAdminSecondFactor = true
-        let site = try await MailScene(policy)
+        let site = try await MailScene.live()
         try await site.test { client async throws in
             let id = try await client.user("ada").id
             let tag = try await client.send(.get, "/v1/users/\(id)").headers[.eTag] ?? ""

@@ -11,17 +11,15 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct OperatorAccessTests {
-    @Test(arguments: [false, true]) func aProxyHidesOnlyOperatorsAndOnlyIfConfigured(isDirect: Bool) async throws {
-        var policy = SecurityPolicy()
-        policy.refusesProxiedOperators = isDirect
-        try await TestServer(policy: policy).test { client async throws in
+    @Test func aProxyHidesOnlyOperators() async throws {
+        try await TestServer().test { client async throws in
             func logIn(_ name: String, _ password: String, _ headers: HTTPFields) async throws -> Int {
                 let body = #"{"username": "\#(name)", "password": "\#(password)"}"#
                 return try await client.send(.post, "/v1/sessions", headers, body: body).status
             }
             let user = try await client.user("amelie")
             for headers: HTTPFields in [[.forwardedAddresses: "192.0.2.1"], [.forwardedElements: "for=192.0.2.1"]] {
-                try await expectEqual(logIn("admin", "secret", headers), isDirect ? 401 : 201)
+                try await expectEqual(logIn("admin", "secret", headers), 401)
                 try await expectEqual(logIn("amelie", user.password, headers), 201)
             }
             try await expectEqual(logIn("admin", "secret", [:]), 201)
@@ -50,9 +48,7 @@ import Testing
     }
 
     @Test func onlyAMetricsKeyInUseNeedsNoStoreWhileTheRevocationLogIsStale() async throws {
-        var policy = SecurityPolicy()
-        policy.metricsRequireToken = true
-        let server = try await TestServer(policy: policy)
+        let server = try await TestServer()
         try await server.test { client async throws in
             let scraping = try await client.clusterKey(.metrics)
             let idle = try await client.clusterKey(.metrics)

@@ -75,7 +75,8 @@ import Testing
             let account = #"{"bankAccount": "de89370400440532013000"}"#
             try await expectEqual(scene.put("/bank-account", account, as: manager).status, 403)
             try await expectEqual(scene.put("/bank-account", account.replacing("89", with: "88")).status, 422)
-            try await expectEqual(scene.put("/bank-account", account).status, 200)
+            try await expectEqual(scene.put("/bank-account", account).code, "second-factor-needed")
+            try await expectEqual(scene.client.send(.put, scene.uri + "/bank-account", body: account).status, 200)
             let form = try await scene.browser(manager).open("/organize/\(scene.event)/money").form()
             expectEqual(form.fields["bankAccount"], "DE89 3704 0044 0532 0130 00")
             try await expectEqual(scene.notifications("bank-account-changed", of: scene.owner).count, 1)

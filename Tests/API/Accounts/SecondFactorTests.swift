@@ -158,10 +158,8 @@ import Testing
         }
     }
 
-    @Test func whenRequiredTheAdminRoleAppliesOnlyWithIt() async throws {
-        var policy = SecurityPolicy()
-        policy.requiresAdminSecondFactor = true
-        let site = try await MailScene(policy)
+    @Test func onALiveSiteTheAdminRoleAppliesOnlyWithIt() async throws {
+        let site = try await MailScene.live()
         try await site.test { client async throws in
             func listUsers(_ session: APIResponse) async throws -> Int {
                 let token = try require(session.json["accessToken"].string)
@@ -194,15 +192,11 @@ import Testing
             )
             try await expectEqual(listUsers(full), 401)
             try await expectEqual(listUsers(client.refresh(full.json["refreshToken"].string ?? "")), 403)
-            let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array
-            expectEqual(checks?.first { $0["name"].string == "second-factor" }?["status"].string, "ok")
         }
     }
 
-    @Test func whenRequiredOnlyASessionThatPassedItApprovesAPayout() async throws {
-        var policy = SecurityPolicy()
-        policy.requiresAdminSecondFactor = true
-        let site = try await MailScene(policy)
+    @Test func onALiveSiteOnlyASessionThatPassedItApprovesAPayout() async throws {
+        let site = try await MailScene.live()
         try await site.test { client async throws in
             let olga = try await client.user("olga")
             func create(_ uri: String, _ body: String) async throws -> String {
@@ -235,9 +229,10 @@ import Testing
             let id = try await client.user("ada").id
             let tag = try await client.send(.get, "/v1/users/\(id)").headers[.eTag] ?? ""
             _ = try await client.send(.put, "/v1/users/\(id)/roles", [.ifMatch: tag], body: #"{"roles": ["admin"]}"#)
+            site.server.backend.advance(by: .days(1))
             let ada = try await client.again("ada", id: id)
             let limited = try require(await site.server.tokens.caller(ada.accessToken))
-            // As issued before the setting was turned on.
+            // As issued before the ledger was live.
             let earlier = Caller(id: id, roles: .admin, session: limited.session, epoch: limited.epoch)
             try await expectEqual(
                 approve(site.server.tokens.issue(to: earlier, seconds: 600)).code,

@@ -38,11 +38,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true])
-    func theAPIRefusesCommonPasswordsOnlyIfSet(refuses: Bool) async throws {
-        var policy = SecurityPolicy()
-        policy.refusesCommonPasswords = refuses
-        let site = try await MailScene(policy)
+    @Test func theAPIRefusesCommonPasswords() async throws {
+        let site = try await MailScene()
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             let applicant = ["username": "bob", "password": "Password123", "name": "Bob", "email": "bob@example.org"]
@@ -55,8 +52,7 @@ import Testing
                 "/v1/password-resets/complete",
                 strings: ["token": token, "password": "xxxxxxxxxx"]
             )
-            expectEqual([signUp, change, reset].map(\.status), refuses ? [422, 422, 422] : [201, 204, 204])
-            guard refuses else { return }
+            expectEqual([signUp, change, reset].map(\.status), [422, 422, 422])
             let errors = [signUp, change, reset].compactMap { $0.json["errors"].array?.first }
             expectEqual(errors.map { $0["pointer"].string }, ["/password", "/newPassword", "/password"])
             expectAll(errors) { $0["code"].string == "common-password" }

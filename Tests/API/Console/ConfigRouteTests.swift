@@ -125,7 +125,7 @@ import Testing
         let server = try await TestServer()
         try await server.test { client async throws in
             let values = [
-                "security.tokenSeconds": "120", "security.commonPasswords": #""refuse""#,
+                "security.tokenSeconds": "120",
                 "security.declinesPerUser": "3",
                 "security.declinesPerAddress": "4", "events.listing": #""approved""#, "gateway.answerSeconds": "9",
                 "notifications.unconfirmedPerDay": "0", "notifications.firstRetrySeconds": "2",
@@ -133,8 +133,6 @@ import Testing
             ]
             for (name, value) in values { try await client.configure(name, value) }
             try await expectEqual(client.login("admin", "secret").json["expiresIn"].int, 120)
-            let common = #"{"username": "ada", "password": "password123", "name": "A", "email": "a@example.org"}"#
-            try await expectEqual(client.send(.post, "/v1/users", [.authorization: ""], body: common).status, 422)
         }
         let platform = server.platform
         let registry = server.platform.registry

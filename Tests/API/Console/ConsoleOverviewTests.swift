@@ -13,9 +13,7 @@ import Testing
 
 @Suite struct ConsoleOverviewTests {
     @Test func theConsoleBeginsWithWhatWaits() async throws {
-        var policy = SecurityPolicy()
-        policy.listsApprovedOnly = true
-        try await SiteScene.run(policy: policy) { site async throws in
+        try await SiteScene.run(listing: "approved") { site async throws in
             let admin = try await site.browser("admin", "secret")
             expect(try await admin.open("/console").text.contains("Waiting for you Causes and events to approve 1"))
             _ = try await admin.send(admin.open("/console/moderation/events/\(site.event)").form(), ["step": "approve"])

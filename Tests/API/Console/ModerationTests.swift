@@ -12,12 +12,6 @@ import Testing
 @testable import APITestSupport
 
 @Suite(.timeLimit(.minutes(5))) struct ModerationTests {
-    private static var approvedOnly: SecurityPolicy {
-        var policy = SecurityPolicy()
-        policy.listsApprovedOnly = true
-        return policy
-    }
-
     @Test func aHiddenEventIsOnNoRouteListOrPage() async throws {
         try await SiteScene.run { site async throws in
             let client = site.client
@@ -112,7 +106,7 @@ import Testing
     }
 
     @Test func onlyApprovedOrganizersAreListedAndOthersSeeTheReason() async throws {
-        try await SiteScene.run(policy: Self.approvedOnly) { site async throws in
+        try await SiteScene.run(listing: "approved") { site async throws in
             let visitor = Browser(site.client.client)
             let organizer = try await site.browser(site.olga)
             for page in ["/", "/?q=well"] { expect(try await !visitor.open(page).text.contains("Tamale")) }
@@ -167,7 +161,7 @@ import Testing
     }
 
     @Test func theConsoleApprovesHidesClosesAndBlocks() async throws {
-        try await SiteScene.run(policy: Self.approvedOnly) { site async throws in
+        try await SiteScene.run(listing: "approved") { site async throws in
             try await expectEqual(site.browser(site.olga).open("/console/moderation").status, 403)
             let admin = try await site.browser("admin", "secret")
             expect(try await admin.open("/console/moderation?only=awaiting-approval").text.contains("Tamale by olga"))
@@ -186,10 +180,8 @@ import Testing
         }
     }
 
-    @Test func metricsCanRequireAnOperatorsToken() async throws {
-        var policy = SecurityPolicy()
-        policy.metricsRequireToken = true
-        try await SiteScene.run(policy: policy) { site async throws in
+    @Test func metricsRequireAnOperatorsToken() async throws {
+        try await SiteScene.run { site async throws in
             try await expectEqual(site.client.send(.get, "/metrics", [.authorization: ""]).status, 401)
             try await expectEqual(site.client.send(.get, "/metrics", as: site.dora).status, 403)
             expect(try await site.client.send(.get, "/metrics").text.contains("gala_http_connections"))

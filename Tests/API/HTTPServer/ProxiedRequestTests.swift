@@ -1,6 +1,8 @@
+import Domain
 import HTTPTypes
 import HummingbirdTesting
 import Logging
+import ModelStore
 import NIOConcurrencyHelpers
 import NIOCore
 import TestAssertions
@@ -44,6 +46,25 @@ import Testing
                 expectEqual(response.status, status)
             }
         }
+    }
+
+    @Test(
+        arguments: [(["127.0.0.1", "::1"], "ok"), (["10.0.0.0/8"], "warning"), ([], "warning")] as [([String], String)]
+    )
+    func aProxyThatIsNotListedIsAWarningForAnHour(networks: [String], status: String) async throws {
+        let server = try await TestServer(Self.options(trusting: networks))
+        try await server.test(.live) { client async throws in
+            func check() async throws -> String? {
+                let checks = try await client.send(.get, "/v1/cluster/checks").json["checks"].array ?? []
+                return checks.first { $0["name"].string == "client-addresses" }?["status"].string
+            }
+            try await expectEqual(check(), "ok")
+            _ = try await client.send(.get, "/livez", [.forwardedAddresses: Self.ada])
+            try await expectEqual(check(), status)
+            server.backend.advance(by: .hours(1))
+            try await expectEqual(check(), "ok")
+        }
+        expectEqual(CheckCatalog.rule(for: SetupCheck("client-addresses", .warning, ""))?.name, "client-addresses")
     }
 
     @Test func pagesLimitTheSameAddressAsTheAPI() async throws {

@@ -14,16 +14,8 @@ import Testing
 
     init() async throws { server = try await TestServer() }
 
-    private func node(
-        accounts: AccountFile? = nil,
-        tokens: AccessTokens? = nil,
-        policy: SecurityPolicy = SecurityPolicy()
-    ) -> AccessComparison {
-        let settings = AccessSettings(
-            accounts.map { Operators($0) } ?? server.operators,
-            tokens ?? server.tokens,
-            policy
-        )
+    private func node(accounts: AccountFile? = nil, tokens: AccessTokens? = nil) -> AccessComparison {
+        let settings = AccessSettings(accounts.map { Operators($0) } ?? server.operators, tokens ?? server.tokens)
         return AccessComparison(server.platform.services.database, server.cluster) { settings }
     }
 
@@ -49,15 +41,25 @@ import Testing
         try await expectNil(warning(third: node(accounts: reordered)))
     }
 
-    @Test func tokenKeysAndEachLoginRuleAreNamed() async throws {
-        var policy = SecurityPolicy()
-        policy.hasStrictStaffLogins = true
-        policy.requiresAdminSecondFactor = true
-        policy.refusesProxiedOperators = true
+    @Test func tokenKeysAreNamed() async throws {
         let tokens = await AccessTokens(keys: try TokenKeys.generate(), cluster: "test")
-        let text = try await warning(third: node(tokens: tokens, policy: policy)) ?? ""
-        for name in ["token keys", "staffLogins", "secondFactor", "operatorLogin"] { expectContains(text, name) }
+        let text = try await warning(third: node(tokens: tokens)) ?? ""
+        expectContains(text, "token keys")
         expectNotContains(text, "accounts")
+    }
+
+    /// Nodes of level 8 require fields 3 to 5, and compare them.
+    @Test func anUpgradedNodeKeepsTheLoginRulesThatItHadStored() async throws {
+        let database = server.platform.services.database
+        let key = AccessSettings.key(ofNode: 3)
+        let lenientRules: [UInt8] = [3 << 1, 0, 4 << 1, 0, 5 << 1, 0]
+        let outdated = AccessSettings(Operators(try AccountFile([])), server.tokens)
+        let earlier = try AccessSettings(encoded: outdated.encoded + lenientRules)
+        _ = try await database.transact { $0.put(earlier, at: key) }
+
+        try await expectNil(warning(third: node()))
+        let stored = try await database.snapshot().record(AccessSettings.self, at: key)?.record
+        expectEqual(stored?.encoded, AccessSettings(server.operators, server.tokens).encoded + lenientRules)
     }
 
     @Test func aNodeThatHasNoRecordOrDoesNotRunIsNotCompared() async throws {

@@ -69,6 +69,7 @@ extension ServiceRegistry {
             payments: PaymentSettings(gateway: gateway, builtInGateway: SandboxGateway(), limits: limits),
             tickets: TicketSettings()
         )
+        configureOpenPlatform()
     }
 
     /// Signs up a donor whose display name is `Name of NAME`.

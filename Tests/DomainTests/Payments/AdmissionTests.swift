@@ -96,11 +96,9 @@ extension CardFixture {
         try await expectEqual(nodes[1].topUp(key: "good").status, 201)
     }
 
-    @Test(arguments: [true, false])
-    func anAddressIsLimitedOnlyIfClientAddressesAreKnown(isKnown: Bool) async throws {
+    @Test func anAddressIsLimited() async throws {
         var policy = SecurityPolicy()
         policy.declinesPerAddress = 3
-        policy.knowsClientAddresses = isKnown
         let node = CardFixture(money, live: world, policy: policy)
         func pay(_ source: String, by user: UInt64, from network: String) async throws -> Int? {
             try await CardTesting.$clientNetwork.withValue(network) {
@@ -112,12 +110,11 @@ extension CardFixture {
         money.model.advance(by: .seconds(10))
         try await node.runJobs()
         try await expectEqual(pay("tok_ok", by: 4, from: "192.0.2.2"), 201)
-        expectEqual((try? await pay("tok_ok", by: 5, from: "192.0.2.1")), (isKnown ? nil : 201))
+        expectNil(try? await pay("tok_ok", by: 5, from: "192.0.2.1"))
     }
 
     @Test func inTestModeTheLimitsAreOffUnlessSet() {
         var policy = SecurityPolicy()
-        policy.knowsClientAddresses = true
         let test = CardTesting(money.services, policy: policy, mode: .test)
         let live = CardTesting(money.services, policy: policy, mode: .live)
         expectEqual([test.perUser, test.perAddress, live.perUser, live.perAddress], [nil, nil, 10, 50])

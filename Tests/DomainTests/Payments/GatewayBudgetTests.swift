@@ -250,7 +250,6 @@ import Testing
     @Test(arguments: [0, 8]) func aHallThatPaysMayHaveMoreDeclines(paid: UInt64) async throws {
         var policy = SecurityPolicy()
         policy.declinesPerAddress = 3
-        policy.knowsClientAddresses = true
         var payments = node.payments
         payments.cardTesting = CardTesting(node.services, policy: policy, mode: .test)
         let topUps = TopUps(node.services, gateway: SandboxGateway(), payments: payments)

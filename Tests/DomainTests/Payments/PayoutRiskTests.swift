@@ -27,6 +27,9 @@ import Testing
     /// The organizations share a manager, which does not relate them.
     private func event(of organization: UInt64) async throws -> EventID {
         try await join(TicketFixture.organizer, organization, as: .manager)
+        let account = SavedBankAccount("DE02 1203", savedAt: platform.services.now)
+        let key = SavedBankAccount.key(OrganizationID(organization))
+        _ = try await platform.services.database.transact { $0.put(account, at: key) }
         return try await platform.event(organization: OrganizationID(organization))
     }
 

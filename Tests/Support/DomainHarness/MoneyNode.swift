@@ -72,6 +72,7 @@ package struct MoneyNode: Sendable {
             payments: PaymentSettings(gateway: nil, builtInGateway: gateway),
             tickets: tickets
         )
+        registry.configureOpenPlatform()
         let own = notifications.handlers + self.tickets.handlers
         let ownKinds = Set(own.map(\.kind))
         let handlers = JobHandlers(own + registry.jobHandlers.filter { !ownKinds.contains($0.kind) })

@@ -53,6 +53,7 @@ package struct PaymentNode: Sendable {
             payments: PaymentSettings(gateway: gateway, builtInGateway: SandboxGateway(), limits: limits),
             tickets: tickets
         )
+        registry.configureOpenPlatform()
         // The workloads' users are unconfirmed, and their models expect each mail and file on the same day.
         for quota in [Setting.unconfirmedMailQuota, .unconfirmedStorageQuota, .mailsPerRecipient] {
             registry[ClusterSettings.self].set(quota, to: 1_000_000)

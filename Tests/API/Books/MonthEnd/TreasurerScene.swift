@@ -187,6 +187,7 @@ struct TreasurerScene: ServerScene {
 
     /// Has the platform pay gifts out, and returns the payout's id.
     @discardableResult func payOut(_ amount: Int, reference: String) async throws -> String {
+        _ = try await client.send(.put, uri + "/bank-account", body: #"{"bankAccount": "Ours"}"#)
         let id = try await create(
             "/v1/events/\(event)/payouts",
             #"{"from": "gifts", "amount": \#(amount), "bankAccount": "Ours"}"#

@@ -14,7 +14,7 @@ import Testing
         ("GET", "/v1/kv/a"), ("HEAD", "/v1/kv/a"), ("PUT", "/v1/kv/a"), ("DELETE", "/v1/kv/a"), ("GET", "/v1/kv"),
         ("GET", "/v1/kv//"), ("POST", "/v1/cluster/nodes/1/drain"), ("POST", "/v1/cluster/nodes/1/undrain"),
         ("POST", "/v1/cluster/partitions/1/transfer-leadership"), ("GET", "/v1/cluster"), ("HEAD", "/v1/cluster"),
-        ("POST", "/v1/cluster/upgrade/finalize"),
+        ("POST", "/v1/cluster/upgrade/finalize"), ("GET", "/metrics"),
     ]
 
     @Test(arguments: BadCredential.allCases)
@@ -38,7 +38,7 @@ import Testing
 
     @Test func openRoutesNeedNoToken() async throws {
         try await TestServer().test { client async throws in
-            for uri in ["/livez", "/readyz", "/metrics"] {
+            for uri in ["/livez", "/readyz"] {
                 try await expectEqual(client.send(.get, uri, [.authorization: ""]).status, 200)
             }
         }

@@ -100,7 +100,8 @@ import Testing
             try await scene.runJobs()
             try await scene.end(ending, for: carl)
             try await scene.give(100, as: scene.client.user("berta"))
-            try await scene.put("/bank-account", #"{"bankAccount": "DE89370400440532013000"}"#)
+            let account = #"{"bankAccount": "DE89370400440532013000"}"#
+            try await expectEqual(scene.client.send(.put, scene.uri + "/bank-account", body: account).status, 200)
 
             for notice in ["new-gifts", "bank-account-changed"] {
                 try await expectEqual(scene.mails(notice, to: "carl").count, (ending == nil ? 1 : 0), "\(notice)")

@@ -47,7 +47,7 @@ enum RouteAccess: Sendable {
     static let bodies = parts.reduce(commonBodies) { $0.merging($1.bodies) { $1 } }
 
     private static let commonTable: [String: RouteAccess] = [
-        "GET /livez": .everybody, "GET /readyz": .everybody, "GET /metrics": .everybody,
+        "GET /livez": .everybody, "GET /readyz": .everybody, "GET /metrics": .admins,
         "GET /.well-known/jwks.json": .everybody, "GET /openapi.json": .everybody, "GET /docs": .everybody,
         "POST /v1/users": .everybody, "POST /v1/sessions": .everybody, "POST /v1/sessions/refresh": .everybody,
 

@@ -14,8 +14,6 @@ import Testing
 @Suite(.timeLimit(.minutes(30))) struct MarkerTests {
     @Test func outsidersFindOnlyTheMarkersThatTheyMaySee() async throws {
         var policy = SecurityPolicy()
-        policy.hasStrictStaffLogins = true
-        policy.requiresAdminSecondFactor = true
         // A mail that a limit holds back would not be searched.
         policy.unconfirmedPerDay = 1_000
         try await WriteScene.run(policy) { base in

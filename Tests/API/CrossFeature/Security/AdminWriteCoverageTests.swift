@@ -12,7 +12,7 @@ import Testing
 @testable import APITestSupport
 @testable import DomainAccounts
 
-/// Walks all routes and forms of a strict site as an admin.
+/// Walks all routes and forms as an admin.
 @Suite struct AdminWriteCoverageTests {
     @Test func everyExceptionNamesAResource() async throws {
         let service = try await TestServer(sandbox: SandboxWorld()).service
@@ -35,9 +35,7 @@ import Testing
     /// An admin may also use many routes that are open to users, on records of other people.
     @Test(arguments: try WriteStep.scriptNames())
     func scriptedWritesThatNeedTheAdminRoleAreGuardedAndLoggedInTheirCommit(script: String) async throws {
-        var policy = SecurityPolicy()
-        policy.hasStrictStaffLogins = true
-        try await WriteScene.run(policy) { scene in
+        try await WriteScene.run { scene in
             var staff = StaffScene(site: scene.site, client: scene.client)
             let agent = try await scene.client.user("theagent")
             try await staff.must(#"PUT /users/\#(agent.id)/roles {"roles": ["agent"]}"#)

@@ -12,12 +12,12 @@ import Testing
 @Suite struct AdminWriteTests {
     private static let hold = #"PUT /config/effects {"value": "hold"}"#
 
-    @Test(arguments: [false, true]) func aSettingNeedsARecentLoginOnlyOnAStrictSite(isStrict: Bool) async throws {
-        try await StaffScene.run(isStrict: isStrict) { scene in
+    @Test func aSettingNeedsARecentLogin() async throws {
+        try await StaffScene.run { scene in
             let old = try await scene.oldAdmin().user
-            try await expectEqual(scene.send(Self.hold, as: old).status, isStrict ? 403 : 200)
+            try await expectEqual(scene.send(Self.hold, as: old).status, 403)
             try await scene.must(Self.hold, as: scene.signIn(old).user)
-            try await expectEqual(scene.adminWrites(), isStrict ? ["sent PUT /v1/config/effects"] : [])
+            try await expectEqual(scene.adminWrites(), ["sent PUT /v1/config/effects"])
         }
     }
 

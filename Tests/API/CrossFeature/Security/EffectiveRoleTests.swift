@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test func listsAndTheExportFollowTheEffectiveRole() async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let team = try await Team(&scene)
             let terms = #"{"name": "Cheer", "currency": "USD", "zones": \#(DispatchScene.zones)}"#
             let service = try await scene.must("POST /organizations/\(team.id)/services \(terms)", as: team.olga)
@@ -56,7 +56,7 @@ import Testing
     }
 
     @Test func aScheduleGoesOnButSendsNothingToItsOwnerWithoutAFactor() async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let team = try await Team(&scene)
             let schedule = """
                 {\(team.member), "report": "donations", "format": "csv", "period": "all", "timeZone": "UTC", \
@@ -76,7 +76,7 @@ import Testing
     }
 
     @Test func anOrganizationsCaseIsNotMailedToAManagerWithoutAFactor() async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let team = try await Team(&scene)
             let draft = #"{\#(team.member), "subject": "Help", "text": "Hello"}"#
             let id = try await scene.must("POST /support/cases \(draft)", as: team.mia)
@@ -90,7 +90,7 @@ import Testing
     }
 
     @Test func aMissingFactorDoesNotMakeAManagerTheAgentOfTheirOwnCase() async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let team = try await Team(&scene)
             try await scene.must(#"PUT /users/\#(team.mia.id)/roles {"roles": ["donor", "agent"]}"#)
             let mia = try await scene.signIn(team.mia).user
@@ -102,37 +102,31 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true])
-    func casesAreNotMailedToAnAdminWithoutARequiredFactor(isRequired: Bool) async throws {
-        var policy = SecurityPolicy()
-        policy.requiresAdminSecondFactor = isRequired
-        let site = try await MailScene(policy)
-        try await site.test { client in
-            let ada = try await client.user("ada")
-            let rita = try await client.user("rita")
-            var headers = HTTPFields()
-            headers[.ifMatch] = try await client.send(.get, "/v1/users/\(ada.id)").headers[.eTag]
-            _ = try await client.send(.put, "/v1/users/\(ada.id)/roles", headers, body: #"{"roles": ["admin"]}"#)
-            _ = try await client.post("/v1/support/cases", strings: ["subject": "Zebra", "text": "Hello"], as: rita)
-            let mails = try await site.mails(to: "ada@example.org")
-            expectEqual(mails.contains { $0.text.contains("Zebra") }, !isRequired)
+    @Test(arguments: [GatewayMode.test, .live])
+    func casesAreNotMailedToAnAdminWithoutARequiredFactor(mode: GatewayMode) async throws {
+        try await StaffScene.run(mode) { scene in
+            try await scene.promote(scene.client.user("ada"))
+            let rita = try await scene.client.user("rita")
+            try await scene.must(#"POST /support/cases {"subject": "Zebra", "text": "Hello"}"#, as: rita)
+            let mails = try await scene.site.mails(to: "ada@example.org")
+            expectEqual(mails.contains { $0.text.contains("Zebra") }, mode == .test)
         }
     }
 
     @Test func anOwnerWithoutAFactorIsStillWarned() async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let team = try await Team(&scene)
             let path = "/organizations/\(team.id)"
             try await scene.must(#"PUT \#(path)/members/\#(team.mia.id) {"role": "owner"}"#, as: team.olga)
             try await team.requireFactor(scene)
             let before = try await scene.site.mails(to: "mia@example.org").count
-            try await scene.must(#"PUT \#(path)/bank-account {"bankAccount": "Theirs"}"#, as: team.olga)
+            try await scene.must(#"PUT \#(path)/bank-account {"bankAccount": "Theirs"}"#)
             try await expectEqual(scene.site.mails(to: "mia@example.org").count, before + 1)
         }
     }
 
     @Test func anOperatorKeepsTheirRoleWithoutAFactor() async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let id = try await scene.must(#"POST /organizations {"name": "Water"}"#)
             try await scene.must(#"PUT /organizations/\#(id)/second-factor {"required": true}"#)
             try await scene.must("GET /organizations/\(id)/donors")

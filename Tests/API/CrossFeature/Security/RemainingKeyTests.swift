@@ -28,7 +28,7 @@ import Testing
 
     @Test(arguments: [#"PUT /users/ID/roles {"roles": ["donor"]}"#, "POST /users/ID/block", "DELETE /users/ID"])
     func aRemovalLinksToTheKeysAndKeepsThem(request: String) async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let (ada, keys) = try await Self.admin(&scene)
             let ben = try await scene.client.user("ben")
             let link = try require(HTTPField.Name("Link"))
@@ -56,7 +56,7 @@ import Testing
 
     @Test(arguments: [("moderation/users", "remove-admin"), ("moderation/users", "block"), ("personal-data", "erase")])
     func theConsoleRevokesOnlyTheTickedKeys(section: String, step: String) async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let (ada, keys) = try await Self.admin(&scene)
             expect(try await ada.browser.open("/me/data/delete").html.contains("/\(ada.user.id)/api-keys"))
             let browser = try await Browser(scene.client.client, username: "admin", password: "secret")

@@ -121,8 +121,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true]) func bulkReadsAreCheckedEachTimeAndLoggedOnceAnHour(isStrict: Bool) async throws {
-        try await StaffScene.run(isStrict: isStrict) { scene in
+    @Test func bulkReadsAreCheckedEachTimeAndLoggedOnceAnHour() async throws {
+        try await StaffScene.run { scene in
             let ada = try await scene.client.user("ada")
             try await scene.promote(ada)
             try await scene.must(#"POST /namespaces {"name": "shop"}"#)
@@ -137,10 +137,10 @@ import Testing
             }
 
             for request in [query, export] {
-                try await expectEqual(scene.send(request, as: old.user).code, isStrict ? "recent-login-needed" : nil)
+                try await expectEqual(scene.send(request, as: old.user).code, "recent-login-needed")
             }
-            try await expectEqual(Self.visit(preview, in: old.browser).status, isStrict ? 403 : 200)
-            try await expectEqual(logged().count, isStrict ? 0 : 2)
+            try await expectEqual(Self.visit(preview, in: old.browser).status, 403)
+            try await expectEqual(logged().count, 0)
 
             let recent = try await scene.signIn(ada)
             for request in [query, export, query, export] { try await scene.must(request, as: recent.user) }

@@ -139,9 +139,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true])
-    func anotherBankAccountIsAWarningOrNeedsAnOverride(isStrict: Bool) async throws {
-        try await StaffScene.run(isStrict: isStrict) { scene in
+    @Test func anotherBankAccountNeedsAnOverride() async throws {
+        try await StaffScene.run { scene in
             let (olga, path) = try await Self.charity(scene)
             try await scene.must(#"PUT \#(path)/bank-account {"bankAccount": "Ours 1"}"#)
             let cause = #"{"name": "A", "currency": "USD", "organizationId": "\#(path.filter(\.isNumber))"}"#
@@ -151,23 +150,22 @@ import Testing
 
             let other = try await scene.payout(from: event, to: "Theirs", as: olga)
             let warnings = try await scene.send("GET /payouts/\(other)").json["warnings"].array ?? []
-            expectEqual(warnings.map { $0[isStrict ? "reason" : "code"].string }, ["other-bank-account"])
-            try await expectEqual(scene.send("POST /payouts/\(other)/approve").status, isStrict ? 409 : 200)
+            expectEqual(warnings.map { $0["reason"].string }, ["other-bank-account"])
+            try await expectEqual(scene.send("POST /payouts/\(other)/approve").status, 409)
             try await scene.must(#"POST /payouts/\#(other)/approve {"override": true}"#)
         }
     }
 
-    @Test(arguments: [false, true])
-    func withoutASavedBankAccountAPayoutNeedsAnOverrideOnlyIfStrict(isStrict: Bool) async throws {
-        try await StaffScene.run(isStrict: isStrict) { scene in
+    @Test func withoutASavedBankAccountAPayoutNeedsAnOverride() async throws {
+        try await StaffScene.run { scene in
             let (olga, path) = try await Self.charity(scene)
             let cause = #"{"name": "A", "currency": "USD", "organizationId": "\#(path.filter(\.isNumber))"}"#
             let event = try await scene.must("POST /events \(cause)", as: olga)
             try await scene.fund(event, as: olga)
             let ours = try await scene.payout(from: event, as: olga)
             let warnings = try await scene.send("GET /payouts/\(ours)").json["warnings"].array ?? []
-            expectEqual(warnings.map { $0["reason"].string }, isStrict ? ["other-bank-account"] : [])
-            try await expectEqual(scene.send("POST /payouts/\(ours)/approve").status, isStrict ? 409 : 200)
+            expectEqual(warnings.map { $0["reason"].string }, ["other-bank-account"])
+            try await expectEqual(scene.send("POST /payouts/\(ours)/approve").status, 409)
 
             let paid = try await scene.payout(from: event, to: "Theirs", as: olga)
             let late = try await scene.payout(from: event, to: "Theirs", as: olga)
@@ -178,12 +176,12 @@ import Testing
             try await scene.must(#"PUT \#(path)/bank-account {"bankAccount": "Ours"}"#)
             try await scene.must("POST /payouts/\(ours)/approve")
             let payment = try await scene.send(#"POST /payouts/\#(late)/pay {"bankReference": "B"}"#)
-            expectEqual(payment.status, isStrict ? 409 : 200)
+            expectEqual(payment.status, 409)
         }
     }
 
     @Test func anOrganizationRequiresAFactorOfManagersButNotOfDoorStaff() async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let (olga, path) = try await Self.charity(scene)
             let mia = try await scene.client.user("mia")
             let dan = try await scene.client.user("dan")
@@ -251,17 +249,16 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true])
-    func sessionsOfStaffEndAfterADayOnlyIfStrict(isStrict: Bool) async throws {
-        try await StaffScene.run(isStrict: isStrict) { scene in
+    @Test func sessionsOfStaffEndAfterADay() async throws {
+        try await StaffScene.run { scene in
             let (olga, path) = try await Self.charity(scene)
             let browser = try await scene.signIn(olga).browser
             scene.wait(minutes: Self.day - 1)
             let token = try require(try await scene.client.refresh(olga.refreshToken).json["refreshToken"].string)
-            try await expectEqual(scene.send("GET \(path)/donors.csv", as: olga).status, isStrict ? 403 : 200)
+            try await expectEqual(scene.send("GET \(path)/donors.csv", as: olga).status, 403)
             try await scene.site.advance(seconds: 601)
-            try await expectEqual(scene.client.refresh(token).status, isStrict ? 401 : 201)
-            try await expectEqual(browser.open("/me").address.hasPrefix("/sign-in"), isStrict)
+            try await expectEqual(scene.client.refresh(token).status, 401)
+            expect(try await browser.open("/me").address.hasPrefix("/sign-in"))
         }
     }
 

@@ -23,14 +23,20 @@ struct StaffScene {
 
     init(site: MailScene, client: TestServer.Client) {
         self.site = site
+        var client = client
+        client.logins = nil
         self.client = client
     }
 
-    static func run(isStrict: Bool = true, _ script: @Sendable (inout StaffScene) async throws -> Void) async throws {
+    static func run(
+        _ mode: GatewayMode = .test,
+        _ script: @Sendable (inout StaffScene) async throws -> Void
+    ) async throws {
         var policy = SecurityPolicy()
-        policy.hasStrictStaffLogins = isStrict
         policy.unconfirmedPerDay = 1_000
-        let site = try await MailScene(policy, options: .unthrottled, sandbox: SandboxWorld())
+        let sandbox = SandboxWorld()
+        sandbox.mode = mode
+        let site = try await MailScene(policy, options: .unthrottled, sandbox: sandbox)
         try await site.test { client async throws in
             var scene = StaffScene(site: site, client: client)
             try await script(&scene)
@@ -71,10 +77,20 @@ struct StaffScene {
     /// Returns a new admin whose login is no longer recent.
     mutating func oldAdmin() async throws -> Person {
         let user = try await client.user("theadmin")
+        if site.server.platform.policy.requiresAdminSecondFactor { try await enroll(user) }
         try await promote(user)
         let person = try await signIn(user)
         wait(minutes: 15)
         return person
+    }
+
+    /// Returns an admin with a second factor and a recent login. A day passes, so that both have waited long enough.
+    mutating func establishedAdmin(_ name: String) async throws -> Person {
+        let user = try await client.user(name)
+        try await enroll(user)
+        try await promote(user)
+        wait(minutes: 24 * 60)
+        return try await signIn(user)
     }
 
     // MARK: Requests

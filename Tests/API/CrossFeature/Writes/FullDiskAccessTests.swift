@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test func aSessionThatCannotBeExtendedStillWorks() async throws {
-        try await StaffScene.run(isStrict: false) { scene in
+        try await StaffScene.run { scene in
             let olga = try await scene.client.user("olga")
             let browser = try await scene.signIn(olga).browser
             try await scene.site.advance(seconds: 2 * 86_400)

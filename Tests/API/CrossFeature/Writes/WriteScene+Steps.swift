@@ -24,6 +24,7 @@ extension WriteScene {
         switch step.verb {
         case "owner": try await makeOwner(kind)
         case "user": try await signUp(target)
+        case "admin": try await makeAdmin(target)
         case "wait": backend.advance(by: .seconds(try require(Int(target))))
         case "link": result = try await token(inMailTo: target, after: body)
         case "text-code": result = .string(String(try await site.textMessages().last?.prefix(6) ?? ""))
@@ -81,6 +82,15 @@ extension WriteScene {
         variables[name] = user.id
         variables[name + "Token"] = user.accessToken
         return user
+    }
+
+    private mutating func makeAdmin(_ name: String) async throws {
+        // Refills the limit per address.
+        site.server.advance(seconds: 2)
+        var staff = StaffScene(site: site, client: client)
+        let admin = try await staff.establishedAdmin(name).user
+        variables[name] = admin.id
+        variables[name + "Token"] = admin.accessToken
     }
 
     private func token(inMailTo address: String, after marker: String) async throws -> ReadJSON {

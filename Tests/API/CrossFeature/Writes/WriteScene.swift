@@ -42,6 +42,8 @@ struct WriteScene: Sendable {
         sandbox.mode = .live
         let site = try await MailScene(policy, options: .unthrottled, sandbox: sandbox)
         try await site.server.test { client async throws in
+            var client = client
+            client.logins = nil
             let scene = WriteScene(site: site, client: client, sandbox: sandbox, writes: WriteOperations(site.server))
             try await site.advance(seconds: 1)
             try await script(scene)

@@ -12,7 +12,7 @@ import Testing
         let server = try await TestServer.withOperators()
         try await server.testAsOperators { client async throws in
             func measure(_ name: String) async throws -> Double? {
-                let text = try await client.send(.get, "/metrics", as: nil).text
+                let text = try await client.send(.get, "/metrics", as: .admin).text
                 return try Exposition(text).value("gala_verification_" + name, [:])
             }
             try await expectEqual(measure("timestamp_seconds"), 0)

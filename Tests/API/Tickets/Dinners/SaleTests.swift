@@ -107,7 +107,8 @@ import Testing
             try await scene.must(
                 .put,
                 scene.organization + "/receipt-settings",
-                #"{"bankDetails": "Sort code 12-34-56"}"#
+                #"{"bankDetails": "Sort code 12-34-56"}"#,
+                as: scene.base.client.token
             )
             let party = try await scene.add("Vera", scene.table, Self.byInvoice)
             let request = try require(try await scene.base.mails().first { $0.contains("not paid yet") })

@@ -77,8 +77,16 @@ struct MailScene: Sendable {
             outside: outbox,
             inboundSecrets: receivesMail ? [TestServer.inboundSecret] : []
         )
+        sender.registry.configureOpenPlatform()
         senderSettings = sender.registry[ClusterSettings.self]
         workers = JobWorkers(sender.services, JobHandlers(sender.registry.jobHandlers), .init(sleep: { _ in }))
+    }
+
+    /// Returns a site whose gateway has a live key.
+    static func live() async throws -> MailScene {
+        let sandbox = SandboxWorld()
+        sandbox.mode = .live
+        return try await MailScene(sandbox: sandbox)
     }
 
     /// Runs the jobs that are due, and returns the mails sent so far to an address.

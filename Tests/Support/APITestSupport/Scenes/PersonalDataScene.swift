@@ -58,6 +58,7 @@ struct PersonalDataScene: ServerScene {
             settings: NotificationSettings(hasMail: true, sms: provider, push: provider, linkKeys: [[7]]),
             outside: QuotingTransport()
         )
+        second.registry.configureOpenPlatform()
         workers = second.work.workers
         let body = """
             {"username": "\(Self.username)", "password": "\(Self.password)", "name": "\(Self.name)", \

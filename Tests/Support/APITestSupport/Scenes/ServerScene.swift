@@ -26,7 +26,7 @@ extension ServerScene {
     func browser(_ user: TestUser) async throws -> Browser { try await browser(user.username, user.password) }
 
     func browser(_ username: String, _ password: String) async throws -> Browser {
-        let browser = Browser(client.client)
+        let browser = Browser(client.client, confirmingWith: password)
         let form = try await browser.open("/sign-in").form()
         try await expectEqual(browser.send(form, ["username": username, "password": password]).status, 200)
         return browser

@@ -28,7 +28,7 @@ struct SiteScene: ServerScene, Sendable {
 
     /// Runs a test, and then verifies the store.
     static func run(
-        policy: SecurityPolicy = SecurityPolicy(),
+        listing: String = "all",
         outside: RecordingTransport = RecordingTransport(),
         _ script: @Sendable (SiteScene) async throws -> Void
     ) async throws {
@@ -37,9 +37,9 @@ struct SiteScene: ServerScene, Sendable {
             .unthrottled,
             sandbox: sandbox,
             hasMail: true,
-            policy: policy,
             outside: outside
         )
+        server.platform.registry[ClusterSettings.self].set(.eventsListing, to: listing)
         try await server.test { client async throws in
             var site = SiteScene(
                 server: server,

@@ -12,14 +12,21 @@ import Testing
 
 /// A browser without scripts. It keeps cookies, follows redirects and submits forms with their default values.
 final class Browser: Sendable {
+    private static let confirmation = "/sign-in/confirm"
+
     private let client: any TestClientProtocol
     private let cookies = NIOLockedValueBox<[String: String]>([:])
+    private let password: String?
 
-    init(_ client: any TestClientProtocol) { self.client = client }
+    /// - Parameter password: Entered whenever a page asks for a recent login. Without it, the test gets that page.
+    init(_ client: any TestClientProtocol, confirmingWith password: String? = nil) {
+        self.client = client
+        self.password = password
+    }
 
     /// Signs in through the sign-in page.
     convenience init(_ client: any TestClientProtocol, username: String, password: String) async throws {
-        self.init(client)
+        self.init(client, confirmingWith: password)
         _ = try await send(open("/sign-in").form(), ["username": username, "password": password])
     }
 
@@ -160,6 +167,22 @@ final class Browser: Sendable {
     }
 
     private func ask(
+        _ method: HTTPRequest.Method,
+        _ address: String,
+        _ body: [UInt8]?,
+        _ more: HTTPFields = [:]
+    ) async throws -> Window {
+        let window = try await load(method, address, body, more)
+        guard window.status == 403, let password, address != Self.confirmation,
+            window.html.contains("action=\"\(Self.confirmation)\"")
+        else { return window }
+        let confirmed = try await send(window.form(Self.confirmation), ["password": password])
+        guard confirmed.status == 200 else { return window }
+        if method == .get { return try await load(method, address, body, more) }
+        return try await send(confirmed.form(address))
+    }
+
+    private func load(
         _ method: HTTPRequest.Method,
         _ address: String,
         _ body: [UInt8]?,

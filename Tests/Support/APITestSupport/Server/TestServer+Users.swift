@@ -68,6 +68,8 @@ extension TestServer.Client {
 
     func login(_ username: String, _ password: String) async throws -> APIResponse {
         let body = JSON.object([("username", .string(username)), ("password", .string(password))]).text
-        return try await send(.post, "/v1/sessions", [.authorization: ""], body: Array(body.readableBytesView))
+        let answer = try await send(.post, "/v1/sessions", [.authorization: ""], body: Array(body.readableBytesView))
+        if let token = answer.json["accessToken"].string { logins?.note(username, password, accessToken: token) }
+        return answer
     }
 }

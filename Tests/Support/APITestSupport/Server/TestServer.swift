@@ -30,6 +30,7 @@ final class TestServer: Sendable {
     let operators: Operators
     private let clock: Clock
     private let keyCount = NIOLockedValueBox(0)
+    private let logins = TestLogins()
     let service: HTTPService
     /// Makes another service on the same platform. The caches of its pages are empty.
     let makeService: @Sendable () -> HTTPService
@@ -81,10 +82,23 @@ final class TestServer: Sendable {
         tokens = await AccessTokens(keys: keys, cluster: "test", now: { clock.now })
         let services = Services(database: Database(backend), ids: CountingIDs())
         let started = ContinuousClock.now
+        platform = Platform(
+            services,
+            gateway: SandboxGateway(),
+            cards: sandbox.map { [backend] in CardSettings(sandbox: $0, backend, hasPage: hasCardPage) },
+            organizers: Organizations(services),
+            settings: NotificationSettings(hasMail: hasMail, sms: sms, linkKeys: hasMail ? [[7]] : []),
+            policy: policy,
+            outside: outside,
+            secrets: secrets,
+            inboundSecrets: [Self.inboundSecret],
+            socialKeys: [Self.socialKey]
+        )
+        platform.registry.configureOpenPlatform()
         users = UserAccounts(
             services,
             longestToken: .seconds(600),
-            policy: policy,
+            policy: platform.policy,
             now: { started + .seconds(clock.now - Clock.start) }
         )
         operators = Operators(try AccountFile([admin, user] + moreOperators))
@@ -96,18 +110,6 @@ final class TestServer: Sendable {
             lifetimeSeconds: 600,
             failuresPerMinute: failuresPerMinute,
             now: { clock.now }
-        )
-        platform = Platform(
-            services,
-            gateway: SandboxGateway(),
-            cards: sandbox.map { [backend] in CardSettings(sandbox: $0, backend, hasPage: hasCardPage) },
-            organizers: users.organizations,
-            settings: NotificationSettings(hasMail: hasMail, sms: sms, linkKeys: hasMail ? [[7]] : []),
-            policy: policy,
-            outside: outside,
-            secrets: secrets,
-            inboundSecrets: [Self.inboundSecret],
-            socialKeys: [Self.socialKey]
         )
         makeService = { [options, store, cluster, platform] in
             HTTPService(
@@ -167,7 +169,14 @@ final class TestServer: Sendable {
         return try await service.application().test(setup) { client in
             let contract = Contract.of(service)
             return try await script(
-                Client(client: client, token: token, contract: contract, platform: platform, keyCount: keyCount)
+                Client(
+                    client: client,
+                    token: token,
+                    contract: contract,
+                    platform: platform,
+                    keyCount: keyCount,
+                    logins: logins
+                )
             )
         }
     }
@@ -183,6 +192,9 @@ final class TestServer: Sendable {
         /// The number of idempotency keys that the server's clients have made.
         var keyCount = NIOLockedValueBox(0)
 
+        /// Lets a user whose login is no longer recent log in again. Nil in tests of that refusal.
+        var logins: TestLogins?
+
         var port: Int? { client.port }
 
         func send(
@@ -194,6 +206,24 @@ final class TestServer: Sendable {
             var headers = headers
             if headers[.authorization] == nil { headers[.authorization] = "Bearer \(token)" }
             if headers[.authorization] == "" { headers[.authorization] = nil }
+            guard let logins, let original = headers[.authorization] else {
+                return try await exchange(method, uri, headers, body)
+            }
+            headers[.authorization] = logins.current(for: original)
+            let answer = try await exchange(method, uri, headers, body)
+            guard answer.status == 403, answer.code == "recent-login-needed",
+                let renewed = try await logins.renew(original, with: self)
+            else { return answer }
+            headers[.authorization] = renewed
+            return try await exchange(method, uri, headers, body)
+        }
+
+        private func exchange(
+            _ method: HTTPRequest.Method,
+            _ uri: String,
+            _ headers: HTTPFields,
+            _ body: [UInt8]?
+        ) async throws -> APIResponse {
             let response = try await client.executeRequest(
                 uri: uri,
                 method: method,
