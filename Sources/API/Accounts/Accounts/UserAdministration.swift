@@ -55,13 +55,16 @@ extension UserRoutes {
                 .delete("/v1/users/{id}/sessions"),
                 "Ends all sessions of a user.",
                 details: """
-                    Takes effect immediately on this node, and within seconds on the others. The organizations' API \
-                    keys that the user has created end too.
+                    Takes effect immediately on this node, and within seconds on the others. Like a password reset, it \
+                    also ends what the user has set up, such as invitations, webhooks and organizations' API keys. \
+                    \(RemainingKeys.details)
                     """,
                 for: .admins,
-                reply: .nothing
+                reply: RemainingKeys.linked(from: .nothing)
             ) { call in
+                let keys = try await RemainingKeys.of(call.id("id"), in: users.accounts, call.actor())
                 users.revocations.note(try await users.accounts.endSessions(of: call.id("id"), call.actor()))
+                return ((), keys)
             },
         ]
     }

@@ -26,7 +26,9 @@ import Testing
         try await scene.send("GET /api-keys?createdBy=\(user.id)").json["items"].array?.compactMap { $0["id"].string }
     }
 
-    @Test(arguments: [#"PUT /users/ID/roles {"roles": ["donor"]}"#, "POST /users/ID/block", "DELETE /users/ID"])
+    @Test(arguments: [
+        #"PUT /users/ID/roles {"roles": ["donor"]}"#, "POST /users/ID/block?apiKeys=keep", "DELETE /users/ID",
+    ])
     func aRemovalLinksToTheKeysAndKeepsThem(request: String) async throws {
         try await StaffScene.run { scene in
             let (ada, keys) = try await Self.admin(&scene)
@@ -37,6 +39,44 @@ import Testing
             try await expectEqual(Self.listed(scene, of: ada.user), keys)
             try await expectEqual(scene.send("GET /api-keys?createdBy=\(ada.user.id)", as: ben).status, 403)
             try await expectNil(scene.send(request.replacing("ID", with: ben.id)).headers[link])
+        }
+    }
+
+    @Test(arguments: [false, true]) func aBlockNeedsAChoiceAndRevokesTheKeysOnRequest(isPage: Bool) async throws {
+        try await StaffScene.run { scene in
+            let (ada, keys) = try await Self.admin(&scene)
+            let browser = try await Browser(scene.client.client, username: "admin", password: "secret")
+            let form = try await browser.open("/console/moderation/users/\(ada.user.id)").form()
+            let block = "POST /users/\(ada.user.id)/block"
+            if isPage {
+                expectContains(try await browser.send(form, ["step": "block"]).text, "Please choose whether")
+            } else {
+                try await expectEqual(scene.send(block).code, "key-choice-needed")
+                try await expectEqual(scene.send(block + "?apiKeys=maybe").status, 422)
+            }
+            try await expectEqual(scene.send("GET /users/me", as: ada.user).status, 200)
+            try await expectEqual(Self.listed(scene, of: ada.user), keys)
+
+            if isPage {
+                try await expectEqual(browser.send(form, ["step": "block", "apiKeys": "revoke"]).status, 200)
+            } else {
+                try await scene.must(block + "?apiKeys=revoke")
+            }
+            try await expectEqual(scene.send("GET /users/me", as: ada.user).status, 401)
+            try await expectEqual(Self.listed(scene, of: ada.user), [])
+            try await expectEqual(scene.send("GET /api-keys").json["items"].array?.count, 1)
+        }
+    }
+
+    @Test func aRecoveryOnlyListsTheKeys() async throws {
+        try await StaffScene.run { scene in
+            let (ada, keys) = try await Self.admin(&scene)
+            let response = try await scene.send("DELETE /users/\(ada.user.id)/sessions")
+            let link = try require(HTTPField.Name("Link"))
+            expectContains(response.headers[link] ?? "", "createdBy=\(ada.user.id)")
+            try await expectEqual(Self.listed(scene, of: ada.user), keys)
+            let browser = try await scene.signIn(ada.user).browser
+            expectContains(try await browser.open("/me/settings").html, "/\(ada.user.id)/api-keys")
         }
     }
 
@@ -61,7 +101,7 @@ import Testing
             expect(try await ada.browser.open("/me/data/delete").html.contains("/\(ada.user.id)/api-keys"))
             let browser = try await Browser(scene.client.client, username: "admin", password: "secret")
             let form = try await browser.open("/console/\(section)/\(ada.user.id)").form()
-            let page = try await browser.send(form, ["step": step, "confirm": "on"])
+            let page = try await browser.send(form, ["step": step, "confirm": "on", "apiKeys": "keep"])
             expectContains(page.text, "deploy")
             expectContains(page.text, "Namespace shop")
             expectNotContains(page.text, "Sync")

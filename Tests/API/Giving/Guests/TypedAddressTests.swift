@@ -68,6 +68,26 @@ import Testing
         }
     }
 
+    @Test func aBlockedGuestUsersRecordsAreClosedToTheirAccountExceptInItsExport() async throws {
+        try await GuestScene.run { scene in
+            let ids = try await scene.history(scene.visit())
+            let token = try await scene.claimAndChangeAddress().accessToken
+            let donation = ids["donation"] ?? ""
+            let guest = try await scene.donation(donation).donor
+            for (step, isOpen) in [("block", false), ("unblock", true)] {
+                try await expectEqual(scene.send(.post, "/v1/users/\(guest)/\(step)", scene.client.token).status, 204)
+                for path in ["donations/\(donation)", "recurring-gifts/\(ids["gift"] ?? "")"] {
+                    try await expectEqual(scene.send(.get, "/v1/" + path, token).status, (isOpen ? 200 : 404))
+                }
+                for list in ["donations", "recurring-gifts", "reservations", "tickets"] {
+                    let items = try await scene.send(.get, "/v1/users/me/\(list)", token).json["items"].array
+                    expectEqual(items?.isEmpty, !isOpen, "\(list)")
+                }
+                try await expectEqual(scene.send(.get, "/v1/users/me/export", token).json["donations"].array?.count, 2)
+            }
+        }
+    }
+
     // MARK: Money
 
     @Test func aChargebackTakesOnlyWhatItsOwnPaymentIsOwed() async throws {
