@@ -152,7 +152,7 @@ computing-tests:
 	SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=$$(nproc) $(SWIFT_TESTS) --filter '$(COMPUTING_TESTS)'
 
 smoke: python ## run the main journeys on real nodes, with the programs that were built last
-	$(TRIAL) smoke $(OPTIONS)
+	$(TRIAL) smoke s3-permissions $(OPTIONS)
 
 etcd-answers: python # compare the etcd gateway's answers with those of etcd, and run etcdctl
 	$(TRIAL) etcd-answers etcdctl --short $(OPTIONS)

@@ -144,7 +144,7 @@ struct BackupFolder {
         let listed = Set(manifest.files.map(\.name))
         let pattern = #/\d{6,}-\d{4,}-[0-9a-f]{16}\.lz4(\.enc)?(\.\d+\.tmp)?/#
         for name in try storage.names() where !listed.contains(name) && name.wholeMatch(of: pattern) != nil {
-            try storage.remove(name)
+            removeLeftover(name)
         }
     }
 
@@ -155,8 +155,12 @@ struct BackupFolder {
     }
 
     /// Removes an unfinished backup.
-    func discard() throws(Failure) {
-        for file in manifest.files { try storage.remove(file.name) }
-        try storage.remove(BackupManifest.progressName)
+    func discard() {
+        for file in manifest.files { removeLeftover(file.name) }
+        removeLeftover(BackupManifest.progressName)
     }
+
+    /// Removes a file that no restore reads. A backup must not need the permission to delete, so a file that stays
+    /// goes later with its folder.
+    func removeLeftover(_ name: String) { try? storage.remove(name) }
 }

@@ -36,6 +36,9 @@ package struct BackupStatus: Decodable {
         package var full: String?
         var fullRequested: String?
         package var error: String?
+        /// Whether the continuous backup should run these checks now. A node below level 9 does not say.
+        package var verificationDue: Bool?
+        package var drillDue: Bool?
         /// `verified`, `unverified`, `late` or `damaged`.
         package var state: String?
         package var detail: String?

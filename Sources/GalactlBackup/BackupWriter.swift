@@ -145,7 +145,7 @@ package struct BackupWriter {
         } catch {
             notice("The backup is complete, but the cluster could not record that: \(error)")
         }
-        try storage.remove(BackupManifest.progressName)
+        folder.removeLeftover(BackupManifest.progressName)
         return folder.manifest
     }
 

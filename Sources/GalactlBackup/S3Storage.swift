@@ -53,6 +53,9 @@ package struct S3Storage: BackupStorage {
         prefix = parts.dropFirst().map { $0 + "/" }.joined()
         let segments = endpoint.split(separator: "/")
         guard segments.count >= 2 else { throw .usage("AWS_ENDPOINT_URL must name a host, but is \(endpoint)") }
+        guard segments.count == 2 || segments.last != parts[0] else {
+            throw .usage("AWS_ENDPOINT_URL must not end in the bucket's name: remove /\(parts[0]) from \(endpoint)")
+        }
         // A proxy may drop the default port, which would then break the signature.
         let defaultPort = segments[0] == "https:" ? ":443" : ":80"
         host = String(segments[1].dropLast(segments[1].hasSuffix(defaultPort) ? defaultPort.count : 0))

@@ -3,7 +3,7 @@ import Glibc
 import Synchronization
 
 /// Runs work that blocks, such as a storage's, without occupying one of the few threads that run tasks.
-func blocking<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
+package func blocking<Value: Sendable>(_ work: @escaping @Sendable () throws -> Value) async throws -> Value {
     try await withCheckedThrowingContinuation { continuation in
         DispatchQueue(label: "blocking").async { continuation.resume(with: Result { try work() }) }
     }

@@ -35,6 +35,18 @@ import Testing
         }
     }
 
+    @Test func anEndpointThatEndsInTheBucketIsRefused() throws {
+        func storage(_ endpoint: String) throws -> S3Storage {
+            let access = ["AWS_ENDPOINT_URL": endpoint, "AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret"]
+            return try S3Storage("s3://backups/gala", environment: access)
+        }
+        for endpoint in ["https://s3.example/backups", "https://s3.example/s3/backups/"] {
+            let failure = expectThrows(Failure.self) { _ = try storage(endpoint) }
+            expectContains(failure?.description ?? "", "remove /backups from")
+        }
+        for endpoint in ["https://s3.example/s3", "http://backups"] { _ = try storage(endpoint) }
+    }
+
     private func fields(_ target: String, body: [UInt8]? = nil) -> [String: String] {
         S3Signer(region: "eu-west-1", keyID: "id", secret: "secret", token: "token")
             .fields("GET", host: "s3.example", target: target, body: body, at: Date(timeIntervalSinceReferenceDate: 0))

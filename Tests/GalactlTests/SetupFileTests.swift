@@ -26,6 +26,7 @@ import Testing
             let settings =
                 #"{"cluster": {"id": "\#(cluster)"}, "node": {"id": \#(node)}, "data": {"directory": "/var/lib/gala"}}"#
             try installation.write(settings, to: Installation.settingsFile)
+            for name in ["a", "b", "c", "full", "new"] { try installation.createFolder("/srv/" + name) }
             for name in ["engine", "log"] { try installation.write("rehearsal", to: "/var/lib/gala/" + name) }
         }
 
@@ -234,11 +235,13 @@ import Testing
 
     @Test func aFolderWhoseDiskMayNotBeMountedIsNotCreated() throws {
         let machine = try Machine()
+        try machine.installation.createFolder("/mnt/nas/gala")
         try machine.setUpBackups("--backup", "/mnt/nas/gala")
         try machine.installation.run("rm", "-r", machine.root + "/mnt/nas")
         let failures = [
             expectThrows(Failure.self) { try machine.setUpBackups() },
             expectThrows(Failure.self) { try machine.setUpBackups("--backup", "/mnt/nas/gala") },
+            expectThrows(Failure.self) { try machine.setUpBackups("--backup", "/mnt/nas/other") },
             expectThrows(Failure.self) {
                 try machine.setUpBackups("--backup", "/mnt/nas/other", terminal: { _, _ in "" })
             },
@@ -247,12 +250,32 @@ import Testing
         expect(!machine.installation.exists("/mnt/nas"))
     }
 
+    @Test func aLiveSiteBacksUpToItsOwnDiskOnlyIfTheOperatorNamesIt() throws {
+        let machine = try Machine()
+        let installation = machine.installation
+        var destination: String? { try? BackupServices.all(installation).first?.destination }
+        try machine.setUpBackups()
+        try installation.write(#"{"apiKey": "rk_live_a", "callbackSecrets": []}"#, to: "/etc/gala/gateway.json")
+        try installation.changeSettings {
+            $0["gateway", "url"] = .text("https://gateway.example")
+            $0["gateway", "secrets"] = .text("/etc/gala/gateway.json")
+        }
+        let failure = expectThrows(Failure.self) { try machine.setUpBackups() }
+        expectContains(failure?.description ?? "", "--backup")
+        expect(!machine.commands.contains { $0.contains("disable") || $0.contains("unfollow") })
+        expectEqual(destination, BackupStep.localDestination)
+        try machine.setUpBackups("--backup", BackupStep.localDestination)
+        try machine.setUpBackups("--backup", "/srv/a")
+        try machine.setUpBackups()
+        expectEqual(destination, "/srv/a")
+    }
+
     @Test func theClusterStopsExpectingExactlyTheDestinationsThatAreGivenUp() throws {
         let machine = try Machine()
         var unfollowed: [String?] { machine.commands.filter { $0.contains("unfollow") }.map(\.last) }
         machine.fails = { $0.contains("is-active") }
         try machine.setUpBackups("--backup", "/srv/a", "--second-backup", "/srv/b")
-        expectContains(machine.commands, ["systemctl", "enable", "--now", "gala-backup-drill@second.timer"])
+        expectContains(machine.commands, ["systemctl", "enable", "gala-backup-follow@second"])
         try machine.setUpBackups()
         expectEmpty(unfollowed)
         expect(machine.commands.contains(["systemctl", "restart", "gala-backup-follow@second"]))

@@ -38,6 +38,12 @@ require_no_backup() {
     esac
 }
 
+# The default folder is lost with this machine. A cluster that exists keeps its destination.
+require_chosen_destination() {
+    if [ -n "${BACKUP_FOLDER:-}${BACKUP_DESTINATION:-}" ] || ! grep -qs '"[rs]k_live_' /project/secrets/*; then return; fi
+    fail "a site with a live key needs its backups on another machine: set BACKUP_FOLDER or BACKUP_DESTINATION in .env"
+}
+
 # Only this lets nodes begin without data.
 create_cluster() {
     made=$(mktemp -d)/cluster
@@ -140,8 +146,8 @@ if [ ! -e /etc/gala/node.json ] && has_cluster; then
 fi
 
 case ${1:-} in
-'') if ! has_cluster; then require_no_backup; create_cluster; fi ;;
-new) require_no_cluster; create_cluster ;;
+'') if ! has_cluster; then require_chosen_destination; require_no_backup; create_cluster; fi ;;
+new) require_no_cluster; require_chosen_destination; create_cluster ;;
 restore) shift; require_no_cluster; recover_settings "$@"; create_cluster --restore --id "restored-$(random_digits 3)" ;;
 replace) replace_node "${2:-}" ;;
 *) fail "the command must be restore, new or replace, not $1" ;;

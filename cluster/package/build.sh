@@ -57,7 +57,7 @@ for name in gala galactl; do
 done
 
 cp cluster/package/{node.json,new-cluster} "$tree/share"
-cp cluster/package/{prepare,backup,verify} "$tree"
+cp cluster/package/{prepare,backup} "$tree"
 cp -r docs/* CHANGELOG.md "$tree/docs"
 cp -r cluster/monitoring/{rules.yaml,dashboard.json} "$tree/examples"
 cp -r cluster/package/debian "$tree/debian"

@@ -87,7 +87,12 @@ extension Platform {
     /// Adds the ledger verification route, which is for admins, including operator accounts.
     func add(operators: RouteScope) {
         let timestamps = TimestampResolver(database: services.database)
-        VerificationRoutes(verification: Verification(services.database), timestamps: timestamps, result: verified)
-            .add(to: operators)
+        VerificationRoutes(
+            verification: Verification(services.database),
+            timestamps: timestamps,
+            result: verified,
+            backups: backupMonitor
+        )
+        .add(to: operators)
     }
 }

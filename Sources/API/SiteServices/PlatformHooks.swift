@@ -53,7 +53,7 @@ struct PlatformHooks: SiteHooks {
                 platform.site.lowercased().hasPrefix("https://"),
                 ok: "links point to \(platform.site)",
                 warning: "links point to \(platform.site), without TLS: set site.url to the public https:// address"
-            ),
+            ).tolerated(),
         ]
     }
 }

@@ -19,6 +19,8 @@ package struct BackupHealth: Hashable, Sendable {
     package let state: State
     /// A sentence for `galactl doctor`.
     package let detail: String
+    /// Whether the destination is unverified only because a full backup or a read-back has yet to finish.
+    package fileprivate(set) var isUnderWay = false
 }
 
 extension ContinuousBackupRecord {
@@ -30,12 +32,17 @@ extension ContinuousBackupRecord {
     private static let readLog = "read journalctl -u gala-backup-follow"
     private static let start = "start gala-backup-follow, or run galactl backup unfollow if it is off for good"
 
-    var name: String { destination.map { "the backup to \($0)" } ?? "history \(history)" }
+    package var name: String { destination.map { "the backup to \($0)" } ?? "history \(history)" }
 
     /// - Parameter continues: False if a restore or a recovery has ended the history.
     package func health(at now: Timestamp, continues: Bool) -> BackupHealth {
         func judged(_ state: BackupHealth.State, _ reason: String, _ remedy: String) -> BackupHealth {
             BackupHealth(state: state, detail: "\(name) is \(state.rawValue), because \(reason): \(remedy)")
+        }
+        func pending(_ reason: String, _ remedy: String) -> BackupHealth {
+            var health = judged(.unverified, reason, remedy)
+            health.isUnderWay = error == nil
+            return health
         }
         func age(_ timestamp: Timestamp) -> Duration { now.instant.duration(since: timestamp.instant) }
 
@@ -63,10 +70,10 @@ extension ContinuousBackupRecord {
         }
         if let error, verified == nil { return judged(.unverified, "its follower fails (\(error))", Self.readLog) }
         guard restorable != .zero, lag <= Self.maxLag else {
-            return judged(.unverified, "it waits for a full backup\(failure)", "run galactl backup status later")
+            return pending("it waits for a full backup\(failure)", "run galactl backup status later")
         }
         guard let verified else {
-            return judged(.unverified, "its follower has stopped, or has not read it back yet", Self.readLog)
+            return pending("its follower has stopped, or has not read it back yet", Self.readLog)
         }
         guard age(verified) <= Self.maxReadBackAge else {
             return judged(.unverified, "it was last read back at \(verified.instant)", Self.readLog)

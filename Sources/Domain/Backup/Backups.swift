@@ -11,7 +11,7 @@ package import KVStore
 ///
 /// - ``ContinuousBackups``, which keeps a ``ContinuousBackupRecord`` for each destination and admits one continuous
 ///   backup to it.
-/// - ``BackupHealth``, which judges a destination, and ``BackupIncidents``, which reports problems to the admins.
+/// - ``BackupHealth``, which judges a destination for `galactl doctor`.
 /// - ``ClusterRestore``, which fills a new cluster from a backup. ``RestoreState`` records its progress.
 package struct Backups: Sendable {
     /// Entries for each scan. At this size, the leader reads from an engine snapshot instead of on its main loop.
@@ -64,6 +64,19 @@ package struct Backups: Sendable {
             txn.put(latest, at: LatestBackup.key)
         }
         try await database.unpin(timestamp)
+    }
+
+    /// Records whether a single backup has stored the settings of a folder.
+    package func recordSettings(in folder: String, error: String?) async throws {
+        _ = try await database.transact { txn in
+            txn.allowDiskReserve()
+            try await txn.reportSettings(in: folder, error: error)
+        }
+    }
+
+    /// Returns the timestamp of the backup that this cluster was restored from, if any.
+    package func origin(in snapshot: Snapshot) async throws(TransactionError) -> Timestamp? {
+        try await snapshot.record(RestoreState.self, at: RestoreState.key)?.record.source?.timestamp
     }
 
     /// Returns the latest complete backup, if there is one.

@@ -42,6 +42,11 @@ package struct ContinuousBackupRecord: Record, Hashable {
     package var reported: Timestamp?
     /// Whether the cluster has lost writes that the history may have.
     var hasEnded = false
+    /// When a read-back, a drill and a verification of the cluster last succeeded, in any run. Each begins as the time
+    /// of the first report, and is nil in a record that was stored below level 9.
+    package internal(set) var lastReadBack: Timestamp?
+    package internal(set) var lastDrill: Timestamp?
+    package internal(set) var lastVerification: Timestamp?
     package var unknownFields = UnknownFields()
 
     /// The key of the record with the empty id.
@@ -99,6 +104,9 @@ package struct ContinuousBackupRecord: Record, Hashable {
         isHeld = try reader.flag(ifPresent: 16) ?? false
         reported = try reader.number(ifPresent: 17).map { Timestamp($0) }
         hasEnded = try reader.flag(ifPresent: 18) ?? false
+        lastReadBack = try reader.number(ifPresent: 19).map { Timestamp($0) }
+        lastDrill = try reader.number(ifPresent: 20).map { Timestamp($0) }
+        lastVerification = try reader.number(ifPresent: 21).map { Timestamp($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -120,5 +128,8 @@ package struct ContinuousBackupRecord: Record, Hashable {
         writer.flag(16, isHeld ? true : nil)
         writer.number(17, reported?.rawValue)
         writer.flag(18, hasEnded ? true : nil)
+        writer.number(19, lastReadBack?.rawValue)
+        writer.number(20, lastDrill?.rawValue)
+        writer.number(21, lastVerification?.rawValue)
     }
 }

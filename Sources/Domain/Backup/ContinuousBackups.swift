@@ -86,7 +86,10 @@ package struct ContinuousBackups: Sendable {
             if found == nil, try await stored(in: txn).count >= Self.maxDestinations { throw Self.tooMany }
             record.fullRequested = found?.record.fullRequested
             record.reported = try await txn.startTimestamp()
-            // At once, because the continuous backup may repair the damage before the next review.
+            record.lastReadBack = record.verified ?? found?.record.lastReadBack ?? record.reported
+            record.lastDrill = found?.record.lastDrill ?? record.reported
+            record.lastVerification = found?.record.lastVerification ?? record.reported
+            // At once, because the continuous backup may repair the damage before any check has seen it.
             if (record.damage == nil) != (found?.record.damage == nil) { try await txn.reportDamage(of: record) }
             txn.put(record, at: key)
         }
@@ -111,6 +114,32 @@ package struct ContinuousBackups: Sendable {
             }
             return now
         }.value
+    }
+
+    /// Records the result of a rehearsed restore.
+    ///
+    /// - Parameter error: Nil if it has passed.
+    package func recordDrill(of destination: String, error: String?) async throws {
+        _ = try await database.transact { txn in
+            txn.allowDiskReserve()
+            try await txn.reportDrill(of: destination, error: error)
+            guard error == nil else { return }
+            for var record in try await destinations(in: txn).map(\.record) where record.destination == destination {
+                record.lastDrill = try await txn.startTimestamp()
+                txn.put(record, at: ContinuousBackupRecord.key(of: record.id))
+            }
+        }
+    }
+
+    /// Records that a verification of the cluster at a timestamp has reached a verdict.
+    package func recordVerification(at timestamp: Timestamp) async throws {
+        _ = try await database.transact { txn in
+            txn.allowDiskReserve()
+            for var record in try await destinations(in: txn).map(\.record) {
+                record.lastVerification = max(timestamp, record.lastVerification ?? .zero)
+                txn.put(record, at: ContinuousBackupRecord.key(of: record.id))
+            }
+        }
     }
 
     /// Stops expecting one destination, or all. A continuous backup that runs begins a new history.

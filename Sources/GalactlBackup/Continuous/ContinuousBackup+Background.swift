@@ -133,8 +133,9 @@ extension ContinuousBackup {
             let excess = try await blocking { [keep = options.keep] in try history.excess(keeping: keep, upTo: full) }
             try await blocking { try history.remove(excess) }
             session?.logLength -= excess.logNames.count
+            note(.removal, nil)
         } catch {
-            notice("Old backups were not removed: \(error)")
+            if !Task.isCancelled { note(.removal, "old backups were not removed: \(error)") }
         }
     }
 }

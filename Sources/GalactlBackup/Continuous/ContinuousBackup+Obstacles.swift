@@ -4,11 +4,19 @@ import Crypto
 /// present settings. An obstacle to that is reported to the cluster, but never stops the checkpoints.
 extension ContinuousBackup {
     /// The first one that exists is reported.
-    enum Obstacle: CaseIterable { case key, listing, readBack, settings }
+    enum Obstacle: CaseIterable {
+        case key, listing, readBack, settings
+        /// Old backups stay, and keep the data of erased donors. The backup can still be restored.
+        case removal
+
+        var preventsVerification: Bool { self != .removal }
+    }
 
     /// - Parameter text: Nil if the obstacle is gone.
     func note(_ obstacle: Obstacle, _ text: String?) {
-        if let text, text != obstacles[obstacle] { notice("The backup goes on, but is not verified: \(text).") }
+        if let text, text != obstacles[obstacle] {
+            notice("The backup goes on, but \(obstacle.preventsVerification ? "is not verified: " : "")\(text).")
+        }
         obstacles[obstacle] = text
     }
 

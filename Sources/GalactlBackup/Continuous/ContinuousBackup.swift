@@ -108,6 +108,11 @@ package actor ContinuousBackup {
         return try await step(isLast: isLast)
     }
 
+    /// Returns the cluster's record of the destination, or nil unless this continuous backup is the active one.
+    package func activeRecord() async throws -> BackupStatus.Destination? {
+        try await source.status().destinations.first { $0.follower == id }
+    }
+
     func read() async throws -> Reading {
         let status = try await source.status()
         guard let now = UInt64(status.timestamp) else {
@@ -160,7 +165,7 @@ package actor ContinuousBackup {
         guard let known = session else { return }
         let record = BackupStatus.Progress(follower: id, history: known.history.id, checkpoint: String(reading.now))
         let shortened = { (text: String) in String(text.unicodeScalars.prefix(Self.maxTextScalars)) }
-        let problem = failure ?? Obstacle.allCases.compactMap { obstacles[$0] }.first
+        let problem = failure ?? Obstacle.allCases.filter(\.preventsVerification).compactMap { obstacles[$0] }.first
         let progress = ContinuousBackupProgress(
             follower: id,
             history: record.history,
@@ -175,7 +180,7 @@ package actor ContinuousBackup {
             full: known.verified.map { String($0.full) },
             copying: !isLast && background?.isCopying == true,
             damage: known.damage.map(shortened),
-            error: (problem ?? known.fullFailure?.text).map(shortened)
+            error: (problem ?? known.fullFailure?.text ?? obstacles[.removal]).map(shortened)
         )
         try await source.record(progress)
         session?.record = record

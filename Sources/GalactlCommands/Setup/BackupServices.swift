@@ -14,7 +14,6 @@ struct BackupServices {
     let file: String
     private let nightly: String
     private let continuous: String
-    private let drill: String
 
     /// - Parameter instance: Of the template units; nil for the first destination.
     init(instance: String?, _ installation: Installation, _ dialogue: Dialogue) throws {
@@ -24,7 +23,6 @@ struct BackupServices {
         file = BackupStep.folder + "/settings" + suffix
         nightly = "gala-backup" + suffix
         continuous = "gala-backup-follow" + suffix
-        drill = "gala-backup-drill\(suffix).timer"
         settings = EnvironmentFile(try installation.text(file) ?? "")
         former = settings["BACKUP_DESTINATION"].map { BackupStep.destination($0) ?? $0 }
         if former == nil, instance == nil, installation.isRunning(continuous) { former = BackupStep.localDestination }
@@ -82,7 +80,7 @@ struct BackupServices {
         }
     }
 
-    /// Starts the continuous backup and the monthly drill, in place of any nightly backup.
+    /// Starts the continuous backup, in place of any nightly backup.
     func start() throws {
         let destination = destination ?? ""
         try installation.run("systemctl", "enable", continuous)
@@ -90,7 +88,6 @@ struct BackupServices {
         try installation.run("systemctl", "disable", "--now", nightly + ".timer")
         dialogue.say("ok A trial backup in \(destination) was verified. From now on, every change is copied there.")
         unfollowFormer(unless: destination)
-        try installation.run("systemctl", "enable", "--now", drill)
     }
 
     /// Stops the units, and forgets the settings.
@@ -98,7 +95,7 @@ struct BackupServices {
     /// - Parameter kept: A destination that other units serve.
     mutating func end(unless kept: String?) throws {
         guard former != nil else { return }
-        try installation.run("systemctl", "disable", "--now", continuous, drill)
+        try installation.run("systemctl", "disable", "--now", continuous)
         unfollowFormer(unless: kept)
         try installation.run("rm", "-f", installation.root + file)
         settings = EnvironmentFile("")

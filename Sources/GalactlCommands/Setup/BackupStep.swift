@@ -1,7 +1,7 @@
 import ArgumentParser
 import BackupFormat
 
-/// Sets up one or two destinations, each with a continuous backup and a monthly drill.
+/// Sets up one or two destinations, each with a continuous backup.
 ///
 /// It tries a destination with the nightly service, whose permissions are those of the continuous backup and not this
 /// command's.
@@ -54,11 +54,17 @@ struct BackupStep: ParsableArguments {
         var first = try BackupServices(instance: nil, installation, dialogue)
         var second = try BackupServices(instance: "second", installation, dialogue)
         let saved = [first, second]
+        let isLive = try StripeAccess.saved(in: installation)?.isLive == true
+        var suggestion: String? = first.former ?? Self.localDestination
+        if isLive, suggestion == Self.localDestination {
+            suggestion = nil
+            dialogue.say("The site takes real money, so its backups belong on another machine, or on another disk.")
+        }
         let destination = try dialogue.ask(
             "Folder or s3://BUCKET/PREFIX",
             "--backup",
             backup,
-            default: first.former ?? Self.localDestination,
+            default: suggestion,
             rule: Self.rule,
             parse: Self.destination
         )
@@ -70,7 +76,6 @@ struct BackupStep: ParsableArguments {
         try first.tryOut(destination, open)
         // The second destination becomes the first, and keeps its history.
         if second.former == destination { try second.end(unless: destination) }
-        try installation.run("systemctl", "enable", "--now", "gala-verify.timer")
         try first.start()
         if destination == Self.localDestination {
             dialogue.say("That is this machine's disk: choose a second destination, or copy the backups elsewhere.")
@@ -80,9 +85,9 @@ struct BackupStep: ParsableArguments {
         dialogue.say(
             try installation.settings()["mail", "url"] == nil
                 ? "Without mail, nobody is told if a backup fails: let your monitoring run `galactl doctor --strict`."
-                : "Admins are mailed if a backup is ten minutes late, is damaged, or fails its drill."
+                : "Admins are mailed if a backup stops, keeps failing, is damaged, or fails its drill."
         )
-        dialogue.say("The ledger is verified every night.")
+        dialogue.say("The ledger is verified every day.")
         for destination in [first, second].filter({ $0.keyFile == nil }).compactMap(\.destination) {
             dialogue.say("Warning: " + BackupKey.missingKeyWarning(for: destination))
         }
@@ -120,7 +125,7 @@ struct BackupStep: ParsableArguments {
     private func prepare(_ destination: String, for services: inout BackupServices, saved: [BackupServices]) throws {
         let known = saved.first { $0.former == destination }
         let isFolder = !destination.hasPrefix(S3Storage.scheme)
-        if isFolder { try Self.requireFolder(destination, isNew: known == nil, services) }
+        if isFolder { try Self.requireFolder(destination, services.installation) }
         if let known, known.keyFile == nil, services.keyFile == nil {
             // A key would begin a new history, which the operator's present way to restore could not read.
             if isFolder, !encryptBackups { return }
@@ -131,18 +136,10 @@ struct BackupStep: ParsableArguments {
     }
 
     /// A folder may be missing because its disk is not mounted, and the backups would then be lost with this machine.
-    private static func requireFolder(_ folder: String, isNew: Bool, _ services: BackupServices) throws {
+    private static func requireFolder(_ folder: String, _ installation: Installation) throws {
         // The service creates the default folder.
-        guard folder != localDestination, !services.installation.exists(folder) else { return }
-        // Scripts of earlier releases name a new folder, and rely on its creation.
-        guard isNew, !services.dialogue.hasTerminal else {
-            throw Failure.failed("\(folder) does not exist: create it, or mount its disk")
-        }
-        try services.installation.createFolder(folder)
-        services.dialogue.say(
-            "Warning: \(folder) did not exist, and was created. If its disk is not mounted, the backups are on this "
-                + "machine's own: mount it, and repeat the set-up."
-        )
+        guard folder != localDestination, !installation.exists(folder) else { return }
+        throw Failure.failed("\(folder) does not exist: create it, or mount its disk")
     }
 
     static func open(_ destination: String, _ environment: [String: String]) throws -> any BackupStorage {

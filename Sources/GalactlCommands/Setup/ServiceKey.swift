@@ -5,10 +5,9 @@ import NIOHTTP1
 /// The API key of some of the package's services. Without its file, they use the operator's account.
 struct ServiceKey {
     static let fileName = "api-key"
-    static let all = [
-        Self(name: "backup", scope: "backup", units: ["gala-backup-follow", "gala-backup.timer"]),
-        Self(name: "verify", scope: "cluster", units: ["gala-verify.timer"]),
-    ]
+    static let all = [Self(name: "backup", scope: "backup", units: ["gala-backup-follow", "gala-backup.timer"])]
+    /// Set-ups before level 9 created this key for a timer. It stays valid until it is revoked.
+    private static let retired = Self(name: "verify", scope: "cluster", units: [])
 
     let name: String
     let scope: String
@@ -26,12 +25,16 @@ struct ServiceKey {
             let id = try await key.create(installation)
             say("ok The \(key.name) service has the API key \(id), in \(key.file).")
         }
+        guard let secret = try installation.text(retired.file)?.trimmed else { return }
+        let keys: [APIKeyRow] = try await installation.withCluster { try await $0.list("/v1/api-keys") }
+        for key in keys where key.matches(secret) { try await revoke(key, installation, say: say) }
+        try installation.run("rm", "-f", installation.root + retired.file)
     }
 
     /// Revokes the services' keys of all machines, and creates new ones for this machine.
     static func replaceAll(_ installation: Installation, say: (String) -> Void) async throws {
         let keys: [APIKeyRow] = try await installation.withCluster { try await $0.list("/v1/api-keys") }
-        for service in all {
+        for service in all + [retired] {
             let secret = try installation.text(service.file)?.trimmed ?? ""
             for key in try service.others(among: keys, installation) + keys.filter({ $0.matches(secret) }) {
                 try await revoke(key, installation, say: say)
@@ -43,7 +46,7 @@ struct ServiceKey {
     /// Names the services' keys of other machines, such as a lost one. Revoking one unasked could stop a backup.
     static func offerToRevokeOthers(_ dialogue: Dialogue, _ installation: Installation) async throws {
         let keys: [APIKeyRow] = try await installation.withCluster { try await $0.list("/v1/api-keys") }
-        for key in try all.flatMap({ try $0.others(among: keys, installation) }) {
+        for key in try (all + [retired]).flatMap({ try $0.others(among: keys, installation) }) {
             dialogue.say(
                 "!! The API key \(key.id), \"\(ByteString(key.name).shown)\", is not this machine's, and still works. "
                     + "Last used: \(key.lastUsedAt ?? "never")."
@@ -73,7 +76,7 @@ struct ServiceKey {
         return "\(unit) has no API key in \(file): run galactl setup"
     }
 
-    /// Returns nil unless the cluster refuses a service's key. No node notices a verification that does not start.
+    /// Returns nil unless the cluster refuses a service's key.
     func refusal(for installation: Installation) async -> String? {
         guard installation.exists(file), let unit = enabledUnit(installation),
             (try? await isAccepted(installation)) == false

@@ -1,8 +1,11 @@
+import BackupFormat
 import Domain
 import HTTPTypes
 import HummingbirdTesting
 import KVStore
+import Logging
 import ModelStore
+import NIOConcurrencyHelpers
 import TestAssertions
 import Testing
 
@@ -19,13 +22,30 @@ import Testing
         let server: TestServer
         let client: TestServer.Client
         let admin: UserID
+        let outside: RecordingTransport
+        let monitor: FindingMonitor
 
-        static func run(_ script: @Sendable (BackupScene) async throws -> Void) async throws {
-            let server = try await TestServer()
+        static func run(isLive: Bool = false, _ script: @Sendable (BackupScene) async throws -> Void) async throws {
+            let outside = RecordingTransport()
+            let server = try await TestServer(outside: outside)
+            let backups = server.platform.backupMonitor
+            let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+            let webhook = "https://chat.example"
+            let monitor = FindingMonitor(server.platform, gracePeriod: .zero, webhook: webhook, logger: logger) {
+                Findings(node: 1, checks: await backups.checks(isLive: isLive))
+            }
             try await server.test { client async throws in
                 let user = try await client.user("adam")
                 try await client.setRoles("admin", of: user.id)
-                try await script(BackupScene(server: server, client: client, admin: try require(UserID(user.id))))
+                let admin = try require(UserID(user.id))
+                let scene = BackupScene(
+                    server: server,
+                    client: client,
+                    admin: admin,
+                    outside: outside,
+                    monitor: monitor
+                )
+                try await script(scene)
             }
         }
 
@@ -51,12 +71,22 @@ import Testing
             return try await client.send(.put, "/v1/backup/follower", body: body)
         }
 
-        /// Lets time pass, and then the grace period of an incident.
-        func pass(_ seconds: Int) async throws {
-            for duration in [.seconds(seconds), BackupIncidents.gracePeriod] {
-                server.backend.advance(by: duration)
-                try await server.platform.backupMonitor.refresh()
-            }
+        /// Lets time pass, and then lets the node see the same state for some rounds. The default outlasts the grace
+        /// period of a continuous backup.
+        func pass(_ seconds: Int, rounds: Int = 12) async throws {
+            server.backend.advance(by: .seconds(seconds))
+            try await server.platform.backupMonitor.refresh()
+            for _ in 0..<rounds { await monitor.round() }
+        }
+
+        func completeBackup(on disk: String? = nil) async throws {
+            let member = disk.map { #", "disk": "\#($0)""# } ?? ""
+            let body = #"{"timestamp": "\#(try require(try await status()["timestamp"].string))"\#(member)}"#
+            try await expectEqual(client.send(.put, "/v1/backup/latest", body: body).status, 204)
+        }
+
+        func webhookRequests() -> [String] {
+            outside.posts.withLockedValue { $0 }.map { String(decoding: $0.body, as: UTF8.self) }
         }
 
         func incidents() async -> [String] { await server.platform.notifications.incidents.open().map(\.title) }
@@ -73,21 +103,75 @@ import Testing
         }
     }
 
-    private static let late = "The continuous backup is late"
+    private static let broken = "The continuous backup needs repair"
+    private static let noBackup = "There is no safe, recent backup"
+    /// Outlasts the longest grace period.
+    private static let manyRounds = 62
 
-    @Test func aContinuousBackupThatStoresButCannotVerifyIsAnIncident() async throws {
+    @Test(arguments: [
+        #", "restorable": "NOW", "error": "the key file has changed""#,
+        #", "restorable": "NOW", "verified": "NOW", "error": "the full backup has failed""#,
+    ])
+    func anErrorOfAContinuousBackupThatLastsIsAnIncident(members: String) async throws {
         try await BackupScene.run { scene async throws in
-            for minute in 0...12 {
-                if minute == 10 { await expectEqual(scene.incidents(), []) }
-                try await scene.report("a", #", "restorable": "NOW", "error": "the key file has changed""#)
-                try await scene.server.platform.backupMonitor.refresh()
-                scene.server.backend.advance(by: .seconds(60))
-            }
-            await expectEqual(scene.incidents(), ["The continuous backup may not be restorable"])
-            try await expectEqual(scene.notifications(), 1)
-            try await scene.report("a")
-            try await scene.server.platform.backupMonitor.refresh()
+            try await scene.report("a", members)
+            try await scene.pass(0, rounds: 10)
             await expectEqual(scene.incidents(), [])
+            try await scene.pass(0, rounds: 2)
+            await expectEqual(scene.incidents(), [Self.broken])
+            try await expectEqual([scene.notifications(), scene.webhookRequests().count], [1, 1])
+            try await scene.report("a")
+            try await scene.pass(0, rounds: 1)
+            await expectEqual(scene.incidents(), [])
+        }
+    }
+
+    @Test func aReadBackThatNeverEndsIsAnIncidentAfterTwoDays() async throws {
+        try await BackupScene.run { scene async throws in
+            try await scene.report("a")
+            for (hours, incidents) in [(47, []), (2, [Self.broken])] {
+                scene.server.backend.advance(by: .hours(hours))
+                try await scene.report("a", #", "restorable": "NOW""#)
+                try await scene.pass(0)
+                try await expectEqual(scene.checks(), ["warning"])
+                await expectEqual(scene.incidents(), incidents)
+            }
+        }
+    }
+
+    @Test func theVerificationAndTheDrillBecomeDueAndThenOverdue() async throws {
+        try await BackupScene.run { scene async throws in
+            /// Returns the flags of both destinations.
+            func due(afterHours hours: Int, _ flag: String) async throws -> [Bool] {
+                scene.server.backend.advance(by: .hours(hours))
+                for id in ["a", "b"] { try await scene.report(id) }
+                return try await scene.destinations().map { $0[flag] == .bool(true) }
+            }
+            try await expectEqual(due(afterHours: 0, "verificationDue"), [false, false])
+            try await expectEqual(due(afterHours: 25, "verificationDue"), [true, false])
+            try await expectEqual(scene.checks("daily-verification"), [])
+            try await expectEqual(due(afterHours: 24, "verificationDue"), [true, true])
+            try await expectEqual(scene.checks("daily-verification"), ["warning"])
+            try await expectEqual(due(afterHours: 28 * 24, "drillDue"), [true, false])
+            try await expectEqual(due(afterHours: 3 * 24, "drillDue"), [true, true])
+            try await expectEqual(scene.client.send(.post, "/v1/verify").status, 200)
+            _ = try await scene.client.send(.post, "/v1/backup/drills", body: #"{"destination": "s3://a"}"#)
+            try await expectEqual(due(afterHours: 0, "verificationDue"), [false, false])
+            try await expectEqual(due(afterHours: 0, "drillDue"), [false, true])
+            try await scene.pass(0, rounds: Self.manyRounds)
+            await expectEqual(scene.incidents(), ["A regular check of the data is overdue"])
+            expectContains(scene.webhookRequests().joined(), "the drill of the backup to s3://b has not succeeded")
+        }
+    }
+
+    @Test(arguments: [true, false]) func onlyALiveSiteMustHaveABackupOffItsDataDisk(isLive: Bool) async throws {
+        try await BackupScene.run(isLive: isLive) { scene async throws in
+            scene.server.platform.backupMonitor.setDataDirectory("/")
+            for (disk, isSafe) in [(nil, false), (DiskIdentity.of("/"), false), ("other/1", true)] {
+                if let disk { try await scene.completeBackup(on: disk) }
+                try await scene.pass(0, rounds: Self.manyRounds)
+                await expectEqual(scene.incidents(), isLive && !isSafe ? [Self.noBackup] : [])
+            }
         }
     }
 
@@ -122,19 +206,21 @@ import Testing
         try await BackupScene.run { scene async throws in
             for id in ["a", "b"] { try await scene.report(id) }
             try await expectEqual(scene.checks(), ["ok", "ok"])
-            try await scene.pass(0)
+            try await scene.pass(60, rounds: 1)
             try await scene.report("b")
             try await expectEqual(scene.states(), ["unverified", "verified"])
             let details = try await scene.destinations().map { $0["detail"].string?.contains("can be restored") }
             expectEqual(details, [false, true])
             for _ in 0..<2 {
-                try await scene.pass(300)
+                try await scene.pass(360, rounds: 0)
                 try await scene.report("b")
             }
+            try await scene.pass(0)
             try await expectEqual(scene.states(), ["late", "verified"])
             try await expectEqual(scene.checks(), ["warning", "ok"])
-            await expectEqual(scene.incidents(), [Self.late])
+            await expectEqual(scene.incidents(), [Self.broken])
             try await expectEqual(scene.notifications(), 1)
+            expectEqual(scene.webhookRequests().map { $0.contains("s3://a is late") }, [true])
             let metrics = try await scene.client.send(.get, "/metrics").text
             expectContains(metrics, "\ngala_backup_lag_seconds 780\n")
             expectContains(metrics, "\ngala_backup_destinations{state=\"late\"} 1\n")
@@ -147,8 +233,7 @@ import Testing
     @Test func aContinuousBackupThatCatchesUpAfterAnOutageOfTheClusterCausesNoIncident() async throws {
         try await BackupScene.run { scene async throws in
             try await scene.report("a")
-            scene.server.backend.advance(by: .seconds(3_600))
-            try await scene.server.platform.backupMonitor.refresh()
+            try await scene.pass(3_600, rounds: 5)
             try await scene.report("a")
             try await scene.pass(0)
             try await expectEqual(scene.notifications(), 0)
@@ -186,7 +271,7 @@ import Testing
             backend.recoveredAt = try await platform.services.database.snapshot().timestamp
             try await expectEqual(scene.status()["holdsEffects"], .bool(true))
             try await platform.effects.holdAfterRecovery()
-            try await scene.pass(600)
+            try await scene.pass(660)
             // A node that joins later has taken no part in the recovery.
             backend.recoveredAt = .zero
             try await expectEqual(scene.client.send(.post, "/v1/backup/full-requests", body: "{}").status, 200)
@@ -196,7 +281,7 @@ import Testing
             await expectEqual(scene.incidents(), [])
 
             _ = try await platform.effects.set(.run, nil, ifVersion: platform.effects.setting().version, by: nil)
-            try await platform.backupMonitor.refresh()
+            try await scene.pass(0, rounds: 1)
             try await expectEqual(scene.notifications(), 1)
             try await expectEqual(scene.report("").status, 204)
             try await expectEqual(scene.states(), ["verified"])
@@ -224,6 +309,7 @@ import Testing
             for (query, left) in [("?id=", 15), ("?id=unknown", 15), ("?id=7", 14), ("", 0)] {
                 try await expectEqual(scene.client.send(.delete, "/v1/backup/follower" + query).status, 204)
                 try await expectEqual(scene.destinations().count, left)
+                try await scene.pass(0, rounds: 1)
                 await expectEqual(scene.incidents().count, left)
             }
         }
@@ -254,13 +340,11 @@ import Testing
 
     @Test func anOldOrdinaryBackupIsAnIncidentUnlessAContinuousBackupIsExpected() async throws {
         try await BackupScene.run { scene async throws in
-            try await scene.pass(3 * 86_400)
-            let body = #"{"timestamp": "\#(try require(try await scene.status()["timestamp"].string))"}"#
-            try await expectEqual(scene.client.send(.put, "/v1/backup/latest", body: body).status, 204)
-            try await scene.pass(47 * 3_600)
+            try await scene.completeBackup()
+            try await scene.pass(47 * 3_600, rounds: Self.manyRounds)
             try await expectEqual(scene.notifications(), 0)
-            try await scene.pass(3_600)
-            await expectEqual(scene.incidents(), ["There is no recent backup"])
+            try await scene.pass(2 * 3_600, rounds: Self.manyRounds)
+            await expectEqual(scene.incidents(), [Self.noBackup])
             try await expectEqual(scene.checks("backup"), ["warning"])
             try await scene.report("a")
             try await scene.pass(0)
@@ -276,7 +360,7 @@ import Testing
             try await expectEqual(scene.checks(), ["ok"])
             try await expectEqual(scene.destinations().map { $0["destination"].string }, [""])
             try await scene.pass(3_600)
-            await expectEqual(scene.incidents(), [Self.late])
+            await expectEqual(scene.incidents(), [Self.broken])
         }
     }
 }

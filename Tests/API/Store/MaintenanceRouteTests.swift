@@ -52,6 +52,22 @@ import Testing
         }
     }
 
+    @Test func aTaskThatKeepsFailingIsAnIncidentAfterAnHour() async throws {
+        struct Failing: MaintenanceTask {
+            func run(in round: inout MaintenanceRound) async throws { throw TransactionError.unreadable("a row") }
+        }
+        let server = try await TestServer()
+        let cases: [([any MaintenanceTask], [String])] = [([Failing()], ["maintenance"]), ([], [])]
+        for (tasks, incidents) in cases {
+            let service = MaintenanceService(server.platform.services, tasks: tasks)
+            for expected in [[], [], incidents] {
+                server.backend.advance(by: .minutes(40))
+                await service.round()
+                expectEqual(service.checks().compactMap { CheckCatalog.rule(for: $0)?.name }, expected)
+            }
+        }
+    }
+
     @Test func onlyTheLeaseHolderRunsMaintenance() async throws {
         let server = try await TestServer.withOperators()
         expect(try await MaintenanceLease(Database(server.backend), holder: 1).hold())

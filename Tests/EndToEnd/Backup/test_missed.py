@@ -9,17 +9,18 @@ import json
 import time
 
 from Backup.following import ContinuousBackup
-from harness import Client, Cluster, check, eventually, faketime, manual, say, wait_for
+from harness import Client, Cluster, check, eventually, manual, say, wait_for
 from Integrations.exim import Exim
 
 EXAMPLE_CODE = "5f0c21d7"
-MIN_MINUTES = 9.5
-MAX_MINUTES = 12.5
+# The cluster notices the silence within a minute. The finding must then last for two grace periods.
+GRACE_PERIODS = 2
+SLACK_SECONDS = 150
 
 
-def start(host, exim, name, size):
+def start(host, exim, name, size, grace):
     """Returns a cluster whose admin has the cluster's name."""
-    cluster = Cluster(host, name, size).configure(exim.settings).bootstrap()
+    cluster = Cluster(host, name, size).configure(exim.settings | {"incidents": {"graceSeconds": grace}}).bootstrap()
     path = f"/v1/users/{Client(cluster).sign_up(name).id}"
     version = cluster.operator.ask("GET", path).headers["ETag"]
     cluster.operator.must("PUT", f"{path}/roles", {"roles": ["admin"]}, version=version)
@@ -55,7 +56,8 @@ def recover(cluster):
 def test_a_missing_continuous_backup_is_mailed(host, options):
     exim = Exim(host)
     with exim.running():
-        stopped, recovered = start(host, exim, "stopped", 1), start(host, exim, "recovered", 3)
+        stopped = start(host, exim, "stopped", 1, options.grace)
+        recovered = start(host, exim, "recovered", 3, options.grace)
         follow(stopped, "offsite")
         for backup in (follow(stopped, "nas"), follow(recovered, "nas")):
             backup.process.kill()
@@ -66,21 +68,17 @@ def test_a_missing_continuous_backup_is_mailed(host, options):
         check(states(recovered) == {"nas": "unverified"}, "the recovered cluster still expects its backup")
         recovered.run("galactl doctor", code=None, words="no follower has run since")
         eventually(lambda: "\ngala_backup_lag_seconds " in recovered[1].metrics(), "it has a lag")
-        if options.skip:
-            for cluster in (stopped, recovered):
-                cluster[1].prefix = faketime(host, f"+{options.skip}m")
-                cluster[1].restart()
-            since -= 60 * options.skip
 
+        least = GRACE_PERIODS * options.grace
         for cluster in (recovered, stopped):
-            (mail,) = wait_for(lambda c=cluster: mails(exim, c), "a mail", seconds=60 * MAX_MINUTES + 60, interval=1)
-            minutes = (mail.get_date() - since) / 60
-            check(MIN_MINUTES <= minutes <= MAX_MINUTES, f"{cluster.name}: a mail after {minutes:.1f} minutes")
+            (mail,) = wait_for(lambda c=cluster: mails(exim, c), "a mail", seconds=least + SLACK_SECONDS, interval=1)
+            seconds = mail.get_date() - since
+            check(least <= seconds <= least + SLACK_SECONDS, f"{cluster.name}: a mail after {seconds:.0f} seconds")
             message = email.message_from_bytes(mail.as_bytes(), policy=email.policy.default)
             text = message.get_body(("plain",)).get_content()
             say(text)
-            check("backup is late" in message["Subject"] and "/nas" in text, "it names the late destination")
-        check(states(stopped) == {"nas": "late", "offsite": "verified"}, "only one is late")
+            check("needs repair" in message["Subject"] and "/nas" in text, "it names the destination")
+        check([name for name, state in states(stopped).items() if state == "verified"] == ["offsite"], "one goes on")
 
         follow(recovered, "nas")
         stopped.run(f"galactl backup unfollow {stopped.directory / 'nas'}")

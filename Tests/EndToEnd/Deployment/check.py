@@ -127,7 +127,7 @@ def scripts():
         for line in file.read_text().splitlines():
             if line.startswith("Exec"):
                 yield file.name, line.split("=", 1)[1]
-    for name in ("prepare", "new-cluster", "verify"):
+    for name in ("prepare", "new-cluster"):
         yield name, (CLUSTER / "package" / name).read_text().replace("\\\n", " ")
 
 

@@ -31,7 +31,7 @@ id gala >/dev/null 2>&1 || useradd --system gala
 mkdir -p /usr/libexec/gala /usr/share/gala /var/lib/gala /var/backups/gala /run/units
 ln -sf "$programs/gala" "$programs/galactl" /usr/local/bin
 cd "$repository/cluster/package"
-cp prepare backup verify /usr/libexec/gala
+cp prepare backup /usr/libexec/gala
 cp node.json new-cluster /usr/share/gala
 
 # What the set-up needs of systemd, after the units in cluster/.

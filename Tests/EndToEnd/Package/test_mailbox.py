@@ -71,7 +71,8 @@ def try_providers(machine, provider):
     # Each restart moves cluster time past the timestamps that were reserved.
     for _ in range(8):
         do(machine, "systemctl restart gala && galactl config get mail.perMinute")
-    screen = do(machine, f"{SETUP} --stripe-key-file live.key --stripe-url {SANDBOXES['live']} --go-live 2>&1")
+    live = f"--stripe-key-file live.key --stripe-url {SANDBOXES['live']} --go-live --backup /var/backups/gala"
+    screen = do(machine, f"{SETUP} {live} 2>&1")
     check("ahead of the clock" in screen, "the site goes live although cluster time is ahead", screen)
     check('"live-' in do(machine, "cat /etc/gala/node.json") and mail_works(), "the live cluster has the latest token")
     journal = do(machine, "journalctl --no-pager")

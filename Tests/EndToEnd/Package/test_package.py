@@ -151,7 +151,7 @@ def test_one_node(own_host, options, cache, package, suite):
         assert running == "/usr/bin/gala", f"after the upgrade {running} runs"
         assert site.is_ready() and site.raised(event) == 1250, "a donation was lost in the upgrade"
         second = site.give("second")
-        do(machine, "systemctl start gala-verify")
+        do(machine, "galactl verify")
         do(machine, "systemctl start gala-backup && galactl backup verify /var/backups/gala/*Z")
         say(f"upgraded to version {now}: the data is kept, new gifts arrive, everything adds up")
 
@@ -217,7 +217,7 @@ def test_three_machines(own_host, cache, package):
         machines[1].start()
         wait_for(sites[1].is_ready, "the machine that was cut off is back", 60)
         assert sites[1].raised(second) == 1250, "a node that was off does not see a donation"
-        do(machines[0], "systemctl start gala-verify")
+        do(machines[0], "galactl verify")
         say("they go on without one of them, which catches up afterwards")
         check_renewal(machines[0], sites[0])
         for machine in machines:

@@ -157,7 +157,7 @@ def set_up(machine):
     eventually(
         lambda: any(mail["Subject"] == "Test message" for mail in mails(machine, EMAIL)), "the test mail arrives"
     )
-    do(machine, "systemctl is-active gala-backup-follow && systemctl is-active gala-backup-drill.timer")
+    do(machine, "systemctl is-active gala-backup-follow")
     eventually(lambda: "history-" in do(machine, "galactl backup list /srv/backups"), "the continuous backup begins")
     check(machine.call(f"curl -sf {URL}/metrics").returncode == 22, "the metrics are not public")
     return re.search(r"https://\S+token=\w+", screen)[0]
@@ -272,13 +272,13 @@ def test_one_server(own_host, base, package):
         warnings = [finding["text"] for finding in findings if finding["isWarning"]]
         check([text.split(":")[0] for text in warnings] == ["site-owner"], "only the legal texts are left", warnings)
         keys = json.loads(do(machine, "galactl api-key list --output json"))["items"]
-        check(len(keys) == 2, "the services' keys are carried over", keys)
+        check(len(keys) == 1, "the services' key is carried over", keys)
         expect_backups(machine, "/srv/backups")
         machine.stop()
         machine.start()
         eventually(site.is_ready, "the site is back after a reboot")
         assert site.raised(cause) == 4000
-        do(machine, "systemctl start gala-verify")
+        do(machine, "/usr/libexec/gala/backup ledger")
         do(machine, "apt-get purge --yes gala && systemctl restart caddy")
     finally:
         machine.end()
@@ -377,7 +377,6 @@ def check_drills(machine):
     def is_reported():
         return "backup-drill" in machine.call("galactl doctor").stdout
 
-    do(machine, "systemctl is-active gala-backup-drill.timer && systemctl is-active gala-backup-drill@second.timer")
     do(machine, "echo BACKUP_DRILL_DIRECTORY=/srv/missing >> /etc/gala/backup/settings@second")
     check(machine.call("systemctl start gala-backup-drill@second").returncode != 0, "a drill fails")
     eventually(is_reported, "the cluster knows of it")
@@ -394,18 +393,17 @@ def check_service_keys(machine):
     def keys():
         return json.loads(do(machine, "galactl api-key list --output json"))["items"]
 
-    units = ("gala-verify", "gala-backup")
-    check(sorted(key["scopes"] for key in keys()) == [["backup"], ["cluster"]], "repetitions have added no key", keys())
-    for key in keys():
-        do(machine, f"galactl api-key revoke {key['id']}")
-    check(not any(map(succeeds, units)), "a revoked key stops its service")
+    check([key["scopes"] for key in keys()] == [["backup"]], "repetitions have added no key", keys())
+    do(machine, f"galactl api-key revoke {keys()[0]['id']}")
+    check(not succeeds("gala-backup"), "a revoked key stops its service")
     doctor = machine.call("galactl doctor --strict")
-    check(doctor.returncode == 1 and doctor.stdout.count("refuses the API key") == 2, "and doctor says so", doctor)
-    do(machine, "mv /etc/gala/verify/api-key /etc/gala/verify/revoked")
-    check(succeeds("gala-verify"), "without a key, as after an upgrade, the operator's account is used")
-    check("service-keys: gala-verify.timer" in machine.call("galactl doctor").stdout, "and doctor advises a key")
+    check(doctor.returncode == 1 and "refuses the API key" in doctor.stdout, "and doctor says so", doctor)
+    do(machine, "mv /etc/gala/backup/api-key /etc/gala/backup/revoked")
+    do(machine, "/usr/libexec/gala/backup ledger")
+    warning = "service-keys: gala-backup-follow"
+    check(warning in machine.call("galactl doctor").stdout, "without a key, the operator's account is used")
     do(machine, "galactl setup")
-    check(len(keys()) == 2 and succeeds("gala-verify"), "the set-up replaces both keys")
+    check(len(keys()) == 1 and do(machine, "/usr/libexec/gala/backup ledger"), "the set-up replaces the key")
 
 
 def test_backups(own_host, base, package, weed):
@@ -419,6 +417,7 @@ def test_backups(own_host, base, package, weed):
         admin = f"--email {EMAIL} --admin amelie --admin-name Amelie --admin-password-file admin.password"
         s3 = f"--second-s3-endpoint {S3} --second-s3-key-id gala --second-s3-secret-file"
         first = f"galactl setup --serve key-value --site {SITE} --https local {admin} --backup /srv/one"
+        do(machine, "mkdir /srv/one")
         refusal = machine.call(f"{first} --second-backup {bucket} {s3} mail.password")
         check(refusal.returncode == 1 and "SignatureDoesNotMatch" in refusal.stderr, "a wrong secret fails", refusal)
 
@@ -479,7 +478,7 @@ def test_three_servers(own_host, options, base, package):
         cause = third.give("olga")
         command = (
             f"galactl setup --site {SITE} --https local --email {EMAIL} --mail-server {MAIL} --mail-user gala"
-            f" --mail-password-file mail.password {LIVE_KEY} --go-live --currencies USD"
+            f" --mail-password-file mail.password {LIVE_KEY} --go-live --currencies USD --backup /var/backups/gala"
             " --admin amelie --admin-name Amelie --admin-password-file admin.password"
         )
         result = first.call(command)

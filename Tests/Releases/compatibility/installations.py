@@ -142,7 +142,7 @@ def steps(kind):
             {"username": "${saved.root.username}", "password": "${saved.root.password}"}, **UNREAD)
     root("the operator's token works", "GET /metrics", **UNREAD)
     root("the ledger is live", "GET /v1/ledger/mode")
-    verifier = "verify" if kind == "package" else "root"
+    verifier = "backup" if kind == "package" else "root"
     story.run("the accounts add up", f"galactl verify --endpoint ${{endpoints}} --token ${{saved.{verifier}.token}}")
     if kind == "package":
         Actor(story, "saved.amelie")("the admin has her rights", "GET /v1/users?limit=1", **UNREAD)

@@ -14,6 +14,8 @@ UPPER_BOUNDS = ("maximum", "exclusiveMaximum", "maxLength", "maxItems")
 ALL_TYPES = ("array", "boolean", "null", "number", "object", "string")
 # An operation has it only while it needs a newer feature level than a serving cluster may have.
 TEMPORARY_CODE = "upgrade-not-finished"
+# Response members that were removed on purpose, by route.
+REMOVED_MEMBERS = {"GET /v1/cluster/checks": "/advice", "GET /v1/cluster/diagnostics": "/advice"}
 TEMPLATE = re.compile(r"\{(\w+)\}")
 
 
@@ -23,7 +25,8 @@ def breaks(old, new):
     for route, before in operations(old).items():
         after = current.get(TEMPLATE.sub("{}", route))
         for location, change in of_operation(before, after) if after else [("operation", "was removed")]:
-            yield route, location, change
+            if route not in REMOVED_MEMBERS or not location.endswith(REMOVED_MEMBERS[route]):
+                yield route, location, change
 
 
 def operations(document):

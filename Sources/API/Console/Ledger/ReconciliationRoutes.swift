@@ -21,8 +21,12 @@ struct ReconciliationRoutes: SimpleRouteGroup {
     )
     private static let refundRefused = ProblemKind("refund-refused", 409, "The payment gateway has refused the refund.")
 
-    /// `doctor` warns if no run has completed for this long.
-    private static let staleAge = Duration.hours(1)
+    private static let work = PeriodicWork(
+        "reconciliation",
+        "a run",
+        limit: .hours(1),
+        remedy: "run galactl ledger reconcile"
+    )
 
     let platform: Platform
     private var services: Services { platform.services }
@@ -122,8 +126,8 @@ struct ReconciliationRoutes: SimpleRouteGroup {
         guard let completed = report.completedAt else {
             return (.ok, "no run has completed yet; runs begin with the first payment")
         }
-        guard services.now.duration(since: completed) < Self.staleAge else {
-            return (.warning, "no run has completed since \(completed): run galactl ledger reconcile")
+        if let overdue = Self.work.warning(lastSuccess: completed, at: services.now) {
+            return (overdue.status, overdue.detail)
         }
         return (.ok, "the ledger agrees with the gateway")
     }
@@ -153,7 +157,7 @@ struct ReconciliationRoutes: SimpleRouteGroup {
             MetricFamily(
                 "gala_reconciliation_failing",
                 .gauge,
-                help: "1 if the gateway did not respond to the latest run, or refused it.",
+                help: "1 if the latest run failed, as when the gateway did not respond or refused it.",
                 value: report.failure == nil ? 0 : 1
             ),
             MetricFamily(
@@ -173,7 +177,7 @@ struct ReconciliationRoutes: SimpleRouteGroup {
             .time("completedAt", .orAbsent, "When a run last reached the end of the gateway's list.") {
                 $0.completedAt
             },
-            .text("failure", .orAbsent, "The gateway's error that ended the latest run.") { $0.failure },
+            .text("failure", .orAbsent, "The error that ended the latest run.") { $0.failure },
             .flag("hasMore", "Whether this run has left work for another. Always false for a GET.") { $0.hasMore },
             .integer("transactions", "All balance transactions read so far.") { $0.totals.count },
             .integer("foreign", "Those of other systems or a minimum balance, which are not booked.") {

@@ -10,7 +10,7 @@ extension Payments {
 
     /// The incidents that other checks report.
     private static let checkedIncidents =
-        ["backup", "backup-drill", "backup-settings", "continuous-backup"] + CheckCatalog.rules.map(\.name)
+        ["backup-damage", "backup-drill", "backup-settings"] + CheckCatalog.rules.map(\.name)
 
     /// The check of the key, and one check for each other open incident.
     func setupChecks() async -> [SetupCheck] {

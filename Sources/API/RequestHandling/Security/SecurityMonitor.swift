@@ -29,7 +29,6 @@ package final class SecurityMonitor: Service {
     /// The maximum number of tallies that name an admin's request, so that all fit into one commit after an outage.
     private static let maxAdminWrites = 100
     private static let flushInterval = Duration.seconds(60)
-    private static let flushesPerSweep = 60
     private static let bulkReadInterval = Duration.hours(1)
     private static let maxReaders = 10_000
 
@@ -170,15 +169,12 @@ package final class SecurityMonitor: Service {
         }
     }
 
-    /// Stores the tallies and deletes expired entries, until graceful shutdown.
+    /// Stores the tallies, until graceful shutdown.
     package func run() async throws {
         try? await cancelWhenGracefulShutdown {
-            for round in 1... {
+            while true {
                 try await Task.sleep(for: Self.flushInterval)
                 await self.flush()
-                guard round.isMultiple(of: Self.flushesPerSweep), let services = self.services else { continue }
-                // The next sweep finds whatever this one leaves.
-                try? await SecurityLog(services).removeExpired()
             }
         }
     }

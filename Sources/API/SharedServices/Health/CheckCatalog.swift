@@ -88,7 +88,7 @@ package enum CheckCatalog {
 
     /// Checks of the operator's choices, and of procedures that the operator has begun. They never become incidents.
     package static let choices = [
-        "feature-level", "incidents", "listing", "namespace-waiting", "pooling", "ready-data", "ready-membership",
+        "feature-level", "incidents", "namespace-waiting", "pooling", "ready-data", "ready-membership",
         "ready-migrating", "ready-restore", "site-owner", "test-money", "time-zones",
     ]
 
@@ -108,7 +108,3 @@ extension CheckCatalog.Rule {
 /// A route group whose checks call an external service, such as the payment gateway. The periodic search for incidents
 /// skips them, so they run only for `galactl doctor` and the console.
 package protocol ProbesProvider {}
-
-extension SetupCheck {
-    package var isAdvice: Bool { false }
-}

@@ -6,13 +6,14 @@ package import KVStore
 import NIOConcurrencyHelpers
 import ServiceLifecycle
 
-/// Follows the records of the cluster's backups, so that every node can report their age from memory, and raises
-/// the incidents about them.
+/// Follows the records of the cluster's backups, so that every node can report their age from memory.
 package final class BackupMonitor: Service {
     /// The records at a new timestamp.
     struct Reading: Sendable {
         let now: Timestamp
         let latest: LatestBackup?
+        /// The timestamp of the backup that the cluster was restored from.
+        let origin: Timestamp?
         let destinations: [BackupDestination]
         /// Whether outbound calls, such as emails and webhook requests, are paused.
         let holdsEffects: Bool
@@ -37,7 +38,6 @@ package final class BackupMonitor: Service {
 
     let backups: Backups
     let continuousBackups: ContinuousBackups
-    let incidents: BackupIncidents
     private let services: Services
     private let effects: Effects
     private let jobs: JobService
@@ -50,7 +50,6 @@ package final class BackupMonitor: Service {
         effects = Effects(services, cluster: cluster)
         backups = Backups(services.database)
         continuousBackups = ContinuousBackups(services.database, cluster: cluster)
-        incidents = BackupIncidents(continuousBackups)
     }
 
     /// Lets the node recognize a backup on its own disk.
@@ -67,8 +66,8 @@ package final class BackupMonitor: Service {
         }
     }
 
-    /// Reads the records, and raises or resolves incidents. It first stores any recovery that this node took part in,
-    /// because the request that began the recovery may not have seen it end.
+    /// Reads the records. It first stores any recovery that this node took part in, because the request that began the
+    /// recovery may not have seen it end.
     func refresh() async throws {
         let recovery = services.database.recoveredAt
         if recovery > .zero {
@@ -76,8 +75,6 @@ package final class BackupMonitor: Service {
             try await continuousBackups.endHistoriesAfterRecovery()
         }
         _ = try await read()
-        // A cluster that cannot write is still read at the usual pace.
-        try? await incidents.review(isCopy: hold() == .copy)
     }
 
     /// Why effects are held.
@@ -105,6 +102,7 @@ package final class BackupMonitor: Service {
         let reading = Reading(
             now: snapshot.timestamp,
             latest: try await backups.latest(in: snapshot),
+            origin: try await backups.origin(in: snapshot),
             destinations: try await continuousBackups.destinations(in: snapshot),
             holdsEffects: try await holdsEffects(),
             failure: try await FailedVerification.read(in: snapshot),
@@ -115,9 +113,10 @@ package final class BackupMonitor: Service {
         return reading
     }
 
-    func checks() async -> [SetupCheck] {
+    /// - Parameter isLive: Whether the site takes real money.
+    func checks(isLive: Bool) async -> [SetupCheck] {
         do throws(TransactionError) {
-            return try await read().checks
+            return try await read().checks(isLive: isLive)
         } catch {
             return [SetupCheck("backup", .warning, "the time of the latest backup cannot be read: \(error)")]
         }

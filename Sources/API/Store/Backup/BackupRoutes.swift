@@ -40,6 +40,7 @@ package struct BackupRoutes: CoreRouteGroup {
     private let monitor: BackupMonitor
     private let following: ContinuousBackupRoutes
     private let incidents: Incidents
+    private let site: any SiteHooks
     private let securityLog: SecurityMonitor
     private let gate: RestoreGate
     private let database: Database
@@ -51,6 +52,7 @@ package struct BackupRoutes: CoreRouteGroup {
         monitor = platform.backupMonitor
         following = ContinuousBackupRoutes(monitor: monitor, effects: platform.effects)
         incidents = platform.incidents
+        site = platform.siteHooks
         securityLog = services.sessions.securityLog
         gate = platform.restoreGate
         database = platform.services.database
@@ -63,7 +65,8 @@ package struct BackupRoutes: CoreRouteGroup {
 
     func setupChecks() async -> [SetupCheck] {
         let drills = await incidents.open().filter { ["backup-drill", "backup-settings"].contains($0.name) }
-        return await monitor.checks() + drills.map { SetupCheck($0.name, .warning, $0.text) }
+        let isLive = await !site.isTestMode
+        return await monitor.checks(isLive: isLive) + drills.map { SetupCheck($0.name, .warning, $0.text) }
     }
 
     // MARK: Backup
@@ -145,7 +148,8 @@ package struct BackupRoutes: CoreRouteGroup {
                 $0.reading.follower
             },
             .member("destinations", ResponseSchema<[Destination]>.list(of: destination), "All that are expected.") {
-                status in status.reading.destinations.map { Destination($0, at: status.reading.now) }
+                status in
+                status.reading.destinations.enumerated().map { Destination($1, position: $0, at: status.reading.now) }
             },
             .flag("holdsEffects", "Whether effects are held.") { $0.reading.holdsEffects },
             .member(
@@ -175,11 +179,13 @@ package struct BackupRoutes: CoreRouteGroup {
         let record: ContinuousBackupRecord
         let continues: Bool
         let health: BackupHealth
+        let schedule: CheckSchedule
 
-        init(_ destination: BackupDestination, at now: Timestamp) {
+        init(_ destination: BackupDestination, position: Int, at now: Timestamp) {
             record = destination.record
             continues = destination.continues
             health = destination.health(at: now)
+            schedule = CheckSchedule(destination, position: position, at: now)
         }
     }
 
@@ -195,13 +201,17 @@ package struct BackupRoutes: CoreRouteGroup {
             {
                 $0.record.restorable == .zero ? nil : $0.record.restorable
             },
-            .text("error", .orAbsent, "Why the last checkpoint or full backup failed.") { $0.record.error },
+            .text("error", .orAbsent, "Why the last checkpoint, full backup or removal failed.") { $0.record.error },
             .flag("continues", "False after a restore or a recovery: it needs a new history.") { $0.continues },
             .flag("held", "Whether effects were held at the follower's last report.") { $0.record.isHeld },
             .member("full", .timestamp, .orAbsent, "The newest full backup that was read back.") { $0.record.full },
             .member("fullRequested", .timestamp, .orAbsent, "When a full backup was last requested.") {
                 $0.record.fullRequested
             },
+            .flag("verificationDue", "Whether its follower should verify the cluster now.") {
+                $0.schedule.isVerificationDue
+            },
+            .flag("drillDue", "Whether its follower should run a drill now.") { $0.schedule.isDrillDue },
             .choice("state", BackupHealth.State.allCases.map(\.rawValue)) { $0.health.state.rawValue },
             .text("detail", "The finding of `galactl doctor`.") { $0.health.detail },
         ]

@@ -107,8 +107,8 @@ struct ContinuousBackupRoutes: Sendable {
             ) { call in
                 try BackupRoutes.requireOperator(call.context)
                 let (subject, error, isSettings) = call.body
-                if isSettings { return try await monitor.incidents.recordSettings(in: subject, error: error) }
-                try await monitor.incidents.recordDrill(of: subject, error: error)
+                if isSettings { return try await monitor.backups.recordSettings(in: subject, error: error) }
+                try await monitor.continuousBackups.recordDrill(of: subject, error: error)
             },
         ]
     }

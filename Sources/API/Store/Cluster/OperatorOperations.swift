@@ -27,7 +27,8 @@ package struct OperatorOperations: CoreRouteGroup {
         return probes.map { Route(described: $0) } + [
             metrics, Route(described: cluster).allowingKeys(.cluster, .backup),
         ]
-            + (administration + (hasPlatform ? [verify] : [])).map { Route(described: $0).allowingKeys(.cluster) }
+            + administration.map { Route(described: $0).allowingKeys(.cluster) }
+            + (hasPlatform ? [Route(described: verify).allowingKeys(.cluster, .backup)] : [])
     }
 
     private var metrics: Route {
@@ -96,9 +97,7 @@ package struct OperatorOperations: CoreRouteGroup {
             .init(name: "status", schema: Schema.string().described("`ok`, `warning` or `failed`."), isRequired: true),
             .init(name: "detail", schema: .string(), isRequired: true),
         ])
-        let report = Schema.object(
-            ["checks", "advice"].map { .init(name: $0, schema: .list(of: check), isRequired: true) }
-        )
+        let report = Schema.object([.init(name: "checks", schema: .list(of: check), isRequired: true)])
         var operation = Operation(
             .get("/v1/cluster/diagnostics"),
             "Checks this node's certificates and its connections to other nodes.",

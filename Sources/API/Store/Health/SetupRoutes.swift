@@ -19,12 +19,7 @@ package struct SetupRoutes {
 
     private static let report = ResponseSchema<[SetupCheck]>(
         "SetupChecks",
-        [
-            .member("checks", .list(of: check)) { $0.filter { !$0.isAdvice } },
-            .member("advice", .list(of: check), "Stricter settings that an upgrade does not turn on.") {
-                $0.filter(\.isAdvice)
-            },
-        ]
+        [.member("checks", .list(of: check)) { $0 }]
     )
 
     package let platform: any CorePlatform

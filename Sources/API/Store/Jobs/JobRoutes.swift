@@ -33,13 +33,17 @@ package struct JobRoutes: CoreRouteGroup {
     )
 
     private let jobs: Jobs
+    private let maintenance: MaintenanceService
     private let sessions: Sessions
 
     init?(_ services: CoreServices) {
         guard let platform = services.platform else { return nil }
         jobs = platform.jobs
+        maintenance = platform.maintenance
         sessions = services.sessions
     }
+
+    func setupChecks() async -> [SetupCheck] { maintenance.checks() }
 
     var routes: [Route] {
         [

@@ -7,13 +7,28 @@ public import ServiceLifecycle
 /// Runs the rounds of ``Maintenance`` until graceful shutdown, and logs their errors. Every node runs this service, but
 /// only the node that holds the maintenance lease performs the tasks.
 public final class MaintenanceService: Service {
+    private static let work = PeriodicWork(
+        "maintenance",
+        "a round of all maintenance tasks",
+        limit: .hours(1),
+        remedy: "search this node's log for \"maintenance\""
+    )
+
+    private let services: Services
     private let maintenance: NIOLockedValueBox<Maintenance>
+    /// When the last round ended in which no task failed. The first round counts in any case.
+    private let lastSuccess = NIOLockedValueBox<Instant?>(nil)
 
     package init(_ services: Services, tasks: [any MaintenanceTask]) {
+        self.services = services
         let transactions = GarbageCollectionTask<[UInt8]> {
             try await TransactionRecordCollector(database: services.database).step(from: $0)
         }
-        let tasks = tasks + [transactions]
+        let securityLog = GarbageCollectionTask<Never> { _ in
+            try await SecurityLog(services).removeExpired()
+            return (removed: 0, next: nil)
+        }
+        let tasks = tasks + [transactions, securityLog]
         maintenance = NIOLockedValueBox(Maintenance(services, holder: .random(in: 1 ... .max), tasks: tasks))
     }
 
@@ -30,16 +45,26 @@ public final class MaintenanceService: Service {
     /// As of the last complete round.
     var counts: MaintenanceCounts { maintenance.withLockedValue { $0.counts } }
 
+    func checks() -> [SetupCheck] {
+        guard let last = lastSuccess.withLockedValue({ $0 }) else { return [] }
+        return [Self.work.warning(lastSuccess: last, at: services.now)].compactMap { $0 }
+    }
+
     /// Calls must not overlap.
     func round() async {
         var current = maintenance.withLockedValue { $0 }
-        for error in await current.round() {
+        let errors = await current.round()
+        for error in errors {
             Logger(label: "gala").warning(
                 "a maintenance task failed and will be retried",
                 metadata: ["error": "\(error)"]
             )
         }
         maintenance.withLockedValue { $0 = current }
+        // A backfill that fails has a check of its own.
+        let hasSucceeded = errors.allSatisfy { $0 is BackfillError }
+        let now = services.now
+        lastSuccess.withLockedValue { if hasSucceeded || $0 == nil { $0 = now } }
     }
 }
 

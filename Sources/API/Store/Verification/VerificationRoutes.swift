@@ -8,16 +8,23 @@ import KVStore
 import ServiceLifecycle
 
 /// `POST /v1/verify`: verifies the site's records and the namespaces at one snapshot. It is restricted to admins and to
-/// API keys with the scope `cluster`, because it reads everything.
+/// API keys with the scope `cluster` or `backup`, because it reads everything.
 package struct VerificationRoutes: Sendable {
     package let verification: Verification
     package let timestamps: TimestampResolver
     package let result: VerificationResult
+    private let backups: BackupMonitor
 
-    package init(verification: Verification, timestamps: TimestampResolver, result: VerificationResult) {
+    package init(
+        verification: Verification,
+        timestamps: TimestampResolver,
+        result: VerificationResult,
+        backups: BackupMonitor
+    ) {
         self.verification = verification
         self.timestamps = timestamps
         self.result = result
+        self.backups = backups
     }
 
     package func add(to router: RouteScope) { router.resource("/v1/verify", [.post: verify]) }
@@ -38,6 +45,7 @@ package struct VerificationRoutes: Sendable {
         result.note(report)
         // The report is valid even if the cluster cannot write.
         try? await record(report)
+        try? await backups.continuousBackups.recordVerification(at: report.at)
         return report
     }
 

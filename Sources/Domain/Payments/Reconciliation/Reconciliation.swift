@@ -113,6 +113,19 @@ package final class Reconciliation: Sendable {
             await payments.record(error)
             try await updateRun { run, _ in run.failure = String(error.message.prefix(500)) }
             throw GatewayUnavailable(reason: error.message)
+        } catch  where Self.wouldRecur(error) {
+            let text = String("\(error)".prefix(500))
+            try? await updateRun { run, _ in run.failure = text }
+            throw error
+        }
+    }
+
+    /// Whether the next run would meet the error too, unlike a busy or unavailable store.
+    private static func wouldRecur(_ error: any Error) -> Bool {
+        switch error as? TransactionError {
+        case .invalid?, .refused?, .unreadable?: true
+        case nil: !(error is CancellationError)
+        default: false
         }
     }
 

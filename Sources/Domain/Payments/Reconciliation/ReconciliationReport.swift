@@ -8,7 +8,7 @@ package struct ReconciliationReport: Hashable, Sendable {
 
     /// When a run last reached the end of the gateway's list; nil if none has.
     package let completedAt: Instant?
-    /// The gateway's error that ended the latest run, or nil. Other errors, such as the store's, are not recorded.
+    /// The error that ended the latest run, or nil. A passing error of the store is not recorded.
     package let failure: String?
     /// Whether the run that made this report has left work for another run. False if no run made the report.
     package var hasMore = false

@@ -10,7 +10,8 @@ struct BackupFollow: AsyncParsableCommand {
             Stores the changes every few seconds, makes a full backup every day, and removes the oldest ones. A folder \
             must exist. After a restart or an outage, it continues where it stopped, or with a new full backup if the \
             cluster no longer has those changes. It reads back everything that a restore needs, and makes a full backup \
-            if a file is missing or changed.
+            if a file is missing or changed. It also runs `galactl verify` every day, and `galactl backup drill` every \
+            month. These read --key-file and --token-file again, so neither may be a pipe.
 
             Each destination needs a follower of its own. Of several for one destination, the last one started is \
             active. The cluster expects the backup from now on, until `galactl backup unfollow`.
@@ -33,7 +34,10 @@ struct BackupFollow: AsyncParsableCommand {
     var keep = 7
     @Option(help: ArgumentHelp("The time between two read-backs. Default: 6, or 24 in S3.", valueName: "hours"))
     var verifyEvery: Int?
-    /// These three shorten the trials.
+    @Option(help: ArgumentHelp("Where the monthly drill keeps its data, unencrypted.", valueName: "dir"))
+    var workDirectory = "/var/tmp"
+    /// These four shorten the trials.
+    @Option(help: .private) var checkEverySeconds: Int?
     @Option(help: .private) var intervalMilliseconds: Int?
     @Option(help: .private) var verifyEverySeconds: Int?
     @Option(help: .private) var listEverySeconds: Int?
@@ -47,6 +51,21 @@ struct BackupFollow: AsyncParsableCommand {
         var status = stat()
         guard let path = backup.keyFile, stat(path, &status) == 0 else { return nil }
         return status.st_mode & S_IFMT == S_IFREG ? path : nil
+    }
+
+    private var drillArguments: [String] {
+        [backup.directory] + Self.arguments(["--key-file": backup.keyFile, "--work-directory": workDirectory])
+    }
+
+    private var connectionArguments: [String] {
+        Self.arguments([
+            "--endpoint": connection.endpoint, "--token": connection.token, "--token-file": connection.tokenFile,
+            "--authority": connection.authority,
+        ])
+    }
+
+    private static func arguments(_ options: KeyValuePairs<String, String?>) -> [String] {
+        options.compactMap { option in option.value.map { "\(option.key)=\($0)" } }
     }
 
     func validate() throws {
@@ -74,7 +93,16 @@ struct BackupFollow: AsyncParsableCommand {
             let continuousBackup = ContinuousBackup(BackupClient(cluster), to: destination, key: key, options) {
                 printError($0)
             }
-            try await cancellingOnSignals { try await continuousBackup.run() }
+            let checks = ScheduledChecks(
+                backup: continuousBackup,
+                interval: checkEverySeconds.map { Duration.seconds($0) } ?? ScheduledChecks.defaultInterval,
+                connection: connectionArguments,
+                drill: drillArguments
+            )
+            try await cancellingOnSignals {
+                async let _ = checks.run()
+                try await continuousBackup.run()
+            }
         }
     }
 }

@@ -36,7 +36,7 @@ import Testing
         .backup: [
             "GET /v1/cluster", "GET /v1/backup", "GET /v1/backup/rows", "GET /v1/backup/changes",
             "PUT /v1/backup/latest", "PUT /v1/backup/follower", "DELETE /v1/backup/follower",
-            "POST /v1/backup/full-requests", "POST /v1/backup/drills",
+            "POST /v1/backup/full-requests", "POST /v1/backup/drills", "POST /v1/verify",
         ],
         .cluster: clusterReads + clusterChanges + ["POST /v1/verify"],
     ]
@@ -60,9 +60,7 @@ import Testing
             isEventPersonal: Bool = false,
             _ script: @Sendable (APIKeyScene) async throws -> Void
         ) async throws {
-            var policy = SecurityPolicy()
-            policy.metricsRequireToken = true
-            let server = try await TestServer(.unthrottled, sandbox: SandboxWorld(), policy: policy)
+            let server = try await TestServer(.unthrottled, sandbox: SandboxWorld())
             try await server.test { client async throws in
                 let owner = try await client.user("amelie")
                 var resources = try await RouteAccessTests.resources(
