@@ -7,7 +7,7 @@ struct RecoveryView: Sendable {
     private static let shownFor = Duration.days(30)
 
     let day: String
-    /// Whether the user has a role in a team, in whose name they may have set something up.
+    /// Whether the user manages an organization, in whose name they may have set something up.
     let hasTeam: Bool
     /// The page of the API keys that the recovery has not ended, if an admin has created any.
     let keysPage: String?
@@ -21,7 +21,7 @@ struct RecoveryView: Sendable {
             return nil
         }
         day = TimeText.parts(time).day(now: TimeText.parts(now))
-        hasTeam = try await !snapshot.responsibilities(of: actor.user, atLeast: .manager).isEmpty
+        hasTeam = try await !snapshot.managedOrganizations(of: actor.user).isEmpty
         keysPage = actor.isAdmin ? try await RemainingKeys.of(actor.user, in: accounts, actor)?.page : nil
     }
 }
