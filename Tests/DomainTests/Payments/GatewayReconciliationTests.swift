@@ -252,6 +252,16 @@ extension CardFixture {
         try await expectNil(platform.reconcile().failure)
     }
 
+    @Test func aRunThatFailsOnStoredDataIsReportedToo() async throws {
+        try await gift()
+        let database = platform.services.database
+        let key = ReconciliationKeys.progress.bytes
+        _ = try await database.transact { $0.put([0xFF], at: key) }
+        await expectThrows(TransactionError.self) { try await platform.reconciliation.run() }
+        _ = try await database.transact { $0.delete(key) }
+        expect(try await platform.reconciliation.report().failure != nil)
+    }
+
     @Test func anAccountsHistoryDoesNotFixTheModeOfAnEmptyLedger() async throws {
         world.chargeForeign(Money(5_000, usd), at: platform.now)
         world.payOut(usd, at: platform.now)

@@ -58,7 +58,8 @@ class Bucket:
         return refusal(404, "NoSuchKey") if "s3:ListBucket" in self.permissions else refusal(403, "AccessDenied")
 
     def listing(self, prefix, after):
-        names = [key.removeprefix(prefix) for key in sorted(self.objects.copy()) if key.startswith(prefix) and key > after]
+        keys = sorted(self.objects.copy())
+        names = [key.removeprefix(prefix) for key in keys if key.startswith(prefix) and key > after]
         files = [f"<Contents><Key>{prefix}{name}</Key></Contents>" for name in names if "/" not in name]
         folders = sorted({name.partition("/")[0] for name in names if "/" in name})
         entries = files + [f"<CommonPrefixes><Prefix>{prefix}{name}/</Prefix></CommonPrefixes>" for name in folders]

@@ -1,4 +1,4 @@
-"""A month passes, by restarts with later clocks. The continuous backup runs the checks that are due, and then is late."""
+"""After a restart with a later clock, the continuous backup runs the checks that are due. Then it is late."""
 
 import http.server
 import json

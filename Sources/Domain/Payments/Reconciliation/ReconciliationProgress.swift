@@ -99,7 +99,7 @@ struct ReconciliationRun: Record, Hashable {
     var dueAt: Instant?
     /// When a run last reached the end of the gateway's list.
     var completedAt: Instant?
-    /// The gateway's error that ended the latest run, or nil. Other errors, such as the store's, are not recorded.
+    /// The error that ended the latest run, or nil. A passing error of the store is not recorded.
     var failure: String?
     var comparedAt: Instant?
     var balances: [BalanceComparison] = []
