@@ -4,7 +4,7 @@
 /// It overwrites each token with `x` in the unparsed mail, and changes no other byte. The original and everything that
 /// is parsed from it, including HTML and attached mails, are therefore masked alike.
 package enum AccessLinks {
-    /// Returns whether the `+tag` of an address is a secret. Its form does not tell, because message ids have such tags.
+    /// Returns whether the `+tag` of an address is a secret. Its form does not tell, because message ids look alike.
     package typealias TagTest = @Sendable (String) -> Bool
 
     private struct Link {

@@ -311,8 +311,8 @@ final class DeliveryService: Sendable {
         return end
     }
 
-    /// A delivery waits for an ended webhook until it is deleted, after ``Deliveries/kept``. Its retries begin anew when
-    /// a manager enables the webhook or changes its URL.
+    /// A delivery waits for an ended webhook until it is deleted, after ``Deliveries/kept``. Its retries begin anew
+    /// when a manager enables the webhook or changes its URL.
     private func hasUsedUpRetries(
         _ delivery: Delivery,
         _ result: CallResult,

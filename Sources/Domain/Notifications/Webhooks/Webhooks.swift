@@ -102,7 +102,7 @@ public struct Webhooks: Sendable {
                 url: url,
                 events: events,
                 key: key,
-                createdAt: try await txn.now()
+                createdAt: try await txn.timeOfGrant()
             )
             webhook.authorize(by: user, at: webhook.createdAt)
             try await announce(webhook, by: user, txn)
@@ -166,8 +166,7 @@ public struct Webhooks: Sendable {
     ) async throws -> Stored<Webhook> {
         let committed = try await services.database.transact { txn in
             let stored = try await find(id, user, txn)
-            let now = try await txn.now()
-            var webhook = try change(stored, now)
+            var webhook = try change(stored, try await txn.now())
             var disabled = stored.record
             disabled.status = .disabled
             if webhook != stored.record, webhook != disabled {
@@ -183,7 +182,7 @@ public struct Webhooks: Sendable {
             if isDisabled || webhook.key != stored.record.key { txn.allowDiskReserve() }
             let isEnabled = stored.record.effectiveStatus != .active && webhook.effectiveStatus == .active
             let hasNewURL = webhook.url != stored.record.url
-            if isEnabled || hasNewURL { webhook.authorize(by: user, at: now) }
+            if isEnabled || hasNewURL { webhook.authorize(by: user, at: try await txn.timeOfGrant()) }
             if hasNewURL { try await announce(webhook, by: user, txn) }
             try await txn.save(webhook, replacing: stored.record)
             return webhook
