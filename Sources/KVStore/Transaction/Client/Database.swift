@@ -87,7 +87,7 @@ public struct Database: Sendable {
             value = try await body(transaction)
             if let hook = Self.commitHook { waitingHook = try await transaction.run(hook) }
             if let failure = transaction.lockFailure { throw failure }
-            try transaction.checkDate()
+            try transaction.requireCurrentTime()
             draft = transaction.draft
             do throws(FieldError) { try draft.validate() } catch { throw TransactionError.invalid(error) }
         } catch {

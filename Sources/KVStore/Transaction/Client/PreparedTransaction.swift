@@ -21,7 +21,7 @@ extension Database {
             deadline: .zero
         )
         try body(transaction)
-        try transaction.checkDate()
+        try transaction.requireCurrentTime()
         return PreparedTransaction(draft: transaction.draft, attempt: transaction.attempt)
     }
 

@@ -246,7 +246,7 @@ public final class Transaction {
     package func markDated() { isDated = true }
 
     /// Called before the commit.
-    func checkDate() throws(TransactionError) {
+    func requireCurrentTime() throws(TransactionError) {
         if isDated, backend.isTimeLate { throw .timeIsLate }
     }
 
