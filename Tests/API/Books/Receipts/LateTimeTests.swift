@@ -72,7 +72,7 @@ import Testing
                 (invoice + "/offline-payment", "{\(PaymentScene.cheque)}", world.owner),
                 (world.uri + "/offline-gifts", cheque, world.owner),
                 (scene.event + "/commitments", #"{"paddle": 101, "amount": 900}"#, world.owner),
-                ("/v1/transactions/\(donation)/refunds", #"{"amount": 100}"#, world.owner),
+                ("/v1/donations/\(donation)/refunds", #"{"amount": 100}"#, world.owner),
                 (scene.event + "/payouts", #"{"from": "gifts", "amount": 100, "bankAccount": "A"}"#, world.owner),
             ]
             func charges() -> Int { scene.sandbox.charges(at: Int64(scene.now.milliseconds)).count }

@@ -179,7 +179,8 @@ extension RecoveryScene {
             return { !$0.outside.texts(to: Self.textAdapter).isEmpty }
         case .reportSchedule:
             let timing = #""start": "2020-01-01T12:00", "timeZone": "UTC", "recurrence": "FREQ=DAILY""#
-            let body = #"{"organizationId": "\#(organization)", "report": "sales", "format": "csv", \#(timing)}"#
+            let report = #""report": "sales", "format": "csv", "period": "all""#
+            let body = #"{"organizationId": "\#(organization)", \#(report), \#(timing)}"#
             let id = try await createOrResume("/v1/report-schedules", body, query: "?organizationId=\(organization)")
             return { scene in
                 try await scene.runJobs(after: .days(1))
