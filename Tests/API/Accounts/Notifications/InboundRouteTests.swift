@@ -33,7 +33,7 @@ import Testing
             ] {
                 let answer = try await client.send(.post, "/v1/inbound", Self.headers(signature), body: Self.mail)
                 expectEqual(answer.status, 200, "\(signature)")
-                expectEqual(answer.text, #"{"result":"ignored"}"#, "\(signature)")
+                expect(answer.json["heldId"].string != nil, "\(signature): \(answer.text)")
             }
         }
     }
@@ -52,8 +52,8 @@ import Testing
                 expectEqual(answer.status, 400, "\(signature ?? "none")")
                 expectEqual(answer.code, "bad-signature", "\(signature ?? "none")")
             }
-            let json = Self.headers(Self.sign(), type: "application/json")
-            try await expectEqual(client.send(.post, "/v1/inbound", json, body: Self.mail).status, 415)
+            let text = Self.headers(Self.sign(), type: "text/plain")
+            try await expectEqual(client.send(.post, "/v1/inbound", text, body: Self.mail).status, 415)
             expectEqual(server.backend.contents, before)
         }
     }

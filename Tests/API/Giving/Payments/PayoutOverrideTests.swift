@@ -17,6 +17,7 @@ import Testing
             let client = scene.client
             let database = scene.server.platform.services.database
             try await scene.give(500, as: scene.owner)
+            _ = try await client.send(.put, scene.uri + "/bank-account", body: #"{"bankAccount": "A"}"#)
             let order = #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#
             let uri = "/v1/payouts/" + (try await scene.create("/v1/events/\(scene.event)/payouts", order))
             let earlier = try await database.snapshot().timestamp
@@ -55,6 +56,7 @@ import Testing
             let manager = try await scene.client.user("berta")
             try await scene.put("/members/\(manager.id)", #"{"role": "manager"}"#)
             try await scene.give(500, as: scene.owner)
+            _ = try await client.send(.put, scene.uri + "/bank-account", body: #"{"bankAccount": "A"}"#)
             let order = #"{"from": "gifts", "amount": 300, "bankAccount": "A"}"#
             let id = try await scene.create("/v1/events/\(scene.event)/payouts", order, as: manager)
             let uri = "/v1/payouts/\(id)"
@@ -77,6 +79,8 @@ import Testing
 
             let admin = try await client.user("carl")
             try await scene.client.setRoles("admin", of: admin.id)
+            // A new admin cannot approve a payout for a day.
+            try await scene.runJobs(after: .seconds(86_401))
             let browser = try await scene.browser(admin)
             let page = try await browser.open("/console/payouts/\(id)")
             expectContains(page.text, detail)

@@ -133,13 +133,17 @@ struct InvitationScene: Sendable {
 }
 
 extension TestServer.Client {
-    /// Forwards a reply to an invitation as the mail server does. It must not reach the support desk.
-    func deliverReply(_ mail: String) async throws {
+    /// Forwards an email as the mail server does.
+    func deliver(_ mail: String) async throws -> APIResponse {
         let time = WallClock.now() / 1_000 + 290
         let signature = BodySignature.value(for: Array(mail.utf8), secret: TestServer.inboundSecret, at: time)
         let headers: HTTPFields = [.authorization: "", .contentType: "message/rfc822", .galaSignature: signature]
-        let response = try await send(.post, "/v1/inbound", headers, body: mail)
-        try requireComparison(response.text, ==, #"{"result":"ignored"}"#)
+        return try await send(.post, "/v1/inbound", headers, body: mail)
+    }
+
+    /// Forwards a reply to an invitation, which must not reach the support desk.
+    func deliverReply(_ mail: String) async throws {
+        try await requireComparison(deliver(mail).text, ==, #"{"result":"ignored"}"#)
     }
 }
 

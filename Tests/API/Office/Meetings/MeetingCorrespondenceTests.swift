@@ -18,17 +18,12 @@ import Testing
             let address = try require(invitation.text.firstMatch(of: #/Reply-To: <([^>]+)>/#)).1
             let token = invitation.token(after: "/rsvps/")
             let mail = "From: gus@home.example\r\nTo: \(address)\r\n\r\nIs there parking?\r\n> /rsvps/\(token)\r\n"
-            for body in [mail, mail, "Auto-Submitted: auto-replied\r\n" + mail + "Away"] {
-                let time = WallClock.now() / 1_000 + 290
-                let signature = BodySignature.value(for: Array(body.utf8), secret: TestServer.inboundSecret, at: time)
-                let headers: HTTPFields = [
-                    .authorization: "", .contentType: "message/rfc822", .galaSignature: signature,
-                ]
-                try await expectEqual(
-                    scene.client.send(.post, "/v1/inbound", headers, body: body).text,
-                    #"{"result":"ignored"}"#
-                )
-            }
+            for _ in 0..<2 { try await scene.client.deliverReply(mail) }
+            let away = try await scene.client.deliver("Auto-Submitted: auto-replied\r\n" + mail + "Away")
+            let supportCase = try require(away.json["caseId"].string, "\(away.text)")
+            let thread = try await scene.client.send(.get, "/v1/support/cases/\(supportCase)/messages").text
+            expectContains(thread, "Away")
+            expectNotContains(thread, token)
             try await expectEqual(scene.items("messages").map { $0["from"].string }, ["gus@home.example"])
             let relayed = try await scene.newest("message", to: "olga@example.org").text
             expectContains(relayed, "> Is there parking?")
