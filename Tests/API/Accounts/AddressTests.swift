@@ -299,7 +299,7 @@ extension TestServer.Client {
             let undo = try await site.token("email-changed", to: "ada@example.org")
             try await site.advance(seconds: 7 * day - 60)
             try await client.askForReset("email", "ada@example.org")
-            try await expectEqual(client.completeReset(site.token("password-reset", to: "ada@example.org")), 204)
+            try await expectEqual(site.mails(to: "ada@example.org", "password-reset").count, 1)
             try await site.advance(seconds: 61)
             try await expectEqual(client.undo(undo), 410)
             try await client.askForReset("email", "ada@example.org")
@@ -307,6 +307,37 @@ extension TestServer.Client {
             try await expectEqual(site.mails(to: "ada@example.org", "password-reset").count, 1)
             try await expectEqual(site.mails(to: "king@example.org", "password-reset").count, 1)
             expect(!site.server.backend.contents.contains { String(decoding: $0.key, as: UTF8.self).contains("ada@") })
+        }
+    }
+
+    @Test(arguments: [true, false]) func aResetUndoesAThiefsChanges(withPassword: Bool) async throws {
+        let site = try await MailScene()
+        try await site.test { client async throws in
+            let ada = try await client.user("ada")
+            try await client.confirm(site.token("welcome", to: "ada@example.org"), as: ada)
+            let password = withPassword ? #", "currentPassword": "password of ada""# : ""
+            for name in ["thief", withPassword ? "ada" : "fence"] {
+                let body = #"{"email": "\#(name)@example.org"\#(password)}"#
+                try await expectEqual(client.patchCurrent(me, body, as: ada).status, 200)
+            }
+            let thiefs = try await site.token("email-changed", to: "thief@example.org")
+            try await client.askForReset("username", "ada")
+            try await expectEqual(client.completeReset(site.token("password-reset", to: "ada@example.org")), 204)
+            try await expectEqual(client.undo(thiefs), 410)
+            let profile = try await client.send(.get, "/v1/users/\(ada.id)").json
+            expectEqual(profile["email"].string, "ada@example.org")
+            expect(profile["emailConfirmed"].isJSONTrue)
+        }
+    }
+
+    @Test func aThiefsResetLeavesTheOwnersUndoLink() async throws {
+        let site = try await MailScene()
+        try await site.test { client async throws in
+            let body = #"{"email": "thief@example.org", "currentPassword": "password of ada"}"#
+            try await expectEqual(client.patchCurrent(me, body, as: client.user("ada")).status, 200)
+            try await client.askForReset("username", "ada")
+            try await expectEqual(client.completeReset(site.token("password-reset", to: "thief@example.org")), 204)
+            try await expectEqual(client.undo(site.token("email-changed", to: "ada@example.org")), 204)
         }
     }
 

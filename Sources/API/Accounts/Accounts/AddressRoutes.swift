@@ -76,7 +76,7 @@ struct AddressRoutes: PlatformRouteGroup {
             Route(
                 .post("/v1/email-changes/undo"),
                 "Restores the address that a change replaced, and ends all of the user's sessions.",
-                details: "The password stays. The organizations' API keys that the user has created end too.",
+                details: "The password stays. What the user has set up, such as webhooks and API keys, ends too.",
                 for: .nobody,
                 body: Self.token,
                 reply: .nothing,

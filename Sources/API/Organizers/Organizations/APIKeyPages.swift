@@ -7,8 +7,7 @@ extension APIKeysCapability: PageProvider {
     static let menuEntries = [MenuEntry("API keys", APIKeyPages.path, in: .team, rank: 20).admittingAdmins]
 }
 
-/// An organization's API keys. Signing out ends none of them. Only under strict staff logins do a user's keys end with
-/// a step that treats the account as taken over, such as an admin ending its sessions.
+/// An organization's API keys. Signing out ends none of them. A user's keys end when their account is recovered.
 struct APIKeyPages: OrganizerPageGroup {
     static let path = "/organizations/{organization}/api-keys"
 

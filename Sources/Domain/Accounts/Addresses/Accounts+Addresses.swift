@@ -120,23 +120,41 @@ extension Accounts {
     /// - Throws: ``linkExpired``, or a store error.
     package func undoAddressChange(_ change: UInt64, of id: UserID) async throws -> Revocation {
         try await services.database.transact { txn in
-            let now = try await txn.now()
-            let before = try await FormerAddresses.read(of: id, txn)
-            guard let entry = before.entry(change, at: now) else { throw Self.linkExpired }
-            let old = try await Self.user(id, txn)
-            var user = old
-            user.profile.email = entry.address
-            user.emailStatus = entry.status
-            user.updatedAt = now
-            let holder = try await txn.record(UsernameEntry.self, at: AddressIndex.holder(of: user.address))
-            if user.isEmailConfirmed, let holder, holder.record.user != id { user.emailStatus = .unconfirmed }
-            var former = before
-            former.rewind(to: change)
-            try await saveProfile(of: &user, replacing: old, txn)
-            AddressIndex.update(from: (old, before), to: (user, former), txn)
-            try await Self.endResets(of: id, txn)
+            let former = try await FormerAddresses.read(of: id, txn)
+            guard let entry = former.entry(change, at: try await txn.now()) else { throw Self.linkExpired }
+            try await restoreAddress(entry, among: former, of: id, txn)
             return try await Self.recover(id, Self.credentials(id, txn), txn)
         }.value
+    }
+
+    /// Undoes the changes that led away from the address that got a reset link. An intruder may have made them, and
+    /// would keep the user's email or an undo link. Whoever reads that address also has the link that undoes them.
+    func undoAddressChanges(before reset: PasswordReset, _ txn: Transaction) async throws {
+        let former = try await FormerAddresses.read(of: reset.user, txn)
+        let current = try await Self.user(reset.user, txn).profile.email
+        let proved = FoldedAddress(former.resetEntry(at: reset.createdAt)?.address ?? current)
+        guard let entry = former.firstEntry(replacing: proved, at: reset.createdAt) else { return }
+        try await restoreAddress(entry, among: former, of: reset.user, txn)
+    }
+
+    private func restoreAddress(
+        _ entry: FormerAddresses.Entry,
+        among before: FormerAddresses,
+        of id: UserID,
+        _ txn: Transaction
+    ) async throws {
+        let old = try await Self.user(id, txn)
+        var user = old
+        user.profile.email = entry.address
+        user.emailStatus = entry.status
+        user.updatedAt = try await txn.now()
+        let holder = try await txn.record(UsernameEntry.self, at: AddressIndex.holder(of: user.address))
+        if user.isEmailConfirmed, let holder, holder.record.user != id { user.emailStatus = .unconfirmed }
+        var former = before
+        former.rewind(to: entry.id)
+        try await saveProfile(of: &user, replacing: old, txn)
+        AddressIndex.update(from: (old, before), to: (user, former), txn)
+        try await Self.endResets(of: id, txn)
     }
 
     /// Invalidates a user's reset links. Their listings stay, because the hourly limit counts them.

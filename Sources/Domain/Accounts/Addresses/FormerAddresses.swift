@@ -71,6 +71,11 @@ package struct FormerAddresses: Record, Hashable {
     /// Returns a change that can still be undone.
     package func entry(_ id: UInt64, at now: Instant) -> Entry? { entries.first { $0.id == id && now < $0.expiresAt } }
 
+    /// Returns the earliest change away from an address that can still be undone.
+    func firstEntry(replacing address: FoldedAddress, at now: Instant) -> Entry? {
+        entries.first { FoldedAddress($0.address) == address && now < $0.expiresAt }
+    }
+
     /// Returns the address that gets password resets in place of the current one, if any: the one that held before the
     /// first change without the password.
     package func resetEntry(at now: Instant) -> Entry? { entries.first { !$0.wasVerified && now < $0.expiresAt } }

@@ -28,7 +28,7 @@ extension Accounts {
     }
 
     /// Sets a new password for the token's user, and ends all their sessions and each ``PersonalGrant`` that they have
-    /// set up. A second factor stays.
+    /// set up. The address that got the link becomes the user's again. A second factor stays.
     ///
     /// - Returns: The revocation, which the node should apply immediately.
     /// - Throws: ``resetExpired``, or a store error.
@@ -39,6 +39,7 @@ extension Accounts {
             changed.passwordHash = passwordHash
             let now = try await txn.now()
             txn.delete(PasswordReset.key(name))
+            try await undoAddressChanges(before: reset, txn)
             try txn.schedule(PasswordWasChanged(reset.user, at: now), at: Home(of: reset.user), due: services.now)
             return try await Self.recover(reset.user, changed, txn)
         }.value
