@@ -348,6 +348,29 @@ import Testing
         try await expectEqual(given.status(of: id), .disabled)
     }
 
+    @Test func anOutageUsesUpNoRetries() async throws {
+        let given = try await DonationFixture()
+        let id = try await given.webhook().id
+        try await given.jobs.runJobs()
+        await given.jobs.outside.answer(Array(repeating: .refusedForNow(reason: "HTTP 503"), count: 2))
+        try await given.change("One")
+        try await given.jobs.runJobsNowAndAfter(.days(4))
+        try await given.jobs.runJobs(after: .minutes(1))
+        await expectEqual(given.jobs.outside.posts.count, 3)
+        try await expectEqual(given.status(of: id), .active)
+    }
+
+    @Test func aRejectedTestDisablesNoWebhook() async throws {
+        let given = try await DonationFixture()
+        let id = try await given.webhook().id
+        try await given.jobs.runJobs()
+        await given.jobs.outside.answer(Array(repeating: .refusedForNow(reason: "HTTP 400"), count: 100))
+        _ = try await given.jobs.notifications.webhooks.test(id, by: given.organizer)
+        try await given.jobs.runJobsNowAndAfter(.days(5), steps: 15)
+        await expectEqual(given.jobs.outside.posts.count, 12)
+        try await expectEqual(given.status(of: id), .active)
+    }
+
     @Test func anEndedWebhookGetsWhatItMissedInOrderOnceItIsEnabled() async throws {
         let given = try await DonationFixture()
         let id = try await given.webhook().id

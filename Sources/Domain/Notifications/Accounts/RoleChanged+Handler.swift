@@ -41,6 +41,8 @@ extension RoleChanged {
     private func pauseWebhooks(at now: Instant, in txn: Transaction) async throws {
         let webhooks: [Stored<Webhook>] = try await txn.allRecords(under: NotificationKeys.webhooks(of: organization))
         for old in webhooks.map(\.record) where old.author == user && old.status == .active {
+            // A webhook that has ended sends nothing. Pausing it would drop the requests that wait for it.
+            guard try await txn.checkingRecovery(of: old).endedAt == nil else { continue }
             var webhook = old
             webhook.status = .disabled
             webhook.pausedAt = now

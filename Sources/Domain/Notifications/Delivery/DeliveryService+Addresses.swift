@@ -107,7 +107,7 @@ extension DeliveryService {
         case .refusedForGood(_, let isRecipient):
             if isRecipient { try await txn.markBounced(address: fingerprints(of: job.mail).address, at: now) }
         case .refusedForNow, .unanswered:
-            guard now.duration(since: run.firstTry) > Self.retryPeriod else {
+            guard hasUsedUpRetries(run) else {
                 return .again(after: delay(after: run.attempt, result, job.id, .email))
             }
             // There is no delivery record to mark as dead, so the job itself is kept for the operators.

@@ -5,7 +5,9 @@ import KVStore
 /// Sends deliveries: renders the message, calls the provider, and records the result.
 final class DeliveryService: Sendable {
     /// How long a delivery is retried before it is given up.
-    static let retryPeriod = Duration.days(3)
+    private static let retryPeriod = Duration.days(3)
+    /// The fewest attempts before a delivery is given up. An outage or a hold of effects can use up ``retryPeriod``.
+    private static let minAttempts = 12
 
     let services: Services
     let settings: NotificationSettings
@@ -319,10 +321,13 @@ final class DeliveryService: Sendable {
         _ run: JobRun,
         _ txn: Transaction
     ) async throws -> Bool {
-        let now = services.now
-        guard result != .webhookHasEnded, now.duration(since: run.firstTry) > Self.retryPeriod else { return false }
+        guard result != .webhookHasEnded, hasUsedUpRetries(run) else { return false }
         guard let webhook = try await txn.webhook(of: delivery) else { return true }
-        return now.duration(since: webhook.authorizedAt) > Self.retryPeriod
+        return services.now.duration(since: webhook.authorizedAt) > Self.retryPeriod
+    }
+
+    func hasUsedUpRetries(_ run: JobRun) -> Bool {
+        run.attempt >= Self.minAttempts && services.now.duration(since: run.firstTry) > Self.retryPeriod
     }
 
     /// Suppresses further messages to an address that has refused a delivery for good.

@@ -14,7 +14,8 @@ extension Transaction {
     /// Disables a webhook if a delivery has failed for good, by status 410 or a URL that Gala may not call, or has used
     /// up its retries. Records the end of a webhook at the first delivery that it holds back. Both notify the owners.
     func updateWebhook(after delivery: Delivery, _ result: CallResult, at now: Instant) async throws {
-        let isLost = delivery.status == .failed || delivery.status == .dead
+        // A receiver may reject the type of a test, and still accept all real requests.
+        let isLost = delivery.status == .failed || delivery.status == .dead && delivery.kind != WebhookEvent.test
         guard isLost || result == .webhookHasEnded, let old = try await webhook(of: delivery),
             old.effectiveStatus == .active
         else { return }

@@ -53,6 +53,23 @@ import Testing
         }
     }
 
+    @Test func removingTheAuthorOfAnEndedWebhookKeepsWhatItHasMissed() async throws {
+        try await CharityScene.run { scene in
+            let carl = try await scene.client.user("carl")
+            try await scene.put("/members/\(carl.id)", #"{"role": "manager"}"#)
+            let id = try await scene.create(scene.uri + "/webhooks", #"{"url": "\#(Self.url)"}"#, as: carl)
+            _ = try await scene.client.send(.delete, "/v1/users/\(carl.id)/sessions")
+            try await scene.give(100, as: scene.client.user("berta"))
+            try await scene.put("/members/\(carl.id)", #"{"role": "member"}"#)
+            try await scene.runJobs(after: .minutes(20), steps: 2)
+            expectEqual(scene.webhookRequests, 0)
+
+            try await scene.edit("/v1/webhooks/\(id)", #"{"status": "active"}"#)
+            try await scene.runJobs(after: .seconds(301))
+            expectEqual(scene.webhookRequests, 1)
+        }
+    }
+
     @Test func aManagerTestsChangesAndDeletesAWebhook() async throws {
         try await CharityScene.run { scene in
             let id = try await scene.create(
