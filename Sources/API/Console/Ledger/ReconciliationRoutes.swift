@@ -113,7 +113,9 @@ struct ReconciliationRoutes: SimpleRouteGroup {
     func setupChecks() async -> [SetupCheck] {
         guard reconciliation.isSupported else { return [] }
         let (status, detail) = await check()
-        return [SetupCheck("reconciliation", status, detail)]
+        // No run starts while effects are held or cluster time is late, and those have checks of their own.
+        let isHeld = (try? await platform.effects.setting().record.mode).map { $0 != .run } ?? false
+        return [SetupCheck("reconciliation", status, detail).tolerated(if: isHeld || services.database.isTimeLate)]
     }
 
     private func check() async -> (SetupCheck.Status, String) {

@@ -135,8 +135,7 @@ public final class Sessions: Sendable {
         securityLog.accepted("password-changed", account: user.description, client: address)
     }
 
-    /// Sets a new password using a reset token, and ends all of the user's sessions. It also ends the organizations'
-    /// API keys that the user has created.
+    /// Sets a new password using a reset token, and ends all of the user's sessions and personal grants.
     package func completeReset(_ token: String, password: String) async throws {
         guard let users else { throw Problem.noSession }
         let hash = try await checks.hash(password)

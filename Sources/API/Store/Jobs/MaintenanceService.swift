@@ -53,6 +53,7 @@ public final class MaintenanceService: Service {
     /// Calls must not overlap.
     func round() async {
         var current = maintenance.withLockedValue { $0 }
+        let earlierFailures = current.counts.failures
         let errors = await current.round()
         for error in errors {
             Logger(label: "gala").warning(
@@ -61,8 +62,8 @@ public final class MaintenanceService: Service {
             )
         }
         maintenance.withLockedValue { $0 = current }
-        // A backfill that fails has a check of its own.
-        let hasSucceeded = errors.allSatisfy { $0 is BackfillError }
+        // A backfill that fails has a check of its own. A round without the lease's record fails, but returns no error.
+        let hasSucceeded = current.counts.failures - earlierFailures == errors.count { $0 is BackfillError }
         let now = services.now
         lastSuccess.withLockedValue { if hasSucceeded || $0 == nil { $0 = now } }
     }
