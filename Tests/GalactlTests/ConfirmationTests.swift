@@ -32,6 +32,7 @@ import Testing
             "node replace 2 --directory missing --security missing", "namespace delete shop",
             "ledger assign pi_1 --event 7", "ledger refund pi_1", "ledger test-money --accept",
             "debt write-off --user 7 --reason Lost", "debt repay --event 7 --reason Paid", "payout pay 7 --reference B",
+            "payout fail 7 --reason Closed",
         ]
         for line in lines {
             let arguments = "\(line) --endpoint \(node.endpoint) --token t".split(separator: " ").map { String($0) }

@@ -155,7 +155,7 @@ def payouts(story):
         payout = {"from": "gifts", "amount": 100, "bankAccount": IBAN}
         Actor(story, "mia")("a payout", "POST /v1/events/${roof}/payouts", payout, name, save=name)
     galactl(story, "payout reject ${rejected} --reason Typo", "payout approve ${failed}",
-            "payout fail ${failed} --reason Closed")
+            "payout fail ${failed} --reason Closed --yes")
     for verb in ("write-off", "repay"):
         galactl(story, f"debt {verb} --event ${{indebted}} --amount 1.50 --reason Agreed --key {verb} --yes",
                 f"debt {verb} --user ${{dex}} --currency USD --amount 2 --reason Agreed --yes")

@@ -2,7 +2,7 @@
 
 IRREVERSIBLE = {
     "debt repay", "debt write-off", "event cancel", "event close", "jobs drop", "ledger test-money",
-    "node decommission", "node replace", "payout pay", "upgrade finalize", "user erase",
+    "node decommission", "node replace", "payout fail", "payout pay", "upgrade finalize", "user erase",
 }
 
 

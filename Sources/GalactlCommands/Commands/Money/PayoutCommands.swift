@@ -190,8 +190,12 @@ struct PayoutCommands: AsyncParsableCommand {
 
         @OptionGroup var target: Target
         @Option(help: "Why; the organizers see it.") var reason: String
+        @OptionGroup var confirmation: Confirmation
 
-        func run() async throws { try await target.take("fail", Step(reason: reason)) }
+        func run() async throws {
+            try confirmation.require("Record payout \(target.payout) as not transferred? This cannot be undone.")
+            try await target.take("fail", Step(reason: reason))
+        }
     }
 
     private static var overrideHelp: ArgumentHelp { "Proceed although the event has money from a charged-back top-up." }
