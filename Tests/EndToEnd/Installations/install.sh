@@ -121,7 +121,7 @@ GALA_MAIL_URL=smtp://127.0.0.1:7225
 GALA_MAIL_TLS=none
 GALA_NOTIFICATIONS_SECRETS=/etc/gala/notifications.json
 SETTINGS
-    sh "$repository/cluster/container/setup.sh"
+    BACKUP_FOLDER=/mnt/backups sh "$repository/cluster/container/setup.sh"
     for node in 1 2 3; do
         mkdir -p "$output/node$node"
         mv /settings/$node "$output/node$node/etc"

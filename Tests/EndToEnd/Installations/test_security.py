@@ -16,7 +16,7 @@ SAVED_ACCOUNT = {"bankAccount": "GB82 WEST 1234 5698 7654 32"}
 OTHER_ACCOUNT = {"bankAccount": "DE89 3704 0044 0532 0130 00"}
 EXPECTED_OUTCOMES = {
     "metrics without a token": 401,
-    "an operator's password through a proxy": 403,
+    "an operator's password through a proxy": 401,
     "a common password": 422,
     "the admin role without a second factor": 403,
     "an API key after a password reset": 403,
