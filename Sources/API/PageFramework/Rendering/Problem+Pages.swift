@@ -106,7 +106,7 @@ struct ProblemView: Sendable {
         case (503, ProblemKind.dateUnconfirmed.code):
             headline = tr("Payments are temporarily unavailable")
             lead = tr(
-                "Our server was off for a while, and its date has to be confirmed. You have not been charged. Please try again later."
+                "Our server was off for a while, and its date has to be confirmed. Nothing was charged just now. If you have already paid, your payment will be booked. Otherwise, please try again later."
             )
         case (503, _):
             headline = tr("This site is temporarily unavailable")
