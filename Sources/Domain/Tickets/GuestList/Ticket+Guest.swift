@@ -38,7 +38,7 @@ extension Ticket {
     /// The staff's note, unless it may be about another person than the holder. A buyer holds the tickets of their
     /// companions, and a host can send a guest's ticket to another address of their own.
     var noteAboutHolder: String? {
-        let isAboutHolder = holder == buyer ? isNoteAboutBuyer : hostEntry == nil
+        let isAboutHolder = holder == buyer ? isNoteAboutBuyer : !isNoteAboutBuyer && hostEntry == nil
         return isAboutHolder ? note : nil
     }
 

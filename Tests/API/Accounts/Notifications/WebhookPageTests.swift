@@ -61,7 +61,7 @@ import Testing
             _ = try await scene.client.send(.delete, "/v1/users/\(carl.id)/sessions")
             try await scene.give(100, as: scene.client.user("berta"))
             try await scene.put("/members/\(carl.id)", #"{"role": "member"}"#)
-            try await scene.runJobs(after: .minutes(20), steps: 2)
+            try await scene.runJobs(after: .seconds(1_200), steps: 2)
             expectEqual(scene.webhookRequests, 0)
 
             try await scene.edit("/v1/webhooks/\(id)", #"{"status": "active"}"#)
