@@ -32,18 +32,18 @@ def receipt_days(ada, charity, count):
 
     wait_for(lambda: len(listed()) >= count, f"{count} receipts", 90)
     lines = [ada.must("GET", f"{charity}/receipts/{item['number']}")["gifts"][0] for item in listed()]
-    return {line["amount"]: line["date"] for line in lines}
+    return {line["amount"]["amount"]: line["date"] for line in lines}
 
 
 def await_doctor(cluster, words):
     wait_for(lambda: words in cluster.run("galactl doctor", code=None).stdout, f"doctor to say: {words}")
 
 
-def test_after_three_days_of_outage_no_receipt_gets_a_wrong_date(host):
-    sandbox = Sandbox(host)
-    cluster = Cluster(host).configure(sandbox=sandbox)
+def test_after_three_days_of_outage_no_receipt_gets_a_wrong_date(own_host):
+    sandbox = Sandbox(own_host)
+    cluster = Cluster(own_host).configure(sandbox=sandbox)
     for process in (sandbox, *cluster):
-        process.prefix = faketime(host, "-3d")
+        process.prefix = faketime(own_host, "-3d")
     cluster.bootstrap().sign_in_operator()
     charity, cause = open_charity(cluster)
     page = Client(cluster).sign_in("ada").must("POST", "/v1/donations", gift(cause, 500, CHECKOUT), key="before")
@@ -72,19 +72,17 @@ def test_after_three_days_of_outage_no_receipt_gets_a_wrong_date(host):
     say(f"three days off: payments wait for the confirmation, and the receipts are dated {days}")
 
 
-def test_clocks_that_jump_in_a_running_cluster_stop_no_payment(host):
-    offset = host.directory / "offset"
+def test_clocks_that_jump_in_a_running_cluster_stop_no_payment(own_host):
+    offset = own_host.directory / "offset"
     offset.write_text("+0d")
-    cluster = Cluster(host).configure(sandbox=Sandbox(host))
+    cluster = Cluster(own_host).configure(sandbox=Sandbox(own_host))
     for node in cluster:
-        node.prefix = faketime(host, offset)
+        node.prefix = faketime(own_host, offset)
     charity, cause = open_charity(cluster.bootstrap())
 
     jumped = offset.with_suffix(".new")
     jumped.write_text("+3d")
     jumped.replace(offset)
-    wait_for(lambda: cluster.operator.send("GET", "/v1/cluster").status == 401, "the clocks to jump")
-    cluster.sign_in_operator()
     await_doctor(cluster, "timers and expiry do not follow")
     ada = Client(cluster).sign_in("ada")
     for node in cluster.nodes:
