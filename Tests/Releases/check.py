@@ -180,7 +180,7 @@ def check_operator(_, player):
     proxied = {"X-Forwarded-For": "192.0.2.1"}
     token = {"Authorization": "Bearer " + player.variables["root.token"]}
     send = player.deployment.send
-    responses = [(send(1, "POST", "/v1/sessions", login, proxied), 403)]
+    responses = [(send(1, "POST", "/v1/sessions", login, proxied), 401)]
     responses += [(send(1, "GET", path, None, proxied | token), 200) for path in ("/metrics", "/v1/backup")]
     breaks = [(each.request, "/status", f"is {each.status}") for each, status in responses if each.status != status]
     return breaks, "the password and a token through a proxy"

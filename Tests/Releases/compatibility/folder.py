@@ -77,17 +77,20 @@ class Folder:
 
     def is_corrected(self, label, pointer):
         """Whether a difference is deliberate."""
-        patterns = (each["what"] for each in self.corrections if not each.keys() & {"grows", "sends"})
+        patterns = (each["what"] for each in self.corrections if not each.keys() & {"grows", "loses", "sends"})
         return any(fnmatch.fnmatchcase(f"{label} {pointer}", pattern) for pattern in patterns)
 
     def expected(self, step):
-        """Returns the recorded response, in which the lists that corrections name may have further elements."""
+        """Returns the recorded response, in which the lists that corrections name may gain or lose elements."""
         expected = copy.deepcopy(step["expected"])
         for each in self.corrections:
             if "grows" in each and fnmatch.fnmatchcase(label(step), each["what"]):
                 path, _, name = each["grows"].rpartition("/")
                 if name in (parent := texts.at(expected, path) or {}):
                     parent[name] = {WITH: parent[name]}
+            if "loses" in each and fnmatch.fnmatchcase(label(step), each["what"]):
+                items = expected["body"]["items"]
+                items[WITH] = [item for item in items[WITH] if item["name"] not in each["loses"]]
         return expected
 
     def unpack(self, name, directory):
