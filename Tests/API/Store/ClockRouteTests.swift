@@ -3,6 +3,7 @@ import KVStore
 import TestAssertions
 import Testing
 
+@testable import APISharedServices
 @testable import APISiteServices
 @testable import APIStore
 
@@ -32,6 +33,11 @@ import Testing
         let ahead = check([-700 * Self.day, -700 * Self.day, -700 * Self.day])
         expectEqual(ahead.status, .warning)
         expectContains(ahead.detail, "cannot go back")
+    }
+
+    @Test func aSkewThatPassesWithinAnHourIsNoIncident() {
+        expectNil(CheckCatalog.rule(for: check([-60_000, -60_000, -60_000])))
+        expectEqual(CheckCatalog.rule(for: check([-600_000, -600_000, -600_000]))?.name, "clock")
     }
 
     @Test func aDateHoldsInEveryTimeZone() throws {

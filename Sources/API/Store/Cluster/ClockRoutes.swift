@@ -107,7 +107,9 @@ package struct ClockRoutes: CoreRouteGroup {
             } else {
                 "It is at \(own) and cannot go back. If the clocks are wrong, correct them"
             }
-        return SetupCheck("clock", .warning, "cluster time is \(words(-median)). \(remedy)")
+        // This much is corrected within an hour. A recovery, for example, puts cluster time a minute ahead.
+        let isPassing = median.magnitude <= 6 * 60_000
+        return SetupCheck("clock", .warning, "cluster time is \(words(-median)). \(remedy)").tolerated(if: isPassing)
     }
 
     private static func day(_ milliseconds: Int64) -> CalendarDate {
