@@ -137,7 +137,7 @@ import Testing
             expectEqual(setup.headers[.cacheControl], "no-store")
             expectContains(setup.html, "<svg xmlns")
             let secret = String(try require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
-            let codes = try await browser.send(setup.form(), ["code": site.code(secret)])
+            let codes = try await browser.send(setup.form(), ["code": site.server.code(secret)])
             expectEqual(codes.text.matches(of: #/[A-Z2-7]{4}(-[A-Z2-7]{4}){5}/#).count, 10)
             try await expectEqual(browser.open("/console").status, 200)
 
@@ -148,16 +148,16 @@ import Testing
             let form = try second.form("/sign-in/code")
             expect(try await browser.send(form, ["code": "wrong"]).text.contains("This code is wrong"))
             let forged = String(form.fields["ticket"]?.prefix(32) ?? "") + String(repeating: "A", count: 32)
-            try await expectEqual(browser.send(form, ["code": site.code(secret), "ticket": forged]).status, 401)
+            try await expectEqual(browser.send(form, ["code": site.server.code(secret), "ticket": forged]).status, 401)
             // A copy of the data holds the password hash, but not the key.
             let accounts = site.server.users.accounts
             let stolen = try await accounts.loginCandidate(try require(UserID(id)))
             let copied = accounts.loginTicket(stolen, key: Array(stolen.passwordHash.utf8))
-            try await expectEqual(browser.send(form, ["code": site.code(secret), "ticket": copied]).status, 401)
-            try await expectEqual(browser.send(form, ["code": site.code(secret)]).address, "/me")
+            try await expectEqual(browser.send(form, ["code": site.server.code(secret), "ticket": copied]).status, 401)
+            try await expectEqual(browser.send(form, ["code": site.server.code(secret)]).address, "/me")
             try await site.advance(seconds: 601)
             browser.session = nil
-            expect(try await browser.send(form, ["code": site.code(secret)]).text.contains("That took too long"))
+            expect(try await browser.send(form, ["code": site.server.code(secret)]).text.contains("That took too long"))
         }
     }
 }

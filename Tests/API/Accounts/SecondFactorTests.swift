@@ -21,7 +21,7 @@ import Testing
         let secret = try require(
             try await client.post(path, strings: ["password": user.password], as: user).json["secret"].string
         )
-        let active = try await client.post(path + "/activate", strings: ["code": site.code(secret)], as: user)
+        let active = try await client.post(path + "/activate", strings: ["code": site.server.code(secret)], as: user)
         return (secret, try require(active.json["recoveryCodes"].array, "\(active.text)").compactMap(\.string))
     }
 
@@ -61,7 +61,7 @@ import Testing
             )
             let begun = try await client.post(Self.path, strings: ["password": ada.password], as: ada)
             let other = try await client.again("ada", id: ada.id)
-            let code = try await site.code(begun.json["secret"].string ?? "")
+            let code = try await site.server.code(begun.json["secret"].string ?? "")
             try await expectEqual(
                 client.post(Self.path + "/activate", strings: ["code": code], as: other).code,
                 "no-second-factor"
@@ -95,11 +95,11 @@ import Testing
         try await site.test { client async throws in
             let ada = try await client.user("ada")
             let (secret, recoveryCodes) = try await Self.enroll(ada, site, client)
-            try await expectEqual(Self.login(ada, site.code(secret), client).code, "wrong-code")
+            try await expectEqual(Self.login(ada, site.server.code(secret), client).code, "wrong-code")
             try await site.advance(seconds: 30)
-            let stale = try await site.code(secret)
+            let stale = try await site.server.code(secret)
             try await site.advance(seconds: 30)
-            let previous = try await site.code(secret)
+            let previous = try await site.server.code(secret)
             try await site.advance(seconds: 30)
             try await expectEqual(Self.login(ada, stale, client).status, 401)
             try await expectEqual(Self.login(ada, previous.prefix(3) + " " + previous.suffix(3), client).status, 201)
@@ -131,13 +131,13 @@ import Testing
             let (secret, recoveryCodes) = try await Self.enroll(ada, site, client)
             try await site.advance(seconds: 30)
             for _ in 0..<5 { try await expectEqual(Self.login(ada, "wrong", client).status, 401) }
-            try await expectEqual(Self.login(ada, site.code(secret), client).status, 429)
+            try await expectEqual(Self.login(ada, site.server.code(secret), client).status, 429)
             try await site.advance(seconds: 31)
             try await expectEqual(Self.login(ada, "wrong", client).status, 401)
             try await site.advance(seconds: 31)
-            try await expectEqual(Self.login(ada, site.code(secret), client).status, 429)
+            try await expectEqual(Self.login(ada, site.server.code(secret), client).status, 429)
             try await expectEqual(Self.login(ada, recoveryCodes[0], client).status, 201)
-            try await expectEqual(Self.login(ada, site.code(secret), client).status, 201)
+            try await expectEqual(Self.login(ada, site.server.code(secret), client).status, 201)
         }
     }
 

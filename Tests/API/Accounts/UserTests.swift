@@ -146,12 +146,12 @@ import Testing
         }
     }
 
-    private static let good = #""username": "a", "password": "12345678", "name": "A", "email": "a@b.c""#
+    private static let good = #""username": "a", "password": "73920584", "name": "A", "email": "a@b.c""#
     private static let bad: [(body: String, status: Int, code: String, pointer: String?)] = [
         ("", 400, "malformed-json", nil), ("{", 400, "malformed-json", nil), ("[]", 422, "invalid", ""),
         ("{}", 422, "invalid", "/username"), (#"{"username": 1}"#, 422, "invalid", "/username"),
-        (#"{\#(good.replacing("12345678", with: "1234567"))}"#, 422, "invalid", "/password"),
-        (#"{\#(good.replacing("\"12345678\"", with: "12345678"))}"#, 422, "invalid", "/password"),
+        (#"{\#(good.replacing("73920584", with: "7392058"))}"#, 422, "invalid", "/password"),
+        (#"{\#(good.replacing("\"73920584\"", with: "73920584"))}"#, 422, "invalid", "/password"),
         (#"{\#(good.replacing("\"A\"", with: "null"))}"#, 422, "invalid", "/name"),
         (#"{\#(good.replacing("\"A\"", with: "\" A\""))}"#, 422, "invalid", "/name"),
         (#"{\#(good.replacing("a@b.c", with: "a@b@c"))}"#, 422, "invalid", "/email"),

@@ -52,7 +52,7 @@ import Testing
             try await ada.signUp("ada")
             let setup = try await ada.send(ada.open("/me/second-factor").form(), ["password": "password of ada"])
             let secret = String(try require(setup.html.firstMatch(of: #/secret=([A-Z2-7]{32})/#)).1)
-            _ = try await ada.send(setup.form(), ["code": site.code(secret)])
+            _ = try await ada.send(setup.form(), ["code": site.server.code(secret)])
 
             _ = try await admin.send(admin.open("/sign-in").form(), ["username": "admin", "password": "secret"])
             let form = try await admin.open("/console/moderation/users?q=ada").form()

@@ -82,8 +82,9 @@ import Testing
 
     @Test func failedLoginsDoNotLockOutAnotherClient() async throws {
         try await TestServer(Self.options()).test(.live) { client async throws in
-            let wrong = #"{"username": "admin", "password": "wrong"}"#
-            let right = #"{"username": "admin", "password": "secret"}"#
+            try await expectEqual(client.signUp("carl", from: Self.bob), 201)
+            let wrong = #"{"username": "carl", "password": "wrong"}"#
+            let right = #"{"username": "carl", "password": "password of carl"}"#
             for _ in 0..<5 { try await expectEqual(client.post("/v1/sessions", wrong, from: Self.ada).status, 401) }
             try await expectEqual(client.post("/v1/sessions", right, from: Self.ada).status, 429)
             try await expectComparison(client.post("/v1/sessions", right, from: Self.bob).status, <, 300)

@@ -210,7 +210,7 @@ import Testing
             server.backend.advance(by: .seconds(2 * 3_600))
             let old = try await check()
             expectEqual(old?["status"].string, "warning")
-            expectEqual(old?["detail"].string?.contains("48 hours ago"), true)
+            expectEqual(old?["detail"].string?.contains("has not succeeded since"), true)
         }
     }
 

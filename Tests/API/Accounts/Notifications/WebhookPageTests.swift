@@ -47,9 +47,9 @@ import Testing
             expectContains(page.text, "was recovered")
             let enabled = try await browser.send(page.form(), ["step": "enable"])
             expectContains(enabled.text, "Webhook Enabled")
-            expectNotContains(enabled.text, "was recovered")
             try await scene.runJobs(after: .seconds(301))
             expectEqual(scene.webhookRequests, 1)
+            try await expectNotContains(browser.open(page.address).text, "was recovered")
         }
     }
 

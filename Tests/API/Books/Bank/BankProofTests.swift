@@ -71,7 +71,7 @@ import Testing
         }
         try await TreasurerScene.run { scene in
             // Staff have remembered John Smith for the first line of `month(1)`, and Jane Smith for the second.
-            try await scene.server.migrate("remembered-payers")
+            let scene = try await scene.migrated("remembered-payers")
             var table = try await scene.bankTable(with: month(2))
             expectEqual(table.proposals, [.empty, RowProposal(decision: "gift", donor: "Jane Smith")])
             try await table.remember(donors: "John Smith")

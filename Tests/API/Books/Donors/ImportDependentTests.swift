@@ -24,8 +24,9 @@ import Testing
     @Test(arguments: [false, true])
     func aGiftPassesToTheNextImportThatHasIt(isFromLevel5: Bool) async throws {
         try await TreasurerScene.run { scene in
+            var scene = scene
             if isFromLevel5 {
-                try await scene.server.migrate("imported-cheques")
+                scene = try await scene.migrated("imported-cheques")
             } else {
                 try await Self.book("T1,Ada,1", ",Bo,2", ",Bo,2", ",Cy,3", in: scene)
             }

@@ -13,14 +13,17 @@ import Testing
     @Test(arguments: ["bounce", "rename", "delete"], [false, true])
     func anAnswerOutlastsChangesOfTheGiftAndItsDonor(change: String, isFromLevel5: Bool) async throws {
         try await TreasurerScene.run { scene in
-            let (gift, donor) = try await scene.recordTransfer(10_000, from: "Tom Shaw")
+            var scene = scene
+            _ = try await scene.recordTransfer(10_000, from: "Tom Shaw")
             let header = "Date,Name,Amount"
             let row = "2031-03-06,Tom Shaw,100"
             let first = try await scene.previewStatement([row], header: header)
             try await scene.json(.patch, first, #"{"otherAnswers": {"probablyKnown": "skip"}}"#)
             try await scene.create(first + "/confirm")
-            // The frozen rows come from the same steps, and have the same ids.
-            if isFromLevel5 { try await scene.server.migrate("skipped-known-transfer") }
+            // The frozen rows come from the same steps.
+            if isFromLevel5 { scene = try await scene.migrated("skipped-known-transfer") }
+            let gift = try await scene.offlineGiftIDs()[0]
+            let donor = try require(try await scene.get("/offline-gifts/\(gift)").json["contactId"].string)
             switch change {
             case "bounce": try await scene.void(gift)
             case "rename": try await scene.json(.patch, scene.uri + "/donors/\(donor)", #"{"name": "Thomas Reed"}"#)

@@ -77,6 +77,15 @@ struct TreasurerScene: ServerScene {
         try await runDelayedJobs()
     }
 
+    /// Replaces the store's contents with migrated ``FrozenRows``, and returns the scene with the id of their cause.
+    func migrated(_ rows: String) async throws -> TreasurerScene {
+        try await server.migrate(rows)
+        let events = try await client.send(.get, "/v1/events?organizationId=\(organization)", as: tess).json["items"]
+        var scene = self
+        scene.event = try require(events.array?.first { $0["name"].string == "Roofs" }?["id"].string)
+        return scene
+    }
+
     // MARK: Requests
 
     func get(_ part: String) async throws -> APIResponse {

@@ -28,7 +28,7 @@ import Testing
 
     @Test func whatAnEarlierLevelLeftWrongIsAWarningUntilStaffCorrectIt() async throws {
         try await TreasurerScene.run { scene in
-            try await scene.server.migrate("wrong-offline-refunds-of-level-5")
+            let scene = try await scene.migrated("wrong-offline-refunds-of-level-5")
             let order = try await scene.id(ofFirst: "/v1/events/\(scene.event)/sales")
             let gift = try await scene.offlineGiftIDs()[0]
             let day = #""date": "2031-03-06""#

@@ -62,6 +62,7 @@ import Testing
             try await world.runJobs(after: .seconds(6))
             let cheque =
                 #"{"eventId": "\#(scene.id)", "amount": 800, \#(PaymentScene.cheque), "donor": {"name": "Ada"}}"#
+            let refund = #"{"allocations": [{"eventId": "\#(scene.id)", "amount": 100}]}"#
             let requests: [(uri: String, body: String, user: TestUser)] = [
                 ("/v1/donations", wallet, scene.user),
                 ("/v1/donations", scene.gift(1_000, PaymentScene.card), scene.user),
@@ -72,7 +73,7 @@ import Testing
                 (invoice + "/offline-payment", "{\(PaymentScene.cheque)}", world.owner),
                 (world.uri + "/offline-gifts", cheque, world.owner),
                 (scene.event + "/commitments", #"{"paddle": 101, "amount": 900}"#, world.owner),
-                ("/v1/donations/\(donation)/refunds", #"{"amount": 100}"#, world.owner),
+                ("/v1/donations/\(donation)/refunds", refund, world.owner),
                 (scene.event + "/payouts", #"{"from": "gifts", "amount": 100, "bankAccount": "A"}"#, world.owner),
             ]
             func charges() -> Int { scene.sandbox.charges(at: Int64(scene.now.milliseconds)).count }

@@ -82,6 +82,12 @@ struct PageAccessScene {
         users[role] = try await client.user(username)
     }
 
+    /// Gives a person's requests to the API a recent login.
+    mutating func logInAgain(_ name: String) async throws {
+        let user = try require(users[name])
+        users[name] = try await client.again(user.username, id: user.id)
+    }
+
     func cookie(of name: String) throws -> HTTPFields {
         var headers: HTTPFields = [.accept: "text/html"]
         headers[.cookie] = try person(name).browser.session.map { "gala=" + $0 }

@@ -162,7 +162,7 @@ extension RecoveryScene {
             return { try await $0.browser($0.amelie).open(path).status == 200 }
         case .webhook:
             let url = "https://example.org/hook"
-            _ = try await createOrResume(uri + "/webhooks", #"{"url": "\#(url)"}"#)
+            _ = try await createOrResume(uri + "/webhooks", #"{"url": "\#(url)"}"#, at: "/v1/webhooks")
             return { !$0.outside.texts(to: url).isEmpty }
         case .calendarFeed:
             let url = try require(try await post("/v1/users/me/calendar")["url"].string)
@@ -204,11 +204,16 @@ extension RecoveryScene {
         try await Browser(client.client).open(path).status
     }
 
-    private func createOrResume(_ list: String, _ body: String, query: String = "") async throws -> String {
+    private func createOrResume(
+        _ list: String,
+        _ body: String,
+        query: String = "",
+        at collection: String? = nil
+    ) async throws -> String {
         guard let id = try await get(list + query)["items"].array?.first?["id"].string else {
             return try await create(list, body)
         }
-        try await patch("\(list)/\(id)", #"{"status": "active"}"#)
+        try await patch("\(collection ?? list)/\(id)", #"{"status": "active"}"#)
         return id
     }
 

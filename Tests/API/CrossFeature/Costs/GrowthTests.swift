@@ -46,7 +46,8 @@ private struct GrowthScene {
     struct Probe {
         let route: String
         let address: String
-        let headers: HTTPFields
+        let person: String
+        let isPage: Bool
     }
 
     struct Cost: CustomStringConvertible {
@@ -99,6 +100,8 @@ private struct GrowthScene {
             case .scaled(let count): for _ in 0..<count * factor { try await run(steps, factor: 1) }
             }
         }
+        // Time has passed, and exports need a recent login.
+        try await scene.logInAgain("owner")
     }
 
     private mutating func run(_ steps: [GrowthScript.Step], factor: Int) async throws {
@@ -156,9 +159,8 @@ private struct GrowthScene {
         }) {
             var statuses: [Int] = []
             for name in ["owner", "operator", "requester", "visitor"] {
-                let headers = try isPage ? scene.cookie(of: name) : scene.authorization(of: name)
                 for query in isPage ? [""] : [(address.contains("?") ? "&" : "?") + "limit=10", ""] {
-                    let probe = Probe(route: route, address: address + query, headers: headers)
+                    let probe = Probe(route: route, address: address + query, person: name, isPage: isPage)
                     let cost = try await cost(of: probe)
                     statuses.append(cost.status)
                     // The router also has a GET route for each path that only takes other methods.
@@ -189,12 +191,13 @@ private struct GrowthScene {
     private func cost(of probe: Probe) async throws -> Cost {
         let isCached = script.says("cached", of: probe.route)
         let client: any TestClientProtocol = isCached ? CostScene.UncachedClient(server: server) : client.client
+        let headers = try probe.isPage ? scene.cookie(of: probe.person) : scene.authorization(of: probe.person)
         var cost = Cost()
         let trips = try await server.backend.trips {
             let response = try await client.executeRequest(
                 uri: probe.address,
                 method: .get,
-                headers: probe.headers,
+                headers: headers,
                 body: nil
             )
             cost.status = response.status.code

@@ -312,6 +312,9 @@ import Testing
 
     @Test func requestsThatWereAlreadyAuthenticatedLeaveNothingBehind() async throws {
         try await PersonalDataScene.run { scene in
+            let device = #"{"token": "zelda-phone"}"#
+            try await scene.create("/v1/users/me/devices", device, as: scene.zelda)
+            let rows = scene.server.backend.contents.filter { PersonalDataScene.table(of: $0.key) == 0x43 }
             // As on another node, which has not read the revocation yet.
             _ = try await scene.data.beginErasure(of: scene.zeldaID, by: scene.zeldaID)
             expect(try await scene.data.continueErasure(of: scene.zeldaID))
@@ -327,7 +330,14 @@ import Testing
             }
             expectEqual(scene.count(in: .payments), 0)
 
-            try await scene.create("/v1/users/me/devices", #"{"token": "zelda-phone"}"#, as: scene.zelda)
+            try await expectEqual(scene.client.postOnce("/v1/users/me/devices", device, as: scene.zelda).status, 401)
+
+            // The second pass removes what a request without such a check has written.
+            _ = try await scene.server.platform.services.database.transact { txn in
+                for row in rows {
+                    if case .bytes(let value) = row.entry.content { txn.put(value, at: row.key) }
+                }
+            }
             expectEqual(scene.markedTables, [0x43])
             try await scene.runJobs(after: Erasure.settlingTime + .seconds(5))
             expectEqual(scene.markedTables, [])

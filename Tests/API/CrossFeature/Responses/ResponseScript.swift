@@ -118,6 +118,7 @@ private struct Names {
         text.replace(/"[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z"/, with: "\"TIME\"")
         text.replace(/"at":"[0-9]+"/, with: "\"at\":\"TIMESTAMP\"")
         text.replace(/([Ee]vent) [0-9]+/) { "\($0.output.1) ID" }
+        text.replace(/\([0-9]{4,19}\)/, with: "(ID)")
         let found = text.matches(of: /(?:"|\/)([0-9]{4,19})(?="|\/|$)/).map { String($0.output.1) }
         for id in found { _ = Self.index(of: id, in: &ids) }
         text.replace(/("|\/)([0-9]{4,19})(?="|\/|$)/) { match in

@@ -44,9 +44,11 @@ import Testing
                 events.map { $0["security"].string },
                 [
                     "login", "wrong-password", "unknown-account", "invitation-sent",
+                    // The repeated request returns the invitation's link again.
+                    "invitations-read",
                 ]
             )
-            expectEqual(events.map { $0["account"].string }, [ada.id, ada.id, nil, ada.id])
+            expectEqual(events.map { $0["account"].string }, [ada.id, ada.id, nil, ada.id, ada.id])
             expectNotContains(written.joined(), "hunter2")
         }
     }

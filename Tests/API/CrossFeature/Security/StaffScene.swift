@@ -49,10 +49,7 @@ struct StaffScene {
     // MARK: Logins
 
     mutating func enroll(_ user: TestUser) async throws {
-        let path = "/v1/users/me/second-factor"
-        let secret = try await client.post(path, strings: ["password": user.password], as: user).json["secret"].string
-        let active = try await client.post(path + "/activate", strings: ["code": site.code(secret ?? "")], as: user)
-        recoveryCodes[user.id] = try require(active.json["recoveryCodes"].array).compactMap(\.string)
+        recoveryCodes[user.id] = try await site.server.enroll(user, through: client)
     }
 
     mutating func code(of user: TestUser) -> String? { recoveryCodes[user.id]?.popLast() }

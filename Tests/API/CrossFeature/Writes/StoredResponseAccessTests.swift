@@ -96,7 +96,7 @@ import Testing
     }
 
     @Test func anAdminLosesTheResponsesWithTheirRole() async throws {
-        try await WriteScene.run { scene in
+        try await WriteScene.run(mode: .test) { scene in
             let client = scene.client
             var ada = try await Self.settingRole("admin", of: client.user("ada"), client)
             let ownCall = #"{"requester": "a@example.org", "subject": "A", "text": "B"}"#
@@ -172,7 +172,7 @@ import Testing
     }
 
     @Test func anAdminKeepsTheResponseOfCancellingAnotherTeamsMeeting() async throws {
-        try await WriteScene.run { scene in
+        try await WriteScene.run(mode: .test) { scene in
             let client = scene.client
             let admin = try await Self.settingRole("admin", of: client.user("ada"), client)
             let host = try await client.user("ben")

@@ -28,7 +28,7 @@ extension WriteScene {
         case "wait": backend.advance(by: .seconds(try require(Int(target))))
         case "link": result = try await token(inMailTo: target, after: body)
         case "text-code": result = .string(String(try await site.textMessages().last?.prefix(6) ?? ""))
-        case "app-code": result = .string(try await site.code(target))
+        case "app-code": result = .string(try await site.server.code(target))
         case "dispute": result = .string(sandbox.dispute(sandbox.charges(at: now).last?.id ?? "", at: now) ?? "")
         case "stray-charge": result = .string(try await chargeWithoutPayment(at: now))
         case "built-in-top-up": try await topUpWithBuiltInGateway(try require(UserID(target)))

@@ -36,10 +36,11 @@ struct WriteScene: Sendable {
 
     static func run(
         _ policy: SecurityPolicy = SecurityPolicy(),
+        mode: GatewayMode = .live,
         _ script: @Sendable (WriteScene) async throws -> Void
     ) async throws {
         let sandbox = SandboxWorld()
-        sandbox.mode = .live
+        sandbox.mode = mode
         let site = try await MailScene(policy, options: .unthrottled, sandbox: sandbox)
         try await site.server.test { client async throws in
             var client = client

@@ -64,12 +64,12 @@ import Testing
 
             let own = try await scene.get("/v1/users/me/export", as: buyer)["tickets"].array
             expectEqual(own?.compactMap { $0["note"].string }, ["Own note"])
-            let sam = try await scene.base.token(of: scene.link(mailedTo: "sam@example.org"))
+            let sam = try await scene.base.token(of: scene.base.signInLink(for: "sam@example.org"))
             let sams = try await scene.get("/v1/guests/me/export", as: sam)["tickets"].array
             expectEqual(sams?.compactMap { $0["note"].string }, ["Allergy"])
 
             try await scene.change(seats[1], #""lastName": "Kim", "email": "kim@example.org""#)
-            let kim = try await scene.base.token(of: scene.link(mailedTo: "kim@example.org"))
+            let kim = try await scene.base.token(of: scene.base.signInLink(for: "kim@example.org"))
             let kims = try await scene.get("/v1/guests/me/export", as: kim)["tickets"].array
             expectEqual(kims?.map { $0["note"].string }, [nil])
         }

@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import ModelStore
 import PaymentSandbox
 import TestAssertions
 import Testing
@@ -104,11 +105,17 @@ import Testing
 
     @Test func aCardTurnsAnUnpaidOrderIntoAnOrdinarySale() async throws {
         try await DinnerScene.run { scene in
+            // Bank details need a second factor that is a day old.
+            let owner = scene.base.organizer
+            let codes = try await scene.base.server.enroll(owner, through: scene.base.client)
+            scene.base.server.backend.advance(by: .seconds(86_401))
+            let login = ["username": owner.username, "password": owner.password, "code": codes[0]]
+            let session = try await scene.base.client.post("/v1/sessions", strings: login).json
             try await scene.must(
                 .put,
                 scene.organization + "/receipt-settings",
                 #"{"bankDetails": "Sort code 12-34-56"}"#,
-                as: scene.base.client.token
+                as: require(session["accessToken"].string)
             )
             let party = try await scene.add("Vera", scene.table, Self.byInvoice)
             let request = try require(try await scene.base.mails().first { $0.contains("not paid yet") })

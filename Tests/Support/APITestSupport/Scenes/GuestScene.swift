@@ -172,8 +172,8 @@ struct GuestScene: ServerScene, Sendable {
     }
 
     /// Returns the tokens of the mailed links to a path, one for each mail that has such a link.
-    func links(_ path: String, inMailsWith text: String = "@") async throws -> [String] {
-        try await mails().filter { $0.contains(text) }.compactMap { mail in
+    func links(_ path: String, inMailsWith text: String = "@", to address: String = address) async throws -> [String] {
+        try await mails(to: address).filter { $0.contains(text) }.compactMap { mail in
             mail.firstRange(of: path + "?token=").map { found in
                 String(mail[found.upperBound...].prefix { $0.isLetter || $0.isNumber })
             }
@@ -194,10 +194,10 @@ struct GuestScene: ServerScene, Sendable {
     func token(of link: String) async throws -> String { try require(try await open(link).json["accessToken"].string) }
 
     /// Requests a sign-in link, and returns the newest.
-    func signInLink() async throws -> String {
-        let asked = try await send(.post, "/v1/guests/sign-in-links", "", #"{"email": "\#(Self.address)"}"#)
+    func signInLink(for address: String = address) async throws -> String {
+        let asked = try await send(.post, "/v1/guests/sign-in-links", "", #"{"email": "\#(address)"}"#)
         expectEqual(asked.status, 202)
-        return try require(try await links("/guest/sign-in").last)
+        return try require(try await links("/guest/sign-in", to: address).last)
     }
 
     /// Pays on the gateway's newest page, and returns to the site.

@@ -113,17 +113,6 @@ struct MailScene: Sendable {
         try await server.readRevocations()
     }
 
-    /// Returns the code that an authenticator app shows.
-    func code(_ base32: String) async throws -> String {
-        let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")
-        let bits = base32.compactMap(alphabet.firstIndex).flatMap { value in
-            (0..<5).map { UInt8(value >> (4 - $0) & 1) }
-        }
-        let secret = stride(from: 0, to: bits.count, by: 8).map { bits[$0..<$0 + 8].reduce(0) { $0 << 1 | $1 } }
-        let now = try await server.platform.services.database.snapshot().timestamp.instant
-        return TOTP.system.code(secret, step: TOTP.step(at: now))
-    }
-
     /// Runs a script, and then verifies the store.
     func test(_ script: @Sendable (TestServer.Client) async throws -> Void) async throws {
         try await server.test { try await script($0) }
