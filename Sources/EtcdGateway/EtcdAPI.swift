@@ -81,9 +81,13 @@ package final class EtcdAPI: Sendable {
         case .snapshot: throw EtcdError.noSnapshots
         case .lock: return Reply(answer: try await lock(call, body))
         case .unlock: return Reply(answer: try await unlock(call, body))
+        case .campaign: return Reply(answer: try await campaign(call, body))
+        case .proclaim: return Reply(answer: try await proclaim(call, body))
+        case .leader: return try await leader(call, body)
+        case .resign: return Reply(answer: try await resign(call, body))
         case .healthCheck: return Reply(answer: try await health.check(body))
         case .health, .ready, .live: preconditionFailure("a health check by HTTP has no message")
-        case .watch, .healthWatch: preconditionFailure("a watch is a stream")
+        case .watch, .observe, .healthWatch: preconditionFailure("a stream has no single reply")
         case nil: throw EtcdError.unimplemented("this method and path")
         }
     }

@@ -20,6 +20,11 @@ enum EtcdEndpoint: String, CaseIterable {
     case snapshot = "/v3/maintenance/snapshot"
     case lock = "/v3/lock/lock"
     case unlock = "/v3/lock/unlock"
+    case campaign = "/v3/election/campaign"
+    case proclaim = "/v3/election/proclaim"
+    case leader = "/v3/election/leader"
+    case observe = "/v3/election/observe"
+    case resign = "/v3/election/resign"
     case version = "/v3/version"
     case health = "/v3/health"
     case ready = "/v3/readyz"
@@ -62,6 +67,11 @@ enum EtcdEndpoint: String, CaseIterable {
         "/etcdserverpb.Maintenance/Snapshot": .snapshot,
         "/v3lockpb.Lock/Lock": .lock,
         "/v3lockpb.Lock/Unlock": .unlock,
+        "/v3electionpb.Election/Campaign": .campaign,
+        "/v3electionpb.Election/Proclaim": .proclaim,
+        "/v3electionpb.Election/Leader": .leader,
+        "/v3electionpb.Election/Observe": .observe,
+        "/v3electionpb.Election/Resign": .resign,
         "/grpc.health.v1.Health/Check": .healthCheck,
         "/grpc.health.v1.Health/Watch": .healthWatch,
     ]
@@ -84,12 +94,15 @@ enum EtcdEndpoint: String, CaseIterable {
 
     var isGet: Bool { Self.byGetPath.values.contains(self) }
 
+    /// Whether a JSON request is served by a ``JSONStream``.
+    var isJSONStream: Bool { self == .watch || self == .observe }
+
     /// Whether a JSON request may never end by itself. It has only one renewal.
-    var isLongLivedInJSON: Bool { self == .watch || self == .lock }
+    var isLongLivedInJSON: Bool { isJSONStream || self == .lock || self == .campaign }
 
     /// Whether the response has any number of messages.
-    var isStream: Bool { self == .watch || self == .keepAlive || self == .healthWatch }
+    var isStream: Bool { isJSONStream || self == .keepAlive || self == .healthWatch }
 
-    /// Whether a valid request can be large.
-    var carriesValues: Bool { self == .put || self == .transaction }
+    /// Whether a large request waits for its namespace's credit. A campaign would keep that credit until it is elected.
+    var carriesValues: Bool { self == .put || self == .transaction || self == .proclaim }
 }

@@ -45,7 +45,7 @@ extension EtcdAPI {
             .with(7, "raftAppliedIndex", integer: revision.rawValue).with(9, "dbSizeInUse", integer: size)
     }
 
-    /// The only alarm is that of the namespace's quota, and it ends by itself.
+    /// The only alarm says that the namespace's quota or the disks refuse new data. It ends by itself.
     func alarms(_ call: Call, _ body: Body) async throws -> Answer {
         let (action, _, kind): (AlarmAction, Int64, Alarm) = try body.read {
             (try $0.choice(1, "action"), try $0.integer(2, "memberID"), try $0.choice(3, "alarm"))
@@ -54,6 +54,6 @@ extension EtcdAPI {
         let view = try await open(call, for: []).view
         let alarm = Answer().with(1, "memberID", integer: options.node).with(2, "alarm", choice: Alarm.noSpace)
         return header(try await view.present().revision)
-            .with(2, "alarms", messages: view.namespace.isOverQuota && kind != .corrupt ? [alarm] : [])
+            .with(2, "alarms", messages: view.lacksSpace && kind != .corrupt ? [alarm] : [])
     }
 }

@@ -2,7 +2,7 @@ import APIRequestHandling
 import NIOCore
 
 extension EtcdAPI {
-    /// Serves a request that is not gRPC, unless it is a watch.
+    /// Serves a request that is not gRPC, unless it is a ``JSONStream``.
     ///
     /// - Parameter target: The path and the query.
     func respond(to call: Call, target: String, _ body: Body) async throws -> PlainResponse {

@@ -35,8 +35,10 @@ extension EtcdAPI {
     private func identify(_ call: Call) async throws -> (NamespaceView, Caller?) {
         if let name = options.namespace { return (try Self.withMetadata(await service.open(name)), nil) }
         if let token = call.token, !token.isEmpty {
+            let scheme = "Bearer "
+            let secret = token.hasPrefix(scheme) ? String(token.dropFirst(scheme.count)) : token
             return try await open(else: .invalidToken) {
-                try await authentication.caller(key: token, from: call.peer.address)
+                try await authentication.caller(key: secret, from: call.peer.address)
             }
         }
         guard let certificate = call.peer.certificate else { throw EtcdError.noUser }

@@ -70,6 +70,21 @@ struct RangeRequest {
         _ = try message.flag(7, "serializable")
     }
 
+    /// - Parameter prefix: Its last byte must not be 0xFF.
+    init(oldestKeyWithPrefix prefix: [UInt8]) {
+        var end = prefix
+        end[end.count - 1] += 1
+        span = KeySpan(key: prefix, end: end)
+        limit = 1
+        revision = nil
+        order = .ascending
+        target = .creation
+        omitsValues = false
+        onlyCounts = false
+        created = (0, 0)
+        modified = (0, 0)
+    }
+
     var content: RecordSource.Content { omitsValues || onlyCounts ? .metadata : .values }
     var isInKeyOrder: Bool { target == .key && order != .descending }
     var hasFilters: Bool { created != (0, 0) || modified != (0, 0) }

@@ -24,8 +24,10 @@ struct GRPCResponder: Sendable {
     func serve(_ json: JSONExchange, _ body: Body) async {
         do {
             try Task.checkCancellation()
-            if call.endpoint == .watch {
-                try await JSONWatch(etcd, call, body).run { try await send($0.line) }
+            if call.endpoint?.isJSONStream == true {
+                let messages = try await JSONStream(etcd, call, body)
+                onLoop { $0.writeHeaders() }
+                try await messages.run { try await send($0.line) }
                 return complete(.success(nil))
             }
             let response = try await etcd.respond(to: call, target: json.target, body)
@@ -35,17 +37,21 @@ struct GRPCResponder: Sendable {
         }
     }
 
-    /// Serves a stream of watches, of renewals, or of the node's health.
+    /// Serves a stream of watches, of renewals, of an election's leaders, or of the node's health.
     func serve(_ inbox: Inbox) async {
         do {
             if call.endpoint == .healthWatch {
                 try await inbox.forEachBatch { try await etcd.health.watch($0[0]) { try await send([$0]) } }
                 return complete(.success(nil))
             }
-            let (view, _) = try await etcd.open(call, for: [call.endpoint == .watch ? .read : .write])
+            let (view, _) = try await etcd.open(call, for: [call.endpoint == .keepAlive ? .write : .read])
             onLoop { $0.writeHeaders() }
             if call.endpoint == .watch {
                 try await WatchSession(etcd, call, in: view) { try await send($0) }.run(inbox)
+            } else if call.endpoint == .observe {
+                try await inbox.forEachBatch { requests in
+                    try await ElectionReader(etcd, call, requests[0]).observe { try await send([$0]) }
+                }
             } else {
                 try await inbox.forEachBatch { requests in
                     try await send(retryingDuringOutage { try await etcd.keepAlive(call, requests) })

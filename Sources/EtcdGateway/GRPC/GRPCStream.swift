@@ -70,7 +70,7 @@ final class GRPCStream {
 
     func begin(_ head: GRPC.Head) {
         guard json == nil else {
-            headers = JSONExchange.watchHeaders
+            headers = JSONExchange.streamHeaders
             return
         }
         guard head.isGRPC else {
@@ -234,7 +234,7 @@ final class GRPCStream {
         request = ByteBuffer()
         reservations = []
         responseMemory = response.memory
-        record(response.status)
+        record(response.countedStatus)
         stop(because: nil)
         write(response, of: json)
     }
@@ -297,7 +297,7 @@ final class GRPCStream {
         requestCredit = nil
         deadline = .distantFuture
         lastTransfer = .now()
-        record(error?.code.status ?? .ok)
+        record(error?.code.countedStatus ?? .ok)
         return true
     }
 

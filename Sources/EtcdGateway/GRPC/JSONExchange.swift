@@ -5,7 +5,7 @@ import NIOHPACK
 /// The framing of a JSON request or a health check on an HTTP/2 stream. A proxy sends them on the same connection as
 /// gRPC's calls, so they share ``GRPCStream``'s flow control and timeouts.
 struct JSONExchange: Sendable {
-    static let watchHeaders: HPACKHeaders = [":status": "200", "content-type": "application/json"]
+    static let streamHeaders: HPACKHeaders = [":status": "200", "content-type": "application/json"]
 
     /// The path and the query.
     let target: String

@@ -148,26 +148,26 @@ final class JSONConnection: ChannelInboundHandler {
         let response: PlainResponse
         do {
             if let refusal = request.refusal { throw refusal }
-            if call.endpoint == .watch {
-                let watch = try await JSONWatch(etcd, call, .json(request.body))
+            if call.endpoint?.isJSONStream == true {
+                let messages = try await JSONStream(etcd, call, .json(request.body))
                 observer.record(call, status: 200, since: start)
-                await stream(watch, to: channel)
+                await stream(messages, to: channel)
                 return Ending(parts: [.end(nil)])
             }
             response = try await etcd.respond(to: call, target: request.target, .json(request.body))
         } catch {
             response = .failure(EtcdError(error), of: call.endpoint)
         }
-        observer.record(call, status: response.status.code, since: start)
+        observer.record(call, status: response.countedStatus.code, since: start)
         var head = HTTPResponse(status: response.status)
         head.headerFields = [.contentType: response.contentType, .contentLength: String(response.body.readableBytes)]
         return Ending(parts: [.head(head), .body(response.body), .end(nil)], memory: response.memory)
     }
 
-    private static func stream(_ watch: JSONWatch, to channel: any Channel) async {
+    private static func stream(_ messages: JSONStream, to channel: any Channel) async {
         let head = HTTPResponse(status: .ok, headerFields: [.contentType: "application/json"])
-        channel.write(HTTPResponsePart.head(head), promise: nil)
-        try? await watch.run { try await channel.writeAndFlush(HTTPResponsePart.body($0.line)).get() }
+        channel.writeAndFlush(HTTPResponsePart.head(head), promise: nil)
+        try? await messages.run { try await channel.writeAndFlush(HTTPResponsePart.body($0.line)).get() }
     }
 
     private func finish(_ ending: Ending, _ context: ChannelHandlerContext) {

@@ -78,7 +78,7 @@ final class WatchSession: Sendable {
         request.id = id
         let watcher: Watcher
         do {
-            watcher = try await retryingDuringOutage { try await Watcher(request, etcd, call, in: group) }
+            watcher = try await makeWatcher(request)
         } catch let error as ServiceError where error.code == .outsidePrefix {
             return try await refuse(because: "rpc error: code = PermissionDenied desc = \(EtcdError(error).message)")
         } catch let error as ServiceError where error.code == .invalid {
@@ -90,6 +90,18 @@ final class WatchSession: Sendable {
         state.withLock { state in
             if wanted.id == 0, !wanted.span.isEmpty { state.nextID = id + 1 }
             if watcher.canRun { state.watches[id] = Task { await self.follow(watcher, id: id) } }
+        }
+    }
+
+    /// Does not wait for a full share of watches to shrink, because the stream's cancellations would wait too.
+    private func makeWatcher(_ request: WatchRequest) async throws -> Watcher {
+        func attempt() async throws -> Watcher {
+            try await retryingDuringOutage(except: .overloaded) { try await Watcher(request, etcd, call, in: group) }
+        }
+        do { return try await attempt() } catch let error as ServiceError where error.code == .overloaded {
+            // The watches that the client has cancelled before this request may not have freed their shares yet.
+            for watch in state.withLock({ $0.watches.values.filter(\.isCancelled) }) { await watch.value }
+            return try await attempt()
         }
     }
 

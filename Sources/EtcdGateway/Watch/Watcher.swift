@@ -8,8 +8,6 @@ struct Watcher: Sendable {
     /// Sends messages with no other between them.
     typealias Send = ([Answer]) async throws -> Void
 
-    /// How long an idle watch outlives its API key.
-    private static let wait = Duration.seconds(2)
     private static let progressInterval = Duration.seconds(10)
     /// Until a watch is this far behind, each new commit has a message of its own. etcd does the same, so some clients
     /// look only at a message's first event.
@@ -56,7 +54,7 @@ struct Watcher: Sendable {
         var lastSent = ContinuousClock.now
         do {
             while true {
-                let page = try await nextPage(of: &watch)
+                let page = try await etcd.nextPage(of: &watch, in: view, for: caller)
                 if try await deliver(page.commits[...], batchBytes: batchBytes, send) { lastSent = .now }
                 withExtendedLifetime(page) {}
                 sentThrough = watch.cursor.timestamp
@@ -75,20 +73,6 @@ struct Watcher: Sendable {
 
     /// Call it once the client knows of the watch's end, or can get no further message.
     func leaveGroup() { watch?.leaveGroup() }
-
-    private func nextPage(of watch: inout Watch) async throws -> SharedCommits {
-        try Task.checkCancellation()
-        // After a shortage of memory it reads the page again, because keeping it would take that memory.
-        let page = try await retryingDuringOutage {
-            var advanced = watch
-            let page = try await view.shares.share(advanced.nextEnvelopes(wait: Self.wait).commits)
-            watch = advanced
-            return page
-        }
-        try Task.checkCancellation()
-        if let caller, await etcd.authentication.isRevoked(caller) { throw EtcdError.invalidToken }
-        return page
-    }
 
     /// Returns whether the filters have left an event.
     private func deliver(_ commits: ArraySlice<WatchPage.Commit>, batchBytes: Int, _ send: Send) async throws -> Bool {

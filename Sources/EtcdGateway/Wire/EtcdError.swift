@@ -7,7 +7,9 @@ import KVStore
 struct EtcdError: Error, Hashable {
     enum Code: Int {
         case cancelled = 1
-        case invalidArgument = 3
+        /// Only for the rejections of the Election service, to which etcd gives no code of their own.
+        case unknown
+        case invalidArgument
         case deadlineExceeded, notFound
         case permissionDenied = 7
         case resourceExhausted
@@ -26,11 +28,14 @@ struct EtcdError: Error, Hashable {
             case .resourceExhausted: .tooManyRequests
             case .failedPrecondition: .preconditionFailed
             case .unimplemented: .notImplemented
-            case .internal: .internalServerError
+            case .unknown, .internal: .internalServerError
             case .unavailable: .serviceUnavailable
             case .unauthenticated: .unauthorized
             }
         }
+
+        /// The status in metrics and logs, where an election's rejection must not look like a failure of the node.
+        var countedStatus: HTTPResponse.Status { self == .unknown ? .conflict : status }
     }
 
     let code: Code
@@ -54,6 +59,9 @@ struct EtcdError: Error, Hashable {
     static let tooManyRequests = EtcdError(.resourceExhausted, "etcdserver: too many requests")
     static let leaseNotFound = EtcdError(.notFound, "etcdserver: requested lease not found")
     static let sessionExpired = EtcdError(.notFound, "mutex: session is expired")
+    static let notElected = EtcdError(.unknown, "election: not leader")
+    static let nobodyElected = EtcdError(.unknown, "election: no leader")
+    static let noLeaderKey = EtcdError(.unknown, #""leader" field must be provided"#)
     static let leaseTooLong = EtcdError(.outOfRange, "etcdserver: too large lease TTL")
     static let noUser = EtcdError(.invalidArgument, "etcdserver: user name is empty")
     static let wrongPassword = EtcdError(
@@ -81,6 +89,9 @@ struct EtcdError: Error, Hashable {
     static func unimplemented(_ what: String) -> EtcdError {
         EtcdError(.unimplemented, "gala: \(what) is not implemented")
     }
+
+    /// The same rejection as etcd's Election service reports it.
+    var inElection: EtcdError { EtcdError(.unknown, message) }
 
     /// Go's client gives its watches up after "no leader" and after ResourceExhausted, and resumes them after any other
     /// Unavailable.

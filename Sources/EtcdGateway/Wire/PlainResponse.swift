@@ -10,6 +10,10 @@ struct PlainResponse: Sendable {
     let body: ByteBuffer
     /// Keep it until the body has been sent.
     var memory: [Share] = []
+    var errorCode: EtcdError.Code?
+
+    /// The status in metrics and logs.
+    var countedStatus: HTTPResponse.Status { errorCode?.countedStatus ?? status }
 
     static func text(_ text: String, status: HTTPResponse.Status = .ok) -> PlainResponse {
         PlainResponse(status: status, contentType: "text/plain; charset=utf-8", body: ByteBuffer(string: text))
@@ -17,7 +21,7 @@ struct PlainResponse: Sendable {
 
     static func failure(_ error: EtcdError, of endpoint: EtcdEndpoint?) -> PlainResponse {
         let body = endpoint?.isStream == true ? error.streamed.line : error.json.text
-        return PlainResponse(status: error.code.status, body: body)
+        return PlainResponse(status: error.code.status, body: body, errorCode: error.code)
     }
 }
 

@@ -36,6 +36,8 @@ import Testing
             await expectNil(etcd.send(.put, Self.inside, as: key.secret).error)
             await expectNil(etcd.send(.put, Self.outside, as: writer.secret).error)
             await expectEqual(etcd.send(.range, Self.everything, as: key.secret).json["count"].string, "1")
+            await expectNil(etcd.send(.range, Self.inside, as: "Bearer \(key.secret)").error)
+            await expectEqual(etcd.send(.range, Self.inside, as: "Bearer ").error, .invalidToken)
             let refused: [(EtcdEndpoint, String, TestAPIKey)] = [
                 (.put, Self.outside, key), (.range, Self.outside, key), (.deleteRange, Self.outside, key),
                 (.watch, #"{"create_request": \#(Self.outside)}"#, key), (.put, Self.inside, reader),
@@ -151,7 +153,7 @@ extension EtcdAPI {
         var failure = EtcdError?.none
         do {
             if endpoint == .watch {
-                try await JSONWatch(self, call, .json(ByteBuffer(string: body))).run { last = $0 }
+                try await JSONStream(self, call, .json(ByteBuffer(string: body))).run { last = $0 }
             } else {
                 last = try await reply(to: call, .json(ByteBuffer(string: body))).answer.json
             }

@@ -1,10 +1,10 @@
-import KVService
 import NIOHTTP2
 import TestAssertions
 import Testing
 
 @testable import APITestSupport
 @testable import EtcdGateway
+@testable import KVService
 
 /// Requests that etcd does not limit.
 @Suite(.timeLimit(.minutes(2))) struct EtcdLimitsTests {
@@ -17,6 +17,24 @@ import Testing
             }
             try await client.call("KV/Put", .key("k510"))
             try await expectEqual(client.next(on: streams[510]).list(11).count, 1)
+        }
+    }
+
+    /// If each refusal waited as for an outage, the test would exceed its time limit.
+    @Test func excessWatchesAreRefusedAtOnceAndACancellationMakesRoom() async throws {
+        try await GRPCTestClient.runWithEtcd { client, etcd, _ in
+            let stream = client.open("Watch/Watch")
+            client.send(.watch(.key("a")), on: stream)
+            _ = try await client.next(on: stream)
+            let view = try await etcd.service.open("etcd")
+            var shares: [Share] = []
+            while let share = try? view.shares.reserveWaiter() { shares.append(share) }
+            for _ in 0..<30 { client.send(.watch(.key("b")), on: stream) }
+            client.send(Answer().with(2, "cancel_request", message: Answer()), on: stream)
+            client.send(.watch(.key("c")), on: stream)
+            for _ in 0..<30 { try await expectEqual(client.next(on: stream).text(6).contains("its share"), true) }
+            for isCancelled: Int64 in [1, 0] { try await expectEqual(client.next(on: stream)[4], isCancelled) }
+            withExtendedLifetime(shares) {}
         }
     }
 

@@ -10,7 +10,7 @@ import Testing
 /// The Lock service. A trial lets Rust's client contend with Go's.
 @Suite(.timeLimit(.minutes(2))) struct EtcdLockTests {
     @Test func contendersGetTheLockInTheOrderOfTheirKeys() async throws {
-        try await Self.run { client, etcd, _ in
+        try await GRPCTestClient.runWithEtcd { client, etcd, _ in
             let second = try await client.grant()
             let first = try await client.grant()
             try await client.call("KV/Put", .key("job/mutex"))
@@ -30,7 +30,7 @@ import Testing
     }
 
     @Test func aCancelledContenderLeavesWithoutPassingTheLockOn() async throws {
-        try await Self.run { client, etcd, _ in
+        try await GRPCTestClient.runWithEtcd { client, etcd, _ in
             let held = try await client.next(on: client.lock(0))
             let cancelled = client.lock(try await client.grant())
             try await client.awaitWaiters(1, of: etcd)
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test func aCancelledCallSparesTheKeyOfItsRepetition() async throws {
-        try await Self.run { client, etcd, _ in
+        try await GRPCTestClient.runWithEtcd { client, etcd, _ in
             let held = try await client.next(on: client.lock(0))
             let lease = try await client.grant()
             let cancelled = client.lock(lease)
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test func aContenderWhoseLeaseHasEndedGetsNoLock() async throws {
-        try await Self.run { client, etcd, _ in
+        try await GRPCTestClient.runWithEtcd { client, etcd, _ in
             let held = try await client.next(on: client.lock(0))
             let lease = try await client.grant()
             let call = client.lock(lease)
@@ -74,7 +74,7 @@ import Testing
     }
 
     @Test func aShutdownEndsAWaitingCall() async throws {
-        try await Self.run { client, etcd, group in
+        try await GRPCTestClient.runWithEtcd { client, etcd, group in
             try await client.call("KV/Put", .key("job/mutex"))
             let call = client.lock(0)
             try await client.awaitWaiters(1, of: etcd)
@@ -104,8 +104,11 @@ import Testing
             }
         }
     }
+}
 
-    private static func run(
+extension GRPCTestClient {
+    /// Runs a script with one connection to a gateway without a login.
+    static func runWithEtcd(
         _ script: @Sendable (GRPCTestClient, EtcdAPI, ServiceGroup) async throws -> Void
     ) async throws {
         try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
@@ -114,15 +117,13 @@ import Testing
             }
         }
     }
-}
 
-extension GRPCTestClient {
-    fileprivate func grant() async throws -> Int64 {
+    func grant() async throws -> Int64 {
         try await call("Lease/LeaseGrant", Answer().with(1, "TTL", integer: 600))[2]
     }
 
     @discardableResult
-    fileprivate func revoke(_ lease: Int64) async throws -> Int64 {
+    func revoke(_ lease: Int64) async throws -> Int64 {
         try await call("Lease/LeaseRevoke", Answer().with(1, "ID", integer: lease)).revision
     }
 
@@ -135,7 +136,7 @@ extension GRPCTestClient {
         try await call("/v3lockpb.Lock/Unlock", .key(key)).revision
     }
 
-    fileprivate func awaitWaiters(_ count: Int, of etcd: EtcdAPI) async throws {
+    func awaitWaiters(_ count: Int, of etcd: EtcdAPI) async throws {
         while try await etcd.service.open("etcd").load.waiters != count { try await call("KV/Range", .key("a")) }
     }
 }

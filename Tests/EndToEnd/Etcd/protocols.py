@@ -11,6 +11,8 @@ from aetcd.rpc import rpc_pb2
 from google.protobuf import json_format
 from harness.transport import connect, exchange
 
+from . import election_messages
+
 # By the end of the path: the method, and the stem of its messages' names.
 METHODS = {
     "range": ("KV/Range", "Range"),
@@ -23,6 +25,12 @@ METHODS = {
     "timetolive": ("Lease/LeaseTimeToLive", "LeaseTimeToLive"),
     "revoke": ("Lease/LeaseRevoke", "LeaseRevoke"),
     "leases": ("Lease/LeaseLeases", "LeaseLeases"),
+    "watch": ("Watch/Watch", "Watch"),
+    "campaign": ("Election/Campaign", "Campaign"),
+    "proclaim": ("Election/Proclaim", "Proclaim"),
+    "leader": ("Election/Leader", "Leader"),
+    "observe": ("Election/Observe", "Leader"),
+    "resign": ("Election/Resign", "Resign"),
 }
 # A truncated field, a truncated tag, an endless number, a wire type that does not exist, and field 0.
 MALFORMED = [b"\x0a\x05a", b"\x80", b"\x0a" + b"\xff" * 11, b"\x0f", b"\0\0"]
@@ -39,10 +47,10 @@ class JSON:
     def call(self, path, body):
         return exchange(self.connection, "POST", f"/v3/{path}", body, self.headers)
 
-    def watch(self, body):
+    def stream(self, path, body):
         """Each chunk must be one message."""
         connection = connect(self.url, timeout=None)
-        connection.request("POST", "/v3/watch", body, self.headers)
+        connection.request("POST", f"/v3/{path}", body, self.headers)
         response = connection.getresponse()
         assert response.status == 200 and response.chunked, response.read()
         with contextlib.suppress(OSError):
@@ -57,17 +65,25 @@ class Response(typing.NamedTuple):
     json: dict
 
 
-def encode(stem, body):
+def method_of(path):
+    """Returns gRPC's path, and the classes of the request and the response."""
+    method, stem = METHODS[path.rpartition("/")[2]]
+    is_election = method.startswith("Election/")
+    classes = election_messages.CLASSES if is_election else vars(rpc_pb2)
+    package = election_messages.PACKAGE if is_election else "etcdserverpb"
+    return f"/{package}.{method}", classes[f"{stem}Request"], classes[f"{stem}Response"]
+
+
+def encode(request, body):
     """Malformed JSON becomes malformed protobuf."""
     try:
-        return json_format.Parse(body, getattr(rpc_pb2, f"{stem}Request")()).SerializeToString()
+        return json_format.Parse(body, request()).SerializeToString()
     except json_format.ParseError:
         return MALFORMED[zlib.crc32(body) % len(MALFORMED)]
 
 
-def decode(stem, data):
-    message = getattr(rpc_pb2, f"{stem}Response").FromString(data)
-    return json_format.MessageToDict(message, preserving_proto_field_name=True)
+def decode(response, data):
+    return json_format.MessageToDict(response.FromString(data), preserving_proto_field_name=True)
 
 
 class GRPC:
@@ -78,22 +94,24 @@ class GRPC:
         self.metadata = [("token", token)] if token else []
 
     def call(self, path, body):
-        method, stem = METHODS[path.rpartition("/")[2]]
+        method, request, response = method_of(path)
         try:
             # A stream of one renewal looks like a unary call.
-            data = self.channel.unary_unary(f"/etcdserverpb.{method}")(encode(stem, body), 60, self.metadata)
+            data = self.channel.unary_unary(method)(encode(request, body), 60, self.metadata)
         except grpc.RpcError as error:
             code = error.code().name
             return Response(code, {"code": code, "error": error.details(), "message": error.details()})
-        return Response("OK", decode(stem, data))
+        return Response("OK", decode(response, data))
 
-    def watch(self, body):
+    def stream(self, path, body):
+        method, request, response = method_of(path)
         requests = queue.SimpleQueue()
-        requests.put(encode("Watch", body))
-        call = self.channel.stream_stream("/etcdserverpb.Watch/Watch")
+        requests.put(encode(request, body))
+        if path != "watch":
+            requests.put(None)
         try:
-            for data in call(iter(requests.get, None), metadata=self.metadata):
-                yield {"result": decode("Watch", data)}
+            for data in self.channel.stream_stream(method)(iter(requests.get, None), metadata=self.metadata):
+                yield {"result": decode(response, data)}
         except grpc.RpcError as error:
             yield {"error": error.details()}
         finally:

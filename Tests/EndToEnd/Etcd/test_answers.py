@@ -25,6 +25,7 @@ from .systems import Etcd
 FUTURE = 1 << 61
 UNKNOWN_LEASE = 12345
 WATCHES = 12
+REVISION_MEMBERS = ["revision", "create_revision", "mod_revision", "compact_revision", "rev"]
 EVERYTHING = {"key": encoded(b"\0"), "range_end": encoded(b"\0")}
 
 
@@ -63,7 +64,7 @@ class Side:
             if "grantedTTL" in value:
                 value = value | {"TTL": 0 < int(value["TTL"]) <= int(value["grantedTTL"])}
             return {name: self.normalized(member, name) for name, member in value.items()}
-        numbers = dict.fromkeys(["revision", "create_revision", "mod_revision", "compact_revision"], self.revisions)
+        numbers = dict.fromkeys(REVISION_MEMBERS, self.revisions)
         known = (numbers | {"ID": self.leases, "lease": self.leases}).get(name, [])
         return f"#{known.index(int(value))}" if known and isinstance(value, str) and int(value) in known else value
 
@@ -73,7 +74,7 @@ class Watch:
 
     def __init__(self, side, body):
         self.side, self.messages = side, []
-        stream = next(side.connections).watch(side.render(body))
+        stream = next(side.connections).stream("watch", side.render(body))
         self.created = next(stream)
         threading.Thread(target=self.messages.extend, args=(stream,), daemon=True).start()
 

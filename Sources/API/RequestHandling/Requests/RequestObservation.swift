@@ -33,9 +33,9 @@ package struct RequestObservation: RouterMiddleware {
 
         package var level: Logger.Level { status >= 500 || (nanoseconds >= 1_000_000_000 && !mayWait) ? .info : .debug }
 
-        /// Whether the route is a watch or a lock, which is slow on purpose.
+        /// Whether the route is a watch, a lock or a campaign, which is slow on purpose.
         private var mayWait: Bool {
-            ["/watch", "/{lock}", "/lock/lock"].contains { series.endpoint.route.hasSuffix($0) }
+            ["/watch", "/{lock}", "/lock/lock", "/election/campaign"].contains { series.endpoint.route.hasSuffix($0) }
         }
 
         package func count() { series.observe(status: status, nanoseconds: nanoseconds) }
