@@ -9,10 +9,11 @@ import Testing
     private let mixed = SeedRunner("mixed", services: { MixedSimulation.workload(seed: $0) })
     private let promises = SeedRunner("promises", services: { MixedSimulation.promises(seed: $0) })
 
-    @Test(arguments: 1...TestTier.choose(short: 3, long: 4) as ClosedRange<UInt64>)
-    func everyAuditPasses(seed: UInt64) { mixed.run(seed) }
+    @Test func everyAuditPasses() {
+        mixed.run(seeds: 1...TestTier.choose(short: 3, long: 4), covering: MixedSimulation.starts)
+    }
 
-    @Test func promisesAddUpInEverySnapshot() { promises.run(seeds: 1...2) }
+    @Test func promisesAddUpInEverySnapshot() { promises.run(seeds: 1...2, covering: ["BalanceScenario started"]) }
 
     @Test func isDeterministic() { mixed.expectDeterminism(5) }
 }

@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import KVStore
+import NIOConcurrencyHelpers
 package import Simulation
 
 /// All capabilities in one cluster: ``CardMoneyWorkload`` moves money while each ``Scenario`` runs its clients.
@@ -9,6 +10,9 @@ package enum MixedSimulation {
         MeetingsScenario.self, SupportScenario.self, InboundScenario.self, QueriesScenario.self, ReportsScenario.self,
         AnalyticsScenario.self, ConfigurationScenario.self, PledgeScenario.self, CommitmentScenario.self,
     ]
+
+    /// The counters that are positive in a run in which every scenario has started.
+    package static var starts: Set<String> { Set(scenarios.map { "\($0) started" }) }
 
     package static func workload(seed: UInt64) -> any ServiceWorkload { workload(of: scenarios, seed: seed) }
 
@@ -28,8 +32,15 @@ struct MixedScenarios: Sendable {
     /// How long an audit may keep failing.
     private static let bound = Duration.seconds(300)
 
-    let all: [any Scenario]
     let outside: SimulatedOutbound
+    private let all: [any Scenario]
+    /// The scenarios whose set-up has not given up under the faults. Only these are audited, and counted as started.
+    private let started = NIOLockedValueBox<[any Scenario]>([])
+
+    init(all: [any Scenario], outside: SimulatedOutbound) {
+        self.all = all
+        self.outside = outside
+    }
 
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor] {
         for user in world.payers + [ScenarioWorld.organizer] {
@@ -39,14 +50,19 @@ struct MixedScenarios: Sendable {
             try await world.client.signUp(user, [.donor, .admin], secrets: outside)
         }
         var actors: [ScenarioActor] = []
-        for scenario in all { actors += try await scenario.open(world) }
+        for scenario in all {
+            let own = try await scenario.open(world)
+            world.cluster.count("\(type(of: scenario)) " + (own.isEmpty ? "did not start" : "started"))
+            if !own.isEmpty { started.withLockedValue { $0.append(scenario) } }
+            actors += own
+        }
         return actors
     }
 
     func close(_ world: ScenarioWorld) async throws {
         let began = world.cluster.elapsed
         var pause = Duration.seconds(1)
-        for scenario in all {
+        for scenario in started.withLockedValue({ $0 }) {
             try await poll("\(type(of: scenario))") { try await scenario.audit($0, world) }
         }
         try await poll("verification") { node in

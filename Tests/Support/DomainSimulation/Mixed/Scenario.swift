@@ -6,7 +6,8 @@ import Simulation
 protocol Scenario: Sendable {
     init(seed: UInt64)
 
-    /// Creates the clients' records, usually before the faults begin, and returns the clients.
+    /// Creates the clients' records, usually before the faults begin, and returns the clients. It returns none if the
+    /// faults have made it give up.
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor]
 
     /// Checks the final state after the faults. It is repeated until it passes, so it may fail while jobs are pending.
