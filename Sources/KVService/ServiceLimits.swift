@@ -45,8 +45,9 @@ package enum ServiceLimits {
 
     /// How long a transaction's id can be repeated. The minimum is well above the longest time for a commit.
     package static let idSeconds: ClosedRange<Int64> = 300...(48 * 3_600)
-    /// An id that is kept no longer is still accepted when those kept for days have used up their allowance.
-    static let shortIDSeconds: Int64 = 600
+    /// How long an id that Gala has minted is kept. An id that is kept no longer is still accepted when those kept for
+    /// days have used up their allowance.
+    package static let shortIDSeconds: Int64 = 600
     static let minOutcomeQuotaBytes: Int64 = 1 << 20
 
     /// The keys of a range that a transaction reads, checks or deletes.

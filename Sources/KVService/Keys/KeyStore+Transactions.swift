@@ -97,8 +97,8 @@ extension KeyStore {
         throw ServiceError(
             .quotaExceeded,
             """
-            The outcomes of transactions use \(used) of their \(quota) bytes. Each is kept for 48 hours, unless it asks \
-            for less. Send idSeconds=\(ServiceLimits.shortIDSeconds), use PUT and DELETE, or raise quotaBytes.
+            The outcomes of transactions use \(used) of their \(quota) bytes. One with an id is kept for 48 hours, \
+            unless it asks for less. Send idSeconds=\(ServiceLimits.shortIDSeconds), use PUT and DELETE, or raise quotaBytes.
             """
         )
     }

@@ -5,6 +5,7 @@ import TestAssertions
 import Testing
 
 @testable import APITestSupport
+@testable import KVService
 
 /// How the namespaces' routes read requests and report outcomes. `KVServiceTests` has the semantics.
 @Suite struct NamespaceRouteTests {
@@ -62,6 +63,20 @@ import Testing
             expectEqual(changed["key"].string, "a")
             scene.server.backend.forget(before: try await scene.server.backend.timestamp(patience: .zero))
             for query in ["?at=\(at)", "/a?at=\(at)"] { try await expectEqual(get(query).code, "snapshot-too-old") }
+        }
+    }
+
+    @Test(
+        arguments: [("", "", 600), ("", "?idSeconds=900", 900), (#""id": "mine", "#, "", nil)]
+            as [(String, String, Int64?)]
+    )
+    func onlyAnIDThatTheClientChoseIsKeptForDays(id: String, query: String, seconds: Int64?) async throws {
+        try await NamespaceScene.run { scene in
+            let before = Set(scene.server.backend.contents.map(\.key))
+            let body = #"{\#(id)"writes": [{"key": "absent", "delete": true}]}"#
+            try await expectEqual(scene.send("POST /transactions\(query) \(body)").status, 200)
+            let outcomes = scene.server.backend.contents.filter { !before.contains($0.key) }
+            expectEqual(outcomes.map { TransactionRecord.keptSeconds(of: $0.entry) }, [seconds])
         }
     }
 

@@ -67,7 +67,9 @@ struct TransactionEndpoint: Sendable {
         defer { withExtendedLifetime(held.reservation) {} }
         let body = try TransactionBody(http, held.buffer, hasLeases: hasLeases, maxValueBytes: store.maxValueBytes)
         var request = body.request
-        request.identity?.keptSeconds = idSeconds
+        // A client cannot repeat an id that it has not chosen. It only looks the outcome up after a timeout.
+        let isMintedInNamespace = hasLeases && body.id == nil
+        request.identity?.keptSeconds = idSeconds ?? (isMintedInNamespace ? ServiceLimits.shortIDSeconds : nil)
         try authorize(request)
         // Nothing may fail after the commit: a 503 would make the client repeat a transaction that has taken effect.
         var reservation: MemoryBudget.Reservation?

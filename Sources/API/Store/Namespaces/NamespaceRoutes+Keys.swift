@@ -31,7 +31,7 @@ extension NamespaceRoutes {
             .init(
                 name: "idSeconds",
                 schema: .integer(ServiceLimits.idSeconds),
-                about: "How long the outcome is kept. By default 48 hours."
+                about: "How long the outcome is kept. By default 48 hours, or ten minutes if the body has no `id`."
             )
         ]
         let ofWrites = ProblemKind.of(.quotaExceeded, .leaseNotFound, .limitExceeded)
