@@ -26,6 +26,7 @@ package struct NamespaceID: Hashable, Comparable, Sendable, CustomStringConverti
 ///                    │ 09                                  counter: the leases
 ///                    │ 16                                  the ``HistoryRecord``
 ///                    │ 17 │ hash of a range                a ``QuietRecord``
+///                    │ 18                                  the ``LeaseAges``
 ///
 /// Rows of tables 04, 05 and 07 apply only to the version that was written in the same commit, so a plain put or
 /// deletion need not read or remove them. Watches follow tables 01 and 02, and expiry follows 03 and 04.
@@ -34,7 +35,7 @@ struct NamespaceKeys: Sendable {
         case data = 1
         case locks, leases, expiries, attachments, attachmentCounts, marks, transactions, leaseCount
         case history = 16
-        case quietRanges
+        case quietRanges, leaseAges
     }
 
     /// The length of the part up to and including the table.

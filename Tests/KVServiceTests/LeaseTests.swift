@@ -136,6 +136,48 @@ import Testing
         try await expectEqual(shop.contents, [:])
     }
 
+    @Test(arguments: [2.0, 7, 12]) func restartsNeitherKeepALeaseAliveNorEndItEarly(uptime: Double) async throws {
+        let (world, shop) = try await World.make()
+        try await shop.put("a", "1", .lease(shop.grant(20)))
+        var seconds = 0.0
+        while try await !shop.contents.isEmpty {
+            try requireComparison(seconds, <, 60)
+            // An outage counts for nothing.
+            world.model.advance(by: .seconds(3_600))
+            var worker = try await world.worker()
+            for _ in 0..<Int(2 * uptime) where try await !shop.contents.isEmpty {
+                try await world.pass(seconds: 0.5, &worker)
+                seconds += 0.5
+            }
+        }
+        expectComparison(seconds, >=, 20)
+    }
+
+    @Test func aStoredAgeDoesNotApplyToALaterRenewal() async throws {
+        let (world, shop) = try await World.make()
+        let lease = try await shop.grant(20)
+        try await shop.put("a", "1", .lease(lease))
+        var worker = try await world.worker()
+        try await world.pass(seconds: 19, &worker)
+        _ = try await shop.renewLease(lease)
+        worker = try await world.worker()
+        try await world.pass(seconds: 20, &worker)
+        try await expectEqual(shop.contents, ["a": "1"])
+        try await world.pass(seconds: 2, &worker)
+        try await expectEqual(shop.contents, [:])
+    }
+
+    @Test func aHolderThatRenewsInTimeCausesNoFurtherWrite() async throws {
+        let (world, shop) = try await World.make()
+        var worker = try await world.worker()
+        let lease = try await shop.grant(15)
+        for _ in 0..<4 {
+            try await world.pass(seconds: 5, &worker)
+            _ = try await shop.renewLease(lease)
+        }
+        try await expectNil(world.service.database.snapshot().get(shop.layout.key(.leaseAges)))
+    }
+
     @Test func aNewLeaderDoesNotRestartTheTimers() async throws {
         let (world, shop) = try await World.make()
         try await shop.put("a", "1", .lease(shop.grant(10)))

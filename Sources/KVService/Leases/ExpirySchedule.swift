@@ -7,13 +7,13 @@ import KVStore
 /// that fails or is large, for keys with a TTL, or for another namespace's backlog.
 struct ExpirySchedule {
     enum Lane: CaseIterable {
-        case due, failed, large, keys, pruning
+        case due, failed, large, keys, pruning, ages
 
         fileprivate var maxJobs: Int {
             switch self {
             case .due, .failed: 8
             case .large: 4
-            case .keys, .pruning: 1
+            case .keys, .pruning, .ages: 1
             }
         }
     }
@@ -23,9 +23,11 @@ struct ExpirySchedule {
         case drain(Lease)
         case expireKeys(from: Timestamp)
         case prune(LeaseID)
+        case store(LeaseAges)
     }
 
     static let retryDelay = Duration.milliseconds(200)
+    private static let minAgesInterval = Duration.seconds(1)
 
     var timers: LeaseTimers
     /// The timestamp up to which the rows have been followed. Nil until they are loaded.
@@ -40,6 +42,8 @@ struct ExpirySchedule {
     private var due: Deque<Lease> = []
     private var failed: Deque<(batch: [Lease], notBefore: MonotonicTime)> = []
     private var large: Deque<Lease> = []
+    private var agesToStore: LeaseAges?
+    private var agesDue: MonotonicTime?
     /// The lane of each running job.
     private var running: [Lane] = []
 
@@ -53,6 +57,7 @@ struct ExpirySchedule {
 
     private var hasJobs: Bool {
         !(running.isEmpty && due.isEmpty && failed.isEmpty && large.isEmpty && leasesToPrune.isEmpty)
+            || agesToStore != nil
     }
 
     private var hasExpiredKeys: Bool { earliestExpiry ?? .max <= cursor ?? .zero }
@@ -64,6 +69,15 @@ struct ExpirySchedule {
     }
 
     mutating func noteExpiry(at timestamp: Timestamp) { earliestExpiry = min(earliestExpiry ?? .max, timestamp) }
+
+    /// Queues the leases' ages sixteen times in the TTL of a silent lease. A node that has just started does so more
+    /// often, so that leases end although it keeps restarting.
+    mutating func noteAges(at now: MonotonicTime, uptime: Duration) {
+        guard now >= agesDue ?? .zero, uptime >= Self.minAgesInterval, !isWaiting else { return }
+        let ttl = timers.shortestSilentTTL(at: now)
+        if ttl != nil { agesToStore = timers.ages(at: now) }
+        agesDue = now + max(Self.minAgesInterval, min((ttl ?? .zero) / 16, uptime / 2))
+    }
 
     // MARK: Starting jobs
 
@@ -98,6 +112,8 @@ struct ExpirySchedule {
             return isLeader && hasExpiredKeys ? earliestExpiry.take().map(Job.expireKeys) : nil
         case .pruning:
             return leasesToPrune.popFirst().map(Job.prune)
+        case .ages:
+            return agesToStore.take().map(Job.store)
         }
     }
 

@@ -83,6 +83,7 @@ final class ExpiryWorker: Sendable {
         }
         let now = database.now
         let grown = runtime.leases.takeGrown()
+        let isLeader = isLeader
         state.withLock { state in
             if state.hadOutage || now - state.polledAt > wait + Self.outageDelay {
                 state.schedule.timers.grantGrace(at: now)
@@ -91,6 +92,7 @@ final class ExpiryWorker: Sendable {
             state.polledAt = now
             state.schedule.trustedUntil = now + Self.pollWait + Self.outageDelay
             state.schedule.leasesToPrune.append(contentsOf: grown)
+            if isLeader { state.schedule.noteAges(at: now, uptime: now - startedAt) }
         }
         runtime.setLeaseCount(withSchedule { $0.timers.count })
         if withSchedule({ $0.isWaiting }) { try await endWaitIfOver() }
@@ -99,10 +101,11 @@ final class ExpiryWorker: Sendable {
     private func load() async throws {
         let snapshot = try await database.snapshot()
         let leases = try await snapshot.entries(in: layout.range(.leases)).map { try Lease($0) }
+        let ages = try LeaseAges(leases.isEmpty ? nil : await snapshot.get(layout.key(.leaseAges)))
         let expiries = try await snapshot.scan(layout.range(.expiries), limit: 1)
         let now = database.now
         withSchedule { schedule in
-            schedule.timers.replace(with: leases, at: now)
+            schedule.timers.replace(with: leases, ages: ages, at: now)
             if !expiries.entries.isEmpty || expiries.next != nil { schedule.noteExpiry(at: .zero) }
             schedule.cursor = snapshot.timestamp
         }
@@ -209,6 +212,11 @@ final class ExpiryWorker: Sendable {
             next = result.earliest
             runtime.count { $0.expiredKeys += result.deleted }
         case .prune(let id): try await view.pruneAttachments(of: id)
+        case .store(let ages):
+            _ = try await database.transact(patience: LeaseRemoval.timeout) { transaction in
+                transaction.put(ages.encoded, at: layout.key(.leaseAges))
+                transaction.allowDiskReserve()
+            }
         }
     }
 

@@ -4,12 +4,18 @@ import KVStore
 ///
 /// Cluster time can jump, and stands still in an outage, so the TTL passes on this node's monotonic clock, from when it
 /// first saw the renewal. That is after the holder sent it. Every node keeps timers, whether or not it leads the
-/// namespace, so an election restarts none of them.
+/// namespace, so an election restarts none of them. A node that starts continues from the stored ``LeaseAges``.
 struct LeaseTimers {
     private struct Timer {
         let lease: Lease
         var due: MonotonicTime
         var mayGetGrace = false
+        /// When this node first saw the renewal.
+        var seenAt = MonotonicTime.zero
+        /// How old the renewal was by then. Nil if the node saw it arrive.
+        var inheritedAge: Duration?
+
+        func age(at now: MonotonicTime) -> Duration { now - seenAt + (inheritedAge ?? .zero) }
     }
 
     /// The longest time that holders get to renew after an outage.
@@ -35,16 +41,18 @@ struct LeaseTimers {
 
     // MARK: Following the rows
 
-    mutating func observe(_ lease: Lease, at now: MonotonicTime) {
+    /// - Parameter age: How long ago the lease was renewed at least, if the node did not see that happen.
+    mutating func observe(_ lease: Lease, at now: MonotonicTime, age: Duration? = nil) {
         guard timers[lease.id]?.lease.version != lease.version else { return }
-        let timer =
-            if !lease.id.isValid(in: epoch) {
-                Timer(lease: lease, due: now)
-            } else if lease.isClosed {
-                Timer(lease: lease, due: now + Self.takeoverDelay)
-            } else {
-                Timer(lease: lease, due: now + Self.withMargin(seconds: lease.ttlSeconds), mayGetGrace: true)
-            }
+        var timer = Timer(lease: lease, due: now, seenAt: now, inheritedAge: age)
+        if lease.id.isValid(in: epoch), lease.isClosed {
+            timer.due = now + Self.takeoverDelay
+        } else if lease.id.isValid(in: epoch) {
+            let rest = Self.withMargin(seconds: lease.ttlSeconds) - (age ?? .zero)
+            // A start may follow an outage. The part of the grace that has passed before it counts.
+            timer.due = now + max(.zero, rest, Self.grace(of: lease) + min(rest, .zero))
+            timer.mayGetGrace = rest > .zero
+        }
         timers[lease.id] = timer
         schedule(timer)
     }
@@ -55,18 +63,44 @@ struct LeaseTimers {
     }
 
     /// Replaces all leases, and keeps the timers of those that were not renewed.
-    mutating func replace(with leases: [Lease], at now: MonotonicTime) {
+    mutating func replace(with leases: [Lease], ages: LeaseAges, at now: MonotonicTime) {
         let ids = Set(leases.map(\.id))
         timers = timers.filter { ids.contains($0.key) }
-        for lease in leases { observe(lease, at: now) }
+        for lease in leases { observe(lease, at: now, age: ages.age(of: lease)) }
     }
 
     /// Gives holders time to renew after an outage, once for each renewal, so that repeated outages keep no lease alive.
     mutating func grantGrace(at now: MonotonicTime) {
         timers = timers.mapValues { timer in
-            let end = now + min(.seconds(timer.lease.ttlSeconds), Self.maxGrace)
-            return timer.mayGetGrace && timer.due < end ? Timer(lease: timer.lease, due: end) : timer
+            let end = now + Self.grace(of: timer.lease)
+            guard timer.mayGetGrace, timer.due < end else { return timer }
+            var extended = timer
+            extended.due = end
+            extended.mayGetGrace = false
+            return extended
         }
+    }
+
+    private static func grace(of lease: Lease) -> Duration { min(.seconds(lease.ttlSeconds), maxGrace) }
+
+    // MARK: Ages
+
+    /// The shortest TTL among the leases whose age is worth storing: those past half their TTL, and those without a
+    /// renewal since this node's start. Holders that renew in time therefore cause no write.
+    func shortestSilentTTL(at now: MonotonicTime) -> Duration? {
+        let silent = timers.values.lazy.filter { timer in
+            !timer.lease.isClosed
+                && (timer.inheritedAge != nil || timer.age(at: now) * 2 > .seconds(timer.lease.ttlSeconds))
+        }
+        return silent.map { Duration.seconds($0.lease.ttlSeconds) }.min()
+    }
+
+    func ages(at now: MonotonicTime) -> LeaseAges {
+        LeaseAges(
+            timers.values.sorted { $0.lease.id < $1.lease.id }.map {
+                .init(version: $0.lease.version, age: $0.age(at: now))
+            }
+        )
     }
 
     // MARK: Ending leases

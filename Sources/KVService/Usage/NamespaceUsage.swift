@@ -72,7 +72,9 @@ package struct NamespaceUsage: Hashable, Sendable {
                 return sum + Int64(size.keyBytes + size.valueBytes + overhead)
             }
         }
-        let dataTables = NamespaceKeys.Table.allCases.filter { $0 != .transactions && $0 != .quietRanges }
+        let dataTables = NamespaceKeys.Table.allCases.filter {
+            ![.transactions, .quietRanges, .leaseAges].contains($0)
+        }
         keys = rows(.data)
         leases = rows(.leases)
         lockRequests = rows(.locks)
