@@ -106,7 +106,15 @@ extension KeyValueClient {
         return try await work.forwardingCancellation().get()
     }
 
+    /// Checks the token, which any API key that can take the lock may do. Without an id, the check stores nothing.
     private func mayStillHold(_ lock: Lock) async -> Bool {
-        do { return try await holder(ofLock: lock.name)?.token == lock.token } catch { return true }
+        let check: JSONObject = ["lock": lock.name, "token": lock.token]
+        do {
+            let body = try (["checks": [check]] as JSONObject).encoded()
+            _ = try await transport.send(Transport.Request("POST", "/transactions", body: body))
+            return true
+        } catch {
+            return (error as? ClientError)?.code != .staleToken
+        }
     }
 }
