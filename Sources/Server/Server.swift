@@ -125,7 +125,8 @@ struct Server {
                 }
             )
         }
-        var watchers: [any Service] = [accountsWatcher]
+        let clockCorrector = ClockCorrector(database: parts.database, node: configuration.nodeID)
+        var watchers: [any Service] = [accountsWatcher, clockCorrector]
         if let money = platform?.money {
             watchers.append(
                 GateWatcher(gate: money.restoreGate, migrationObstacle: parts.migrationObstacle, logger: logger)

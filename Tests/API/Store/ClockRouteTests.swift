@@ -40,6 +40,18 @@ import Testing
         expectEqual(CheckCatalog.rule(for: check([-600_000, -600_000, -600_000]))?.name, "clock")
     }
 
+    @Test func onlyAClockThatTheOthersContradictIsCorrected() {
+        let hour: Int64 = 3_600_000
+        let cases: [([Int64], Int64)] = [
+            ([hour, 0, 0], hour), ([-hour, 10], -hour), ([900, 0, 0], 0), ([hour], 0), ([hour, hour, hour], 0),
+        ]
+        for (skews, error) in cases {
+            let clocks = skews.enumerated().map { ClockReport.Clock(node: UInt64($0 + 1), skew: $1) }
+            let report = ClockReport(time: .zero, clocks: clocks, maxStep: Self.day, nodes: 3, isLate: false)
+            expectEqual(report.error(of: 1), error, "\(skews)")
+        }
+    }
+
     @Test func aDateHoldsInEveryTimeZone() throws {
         let span = ClockRoutes.span(of: try require(CalendarDate("2027-01-15")))
         let noon: UInt64 = 1_800_014_400_000

@@ -1,8 +1,10 @@
 """No money is dated by a cluster time that is late, and clocks that jump in a running cluster stop no payment."""
 
 import datetime
+import time
 
-from harness import Client, Cluster, Sandbox, check, faketime, gift, manual, say, wait_for
+import pytest
+from harness import PASSWORD, Client, Cluster, Sandbox, check, faketime, gift, manual, say, wait_for
 
 CARD = {"type": "card", "token": "tok_ok"}
 CHECKOUT = {"type": "checkout", "returnUrl": "https://example.org/thanks"}
@@ -90,3 +92,18 @@ def test_clocks_that_jump_in_a_running_cluster_stop_no_payment(own_host):
     days = receipt_days(ada, charity, 3)
     check(set(days.values()) == {day()}, "the receipts have the true day", days)
     say(f"clocks three days ahead in a running cluster: each node takes payments, dated {day()}")
+
+
+@pytest.mark.parametrize("shift", ["+1h", "-1h"])
+def test_one_wrong_clock_refuses_no_token(own_host, shift):
+    cluster = Cluster(own_host).configure().bootstrap()
+    Client(cluster).sign_up("ada")
+    cluster[3].prefix = faketime(own_host, shift)
+    cluster[3].restart()
+    await_doctor(cluster, "the nodes' clocks differ")
+    time.sleep(2)
+    login = {"username": "ada", "password": PASSWORD}
+    for issuer in cluster.nodes:
+        token = Client(cluster).call("POST", "/v1/sessions", login, node=issuer)["accessToken"]
+        for node in cluster.nodes:
+            Client(cluster, token).send("GET", "/v1/users/me", node=node).expect()

@@ -108,7 +108,8 @@ struct FeedbackRoutes: SimpleRouteGroup {
 
     @Sendable private func receive(_ call: Call<RequestBodies.Held>) async throws -> SocialPost {
         let bytes = Array(call.body.buffer.readableBytesView)
-        guard WebhookSignature(call.request.headers).holds(over: bytes, keys: keys, at: WallClock.now() / 1_000) else {
+        guard WebhookSignature(call.request.headers).holds(over: bytes, keys: keys, at: WallClock.corrected() / 1_000)
+        else {
             throw Problem.badSignature
         }
         var errors = ValidationErrors()

@@ -1,4 +1,5 @@
 import Glibc
+import Synchronization
 
 // Debug builds attribute `timespec` to whichever C module a batch of files has loaded first.
 #if canImport(CNIOLinux)
@@ -7,12 +8,19 @@ import CNIOLinux
 
 /// The system clocks: wall time for logs and tokens, and monotonic time for rate limits. The store depends on neither.
 package enum WallClock {
+    private static let correction = Atomic<Int64>(0)
+
     /// Returns the milliseconds since the Unix epoch.
     package static func now() -> Int64 {
         var time = timespec()
         clock_gettime(CLOCK_REALTIME, &time)
         return Int64(time.tv_sec) * 1_000 + Int64(time.tv_nsec) / 1_000_000
     }
+
+    /// Like ``now()``, but without the error that the other nodes have revealed. Tokens and signatures use it.
+    package static func corrected() -> Int64 { now() + correction.load(ordering: .relaxed) }
+
+    package static func correct(by milliseconds: Int64) { correction.store(milliseconds, ordering: .relaxed) }
 
     /// Returns the monotonic time in nanoseconds.
     package static func monotonicNanoseconds() -> UInt64 {

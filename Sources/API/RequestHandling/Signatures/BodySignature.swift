@@ -26,7 +26,7 @@ public enum BodySignature {
         _ value: String,
         over body: [UInt8],
         secrets: [String],
-        at seconds: Int64 = WallClock.now() / 1_000
+        at seconds: Int64 = WallClock.corrected() / 1_000
     ) -> Bool {
         guard let (time, signatures) = parse(value, at: seconds) else { return false }
         return secrets.contains { secret in
@@ -37,7 +37,7 @@ public enum BodySignature {
 
     /// Returns whether the value is well-formed and recent, which can be checked before the body has arrived.
     package static func isCurrent(_ value: String) -> Bool {
-        parse(value, at: WallClock.now() / 1_000)?.signatures.contains { $0.utf8.count == 64 } ?? false
+        parse(value, at: WallClock.corrected() / 1_000)?.signatures.contains { $0.utf8.count == 64 } ?? false
     }
 
     /// Returns nil unless the value has a recent time.

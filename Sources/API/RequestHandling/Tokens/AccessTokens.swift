@@ -36,7 +36,7 @@ public struct AccessTokens: Sendable {
     ///   - keys: The signing keys, which must be the same on every node.
     ///   - cluster: The cluster ID, used as the audience so that other clusters' tokens are rejected.
     public init(keys: TokenKeys, cluster: String) async {
-        await self.init(keys: keys, cluster: cluster, now: { WallClock.now() / 1_000 })
+        await self.init(keys: keys, cluster: cluster, now: { WallClock.corrected() / 1_000 })
     }
 
     init(keys: TokenKeys, cluster: String, now: @escaping @Sendable () -> Int64) async {

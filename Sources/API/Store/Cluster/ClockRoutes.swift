@@ -14,8 +14,6 @@ package struct ClockRoutes: CoreRouteGroup {
     static let problems = [refused]
 
     private static let refused = ProblemKind("clock-refused", 409, "Cluster time cannot follow this date.")
-    /// The skew that `doctor` tolerates: one period of a second factor's code, in milliseconds.
-    private static let toleratedSkew: UInt64 = 30_000
 
     private let database: Database
 
@@ -91,12 +89,12 @@ package struct ClockRoutes: CoreRouteGroup {
             let detail = "no payment starts until most nodes have compared their clocks, which takes a few seconds"
             return SetupCheck("clock", .failed, detail)
         }
-        let outliers = report.clocks.filter { $0.skew.distance(to: median).magnitude > toleratedSkew }
+        let outliers = report.clocks.filter { $0.skew.distance(to: median).magnitude > ClockReport.toleratedSkew }
         if !outliers.isEmpty {
             let list = outliers.map { "node \($0.node) is \(words($0.skew - median))" }.joined(separator: ", ")
             return SetupCheck("clock", .warning, "the nodes' clocks differ: \(list). Synchronize them with NTP")
         }
-        guard median.magnitude > toleratedSkew else {
+        guard median.magnitude > ClockReport.toleratedSkew else {
             return SetupCheck("clock", .ok, "the nodes' clocks agree with cluster time")
         }
         let remedy =

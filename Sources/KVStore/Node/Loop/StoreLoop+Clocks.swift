@@ -13,6 +13,9 @@ package struct ClockReport: Hashable, Sendable {
         }
     }
 
+    /// The skew that counts as agreement: one period of a second factor's code, in milliseconds.
+    package static let toleratedSkew: UInt64 = 30_000
+
     package let time: Timestamp
     /// The clocks of this node and of those that have responded recently, ordered by node. Not empty.
     package let clocks: [Clock]
@@ -36,6 +39,17 @@ package struct ClockReport: Hashable, Sendable {
 
     /// The skew of the median clock, which is the one that the oracle follows.
     package var medianSkew: Int64 { clocks.map(\.skew).sorted()[(clocks.count - 1) / 2] }
+
+    /// Returns how far a node's clock is wrong, in milliseconds. That is its skew if at least half of the other clocks
+    /// agree with cluster time and it does not, and otherwise zero.
+    package func error(of node: UInt64) -> Int64 {
+        let others = clocks.filter { $0.node != node }
+        let agreeing = others.count { $0.skew.magnitude <= Self.toleratedSkew }
+        guard let own = clocks.first(where: { $0.node == node }), own.skew.magnitude > Self.toleratedSkew,
+            agreeing > 0, 2 * agreeing >= others.count
+        else { return 0 }
+        return own.skew
+    }
 
     /// Whether the clocks are so far ahead that cluster time waits for an operator's confirmation.
     package var needsConfirmation: Bool { hasMajority && medianSkew > maxStep }
