@@ -59,8 +59,13 @@ package final class NamespaceView: Sendable {
                 """
             )
         }
-        if runtime.shared.direct?.pressure.isDiskTight(in: layout.all) == true { throw TransactionError.diskFull }
+        if isDiskTight { throw TransactionError.diskFull }
     }
+
+    /// Whether ``checkSpace()`` refuses new data.
+    package var lacksSpace: Bool { namespace.isOverQuota || isDiskTight }
+
+    private var isDiskTight: Bool { runtime.shared.direct?.pressure.isDiskTight(in: layout.all) == true }
 
     /// Refuses a time before a restore or recovery, whose data this cluster does not have.
     func checkHistory(at timestamp: Timestamp) throws(TransactionError) {

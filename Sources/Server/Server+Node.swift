@@ -162,14 +162,6 @@ extension Configuration {
 }
 
 extension NodeStartFailure {
-    /// 2 if starting again with the same program, settings and data cannot help.
-    fileprivate var exitCode: Int32 {
-        switch self {
-        case .configuration, .store(.logMissing): Node.refusedCode
-        default: isOutdated ? Node.outdatedCode : 1
-        }
-    }
-
     fileprivate var isDiskFull: Bool {
         guard case .store(let error) = self else { return false }
         switch error {

@@ -26,8 +26,9 @@ package protocol BufferingEngine: Engine {
     /// Cheap, and never waits for the disk.
     var writeBacklog: WriteBacklog { get }
 
-    /// Whether a compaction is using disk space that it will return. May wait for the disk.
-    var isCompacting: Bool { get }
+    /// The disk space that running compactions have taken and will return: their unfinished output, or the input that it
+    /// has replaced. May wait for the disk.
+    var borrowedBytes: Int { get }
 
     /// Like ``Engine/ingest(_:)``, but blocks no writer. The file's keys and ranges must not be written meanwhile, so
     /// that its order relative to concurrent writes does not matter.

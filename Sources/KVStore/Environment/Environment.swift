@@ -93,4 +93,13 @@ public protocol NodeStorage: AnyObject {
 
     /// Opens the engine, which is initially empty.
     func openEngine() throws(EngineError) -> any Engine
+
+    /// Reads keys of the closed engine, and changes none of its files.
+    ///
+    /// - Returns: The values in the order of their keys, or nil if the storage cannot do this.
+    func peekEngine(at keys: [[UInt8]]) throws(EngineError) -> [[UInt8]?]?
+}
+
+extension NodeStorage {
+    public func peekEngine(at keys: [[UInt8]]) throws(EngineError) -> [[UInt8]?]? { nil }
 }

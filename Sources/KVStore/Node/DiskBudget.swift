@@ -10,18 +10,24 @@
 ///     176 MiB     ─ compactions stop
 ///     160 MiB     ─ essential writes stop; see ``SpaceNeed/essential``
 ///
+/// A running compaction uses *C*, so what it will return counts as free in the limits that include *C*.
+///
 /// The ``DiskLevel``, the allowance for copies and the advice to operators are all derived here, from one measurement.
 /// If other files have taken the space, deleting cannot help, and the allowance is zero.
 struct DiskBudget {
     let freeBytes: Int
     /// The size of the engine's files.
     let engineBytes: Int
+    /// See ``BufferingEngine/borrowedBytes``.
+    var borrowedBytes = 0
     let options: StoreLoopOptions
 
     /// *C*.
     private var compactionBytes: Int { min(engineBytes, maxCompactionBytes) }
     private var maxCompactionBytes: Int { options.reservedDiskBytes > 0 ? options.compactionDiskBytes : 0 }
-    private var usableBytes: Int { max(0, freeBytes - compactionBytes) }
+    /// The free space as if no compaction were running.
+    private var restingBytes: Int { freeBytes + min(borrowedBytes, compactionBytes) }
+    private var usableBytes: Int { max(0, restingBytes - compactionBytes) }
 
     /// Never `collecting`, which depends on what has been copied since the measurement.
     var level: DiskLevel {
@@ -29,24 +35,47 @@ struct DiskBudget {
         if freeBytes < options.spentDiskBytes { return .spent }
         if usableBytes < options.reservedDiskBytes { return .reserve }
         if usableBytes < options.tightDiskBytes { return .tight }
-        return freeBytes < options.lowDiskBytes ? .low : .ample
+        return restingBytes < options.lowDiskBytes ? .low : .ample
     }
 
     /// Whether a node that has refused new data may accept it again.
     var mayResume: Bool { usableBytes >= options.resumeDiskBytes }
 
-    /// Whether the largest compaction could start now.
+    /// Whether the largest compaction could start now, or once the running ones have ended.
     var fitsCompaction: Bool { usableBytes >= options.compactionFloorBytes }
 
     /// How much may be copied into the engine's files. Until *C* has reached its limit, each byte counts twice, because
     /// the compaction rewrites the copies too.
     var copyBytes: Int {
-        let spareBytes = freeBytes - options.compactionFloorBytes - options.diskMarginBytes
+        let spareBytes = restingBytes - options.compactionFloorBytes - options.diskMarginBytes
         return max(0, (spareBytes - engineBytes) / 2, spareBytes - maxCompactionBytes)
     }
 
     /// The space that an operator must add for the node to accept all writes again.
-    var missingBytes: Int { max(0, options.tightDiskBytes + options.diskMarginBytes + compactionBytes - freeBytes) }
+    var missingBytes: Int { max(0, options.tightDiskBytes + options.diskMarginBytes + compactionBytes - restingBytes) }
+}
+
+extension DiskBudget {
+    /// Returns nil if the free space is unknown. It may wait for the disk.
+    static func measure(_ directory: any DiskDirectory, _ engine: any Engine, _ options: StoreLoopOptions) -> Self? {
+        func freeBytes() -> Int? { (try? directory.freeBytes()).map { min($0, NodeUsage.maxBytes) } }
+        guard let first = freeBytes() else { return nil }
+        guard first < options.lowDiskBytes + options.compactionDiskBytes else {
+            return DiskBudget(freeBytes: first, engineBytes: 0, options: options)
+        }
+        let buffering = engine as? any BufferingEngine
+        let before = buffering?.borrowedBytes ?? 0
+        var free = freeBytes()
+        let after = buffering?.borrowedBytes ?? 0
+        // A compaction has returned its space, perhaps only after the disk was measured.
+        if after < before { free = freeBytes() }
+        return DiskBudget(
+            freeBytes: free ?? first,
+            engineBytes: (try? engine.fileBytes(in: KeyRange([0x00], [0xFF]))) ?? 0,
+            borrowedBytes: min(before, after),
+            options: options
+        )
+    }
 }
 
 extension StoreLoopOptions {

@@ -96,9 +96,6 @@ public final class Node: Sendable {
             if error.isEngineDamage, components.quarantine.begin() {
                 logger.critical("\(Self.repairHeadline)", metadata: ["why": "\(error)"])
                 terminate(Self.repairCode)
-            } else if error.isEngineDamage {
-                let advice = EngineQuarantine.adviceWithoutRebuild
-                logger.critical("stored data is damaged", metadata: ["why": "\(error)", "next": "\(advice)"])
             }
             throw .store(error)
         }

@@ -75,9 +75,20 @@ public enum NodeStartFailure: Error, Hashable, Sendable, CustomStringConvertible
     /// Whether the data requires a newer binary.
     public var isOutdated: Bool { if case .store(.log(.unknownLevel)) = self { true } else { false } }
 
+    /// The process's exit code. It is 1 if the cause may pass, so that a supervisor starts the node again.
+    package var exitCode: Int32 {
+        switch self {
+        case .configuration, .store(.logMissing): Node.refusedCode
+        case .store(let error) where error.isDamage: Node.failureCode
+        default: isOutdated ? Node.outdatedCode : 1
+        }
+    }
+
     public var description: String {
         switch self {
         case .configuration(let field, let rule): "\(field) \(rule)"
+        case .store(let error) where error.isDamage:
+            "stored data is damaged: \(error). Next, \(EngineQuarantine.adviceWithoutRebuild)"
         case .store(let error): "\(error)"
         case .transport(let failure): "\(failure)"
         case .listen(let address, let reason): "cannot listen at \(address): \(reason)"

@@ -56,6 +56,11 @@ public final class DirectoryStorage: NodeStorage, Sendable {
         return MeteredEngine(engine, counters)
     }
 
+    /// Reads keys from the files in `engine/`.
+    public func peekEngine(at keys: [[UInt8]]) throws(EngineError) -> [[UInt8]?]? {
+        try RocksFiles(options).values(of: keys)
+    }
+
     /// Durably creates a directory if it is missing. The parent is synced either way, because a process may have
     /// created the directory and crashed before syncing.
     private func create(_ path: String) throws(DiskError) {

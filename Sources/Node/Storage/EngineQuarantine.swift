@@ -74,4 +74,12 @@ extension StoreLoopError {
         default: false
         }
     }
+
+    /// Whether the log or the engine is damaged, so that another start would fail in the same way.
+    var isDamage: Bool {
+        switch self {
+        case .beyondRepair, .log(.damaged), .store(.log(.damaged)): true
+        default: isEngineDamage
+        }
+    }
 }

@@ -69,7 +69,7 @@ final class MeteredEngine: CachingEngine, SkipLimitingReader {
 
 extension MeteredEngine: BufferingEngine {
     var writeBacklog: WriteBacklog { buffering?.writeBacklog ?? WriteBacklog() }
-    var isCompacting: Bool { buffering?.isCompacting ?? false }
+    var borrowedBytes: Int { buffering?.borrowedBytes ?? 0 }
 
     func ingestDisjoint(_ file: any SortedFile) throws(EngineError) {
         if let buffering { try buffering.ingestDisjoint(file) } else { try base.ingest(file) }

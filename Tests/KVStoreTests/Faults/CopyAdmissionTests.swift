@@ -119,11 +119,11 @@ import Testing
         try expectEqual(nodes.commit([deletes[0]]), .diskFull)
         try expectNil(nodes.commit(domain))
 
-        engine.isCompacting = true
+        engine.borrowedBytes = 640 << 10
         leave(kibibytes: 1_000, on: [3])
         try expectEqual(nodes.commit([deletes[0]]), .diskFull)
 
-        engine.isCompacting = false
+        engine.borrowedBytes = 0
         engine.fileBytes = 300 << 10
         leave(kibibytes: 1_500 + 740, on: [3])
         try expectNil(nodes.commit(deletes))

@@ -73,6 +73,36 @@ import Testing
         try expectNil(nodes.commit(deletes))
     }
 
+    @Test func aCompactionThatFitsItsSpaceChangesNoLevel() throws {
+        let nodes = try FaultCluster()
+        nodes.setEngineBytes(4 << 20)
+        for mebibytes in 0...4 {
+            for id in nodes.cluster.ids { nodes.cluster.node(id.rawValue).failing?.borrowedBytes = mebibytes << 20 }
+            nodes.leave((8_700 << 10) - (mebibytes << 20))
+            nodes.run(seconds: 2)
+            expectAll(nodes.loops) { $0.store.diskLevel == .ample }
+        }
+        // What it takes beyond that space is missing.
+        for id in nodes.cluster.ids { nodes.cluster.node(id.rawValue).failing?.borrowedBytes = 6 << 20 }
+        nodes.leave(2_556 << 10)
+        nodes.run(seconds: 2)
+        expectAll(nodes.loops) { $0.store.diskLevel == .tight }
+    }
+
+    @Test func historyIsShortenedAsSoonAsApplicationsAreRefused() throws {
+        let nodes = try FaultCluster { options in
+            options.transactions.collection.fullDiskRetention = .seconds(5)
+            options.transactions.collection.fullDiskWaitTicks = 100
+        }
+        for _ in 0..<2 { try writeLarge(5, kibibytes: 30, nodes) }
+        for (freeMebibytes, level, rows) in [(5, DiskLevel.low, 5), (3, .tight, 0)] {
+            nodes.leave(freeMebibytes << 20)
+            nodes.run(seconds: 12)
+            expectAll(nodes.loops) { $0.store.diskLevel == level }
+            try expectEqual(nodes.rows(PartitionKeys.Space.history, near: keys[0]), rows)
+        }
+    }
+
     @Test func deletesThatCannotFreeSpaceAreRefusedUntilTheReportedSpaceIsAdded() throws {
         let nodes = try FaultCluster()
         try expectNil(nodes.commit(puts))

@@ -172,7 +172,7 @@ extension MemoryEngine: BufferingEngine {
         set { lock.withExclusive { backlog = newValue } }
     }
 
-    package var isCompacting: Bool { false }
+    package var borrowedBytes: Int { 0 }
 
     package func ingestDisjoint(_ file: any SortedFile) throws(EngineError) { try ingest(file) }
 }

@@ -18,15 +18,31 @@ enum Directory {
         guard fsync(descriptor) == 0 else { throw failure("sync", path) }
     }
 
-    /// Removes all files in a directory. No sync is needed: files that reappear after a crash are removed again.
-    static func removeFiles(in path: String) throws(EngineError) {
+    /// Returns the names of a directory's entries.
+    static func names(in path: String) throws(EngineError) -> [String] {
         guard let stream = opendir(path) else { throw failure("open", path) }
         defer { closedir(stream) }
+        var names: [String] = []
         while let entry = readdir(stream) {
             let name = withUnsafePointer(to: &entry.pointee.d_name) { tuple in
                 tuple.withMemoryRebound(to: CChar.self, capacity: Int(NAME_MAX) + 1) { String(cString: $0) }
             }
-            guard name != ".", name != ".." else { continue }
+            if name != ".", name != ".." { names.append(name) }
+        }
+        return names
+    }
+
+    /// Leaves out a file that is deleted meanwhile.
+    static func bytes(ofFilesEndingIn suffix: String, in path: String) throws(EngineError) -> Int {
+        try names(in: path).filter { $0.hasSuffix(suffix) }.reduce(0) { sum, name in
+            var status = stat()
+            return stat("\(path)/\(name)", &status) == 0 ? sum + Int(status.st_size) : sum
+        }
+    }
+
+    /// Removes all files in a directory. No sync is needed: files that reappear after a crash are removed again.
+    static func removeFiles(in path: String) throws(EngineError) {
+        for name in try names(in: path) {
             guard unlink("\(path)/\(name)") == 0 || errno == ENOENT else { throw failure("remove", "\(path)/\(name)") }
         }
     }

@@ -41,6 +41,7 @@ final class RocksDatabase: @unchecked Sendable {
         rocksdb_writeoptions_disable_WAL(writes.pointer, 1)
 
         try Directory.create(settings.directory)
+        rocksdb_options_set_create_if_missing(options.pointer, try RocksFiles(settings).haveDatabase() ? 0 : 1)
         gate.update(options, refusals: nil)
         pointer = try Self.open(options, settings.directory)
         limitCompactions()
@@ -127,8 +128,15 @@ final class RocksDatabase: @unchecked Sendable {
     /// reports the others to the next flush.
     var refusedCompactions: Int { number("rocksdb.background-errors") ?? 0 }
 
-    /// A compaction counts until it has deleted its input.
-    var runningCompactions: Int { number("rocksdb.num-running-compactions") ?? 0 }
+    /// The size of the tables that are on the disk, but not in the database. A compaction counts as running until it has
+    /// deleted its input.
+    var borrowedBytes: Int {
+        guard number("rocksdb.num-running-compactions") ?? 0 > 0,
+            let onDisk = try? Directory.bytes(ofFilesEndingIn: ".sst", in: directory),
+            let inUse = number("rocksdb.total-sst-files-size")
+        else { return 0 }
+        return max(0, onDisk - inUse)
+    }
 
     /// Must precede whatever may start a compaction.
     private func limitCompactions() { gate.update(options, refusals: refusedCompactions) }

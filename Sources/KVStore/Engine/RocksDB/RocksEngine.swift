@@ -76,7 +76,7 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
 
     package var writeBacklog: WriteBacklog { flushThread.writeBacklog }
 
-    package var isCompacting: Bool { (try? withDatabase { $0.runningCompactions }) ?? 0 > 0 }
+    package var borrowedBytes: Int { (try? withDatabase { $0.borrowedBytes }) ?? 0 }
 
     /// RocksDB's estimate of the bytes that compactions have yet to rewrite. Never waits for the disk.
     package var compactionBacklogBytes: Int { flushThread.compactionBacklog.bytes }

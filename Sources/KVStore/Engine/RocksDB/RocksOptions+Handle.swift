@@ -27,7 +27,6 @@ extension RocksOptions {
     }
 
     private func setLimits(_ options: OpaquePointer) {
-        rocksdb_options_set_create_if_missing(options, 1)
         rocksdb_options_set_paranoid_checks(options, 1)
         rocksdb_options_set_max_background_jobs(options, Int32(backgroundJobs))
         rocksdb_options_set_max_open_files(options, Int32(openFiles))

@@ -8,6 +8,9 @@ public enum StoreLoopError: Error, Hashable, Sendable {
     case log(LogError)
     /// The engine has data but the log is missing. The node has lost its votes and acknowledgements and must not start.
     case logMissing
+    /// The log and the engine together lack acknowledged writes, and there is no other node. It has the log's first
+    /// damage, if any.
+    case beyondRepair(LogDamage?)
     /// The engine cannot be opened.
     case engine(EngineError)
     /// The store cannot be recovered from the log and the engine.
@@ -24,6 +27,9 @@ extension StoreLoopError: CustomStringConvertible {
             "there is data but no log: this node has lost its Raft state and must not start; restore the log "
                 + "directory exactly as the node left it, never an older copy, or run `galactl node replace`. "
                 + "The others keep running as long as they are a majority"
+        case .beyondRepair(let damage?): "the log has lost writes, and no other node has them: \(damage)"
+        case .beyondRepair(nil): "the tables do not match the log, and no other node has the missing writes"
+        case .engine(.corruption(let text)), .engine(.inputOutput(let text)): "the tables cannot be opened: \(text)"
         case .engine(.noSpace(let text)): "the disk of the data directory is full: free some space on it (\(text))"
         case .engine(let error): "the engine cannot be opened: \(error)"
         case .store(let error): "the store cannot be started: \(error)"
@@ -38,9 +44,17 @@ struct OpenedStorage {
     let found: LogRecovery?
     let engine: any Engine
 
-    init(_ environment: Environment, _ options: StoreLoopOptions) throws(StoreLoopError) {
+    init(
+        of node: NodeID,
+        peers: [NodeID],
+        _ environment: Environment,
+        _ options: StoreLoopOptions
+    ) throws(StoreLoopError) {
         do throws(DiskError) { directory = try environment.storage.logDirectory() } catch { throw .disk(error) }
         let opened = try Self.openLog(in: directory, options.log)
+        if OnlyCopy.isHeld(by: node, peers: peers, logDirectory: directory) {
+            try OnlyCopy.check(opened?.recovery, in: environment.storage)
+        }
         engine = try Self.openEngine(environment)
         if let opened {
             log = opened.log

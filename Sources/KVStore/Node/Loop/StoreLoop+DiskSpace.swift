@@ -23,7 +23,7 @@ extension StoreLoop {
 
     /// Sheds writes before the disk fills up, since a full disk cannot even persist Raft state, and resumes them once
     /// space is available.
-    func noteSpace(_ budget: DiskBudget, isCompacting: Bool) {
+    func noteSpace(_ budget: DiskBudget) {
         store.measuredDiskLevel = budget.level
         if budget.level == .full {
             shedWrites(.nothing)
@@ -36,16 +36,14 @@ extension StoreLoop {
             store.room = .little
         }
         allowCopies(budget.copyBytes)
-        noteRecovery(budget, isCompacting: isCompacting)
+        noteRecovery(budget)
     }
 
     /// Decides ``CopySpace/canRecover``.
-    private func noteRecovery(_ budget: DiskBudget, isCompacting: Bool) {
+    private func noteRecovery(_ budget: DiskBudget) {
         if store.reserveEnd > store.versionBytes { sizes.lastAllowanceTick = ticks }
-        // A running compaction only borrows the space that was kept for it.
-        let canCompact = budget.fitsCompaction || (sizes.canRecover && isCompacting)
         // A node may have nothing to free, and must not hold up the others' deletes for good.
-        sizes.canRecover = canCompact && ticks - sizes.lastAllowanceTick < options.diskRecoveryTicks
+        sizes.canRecover = budget.fitsCompaction && ticks - sizes.lastAllowanceTick < options.diskRecoveryTicks
     }
 
     /// Sets how much may be copied until the next measurement, which does not include the copies in the memtable.
@@ -83,16 +81,19 @@ extension StoreLoop {
         }
     }
 
-    /// The keys to which applications may not add. A node that is down counts as having space, so that a restart beside
-    /// one tight disk refuses nothing.
+    /// The keys to which applications may not add.
     var tightRanges: [KeyRange] {
-        guard store.diskLevel >= .tight || !store.peerDiskLevels.isEmpty else { return [] }
-        let tight = routing.descriptors.filter { descriptor in
-            guard let configuration = configuration(of: descriptor.id) else { return false }
-            return !configuration.isQuorum { store.diskLevel(of: $0.node).admits(.applicationData) }
-        }
-        return tight.map(\.range)
+        isAnyDiskTight ? routing.descriptors.filter { isTight($0.id) }.map(\.range) : []
     }
+
+    /// Whether a partition refuses applications' new data. A node that is down counts as having space, so that a restart
+    /// beside one tight disk refuses nothing.
+    func isTight(_ partition: PartitionID) -> Bool {
+        guard isAnyDiskTight, let configuration = configuration(of: partition) else { return false }
+        return !configuration.isQuorum { store.diskLevel(of: $0.node).admits(.applicationData) }
+    }
+
+    private var isAnyDiskTight: Bool { store.diskLevel >= .tight || !store.peerDiskLevels.isEmpty }
 
     /// Whether a leader that refuses writes for lack of space can be expected to hand over to one that does not.
     func hasQuorumWithSpace(_ partition: PartitionID) -> Bool {

@@ -38,7 +38,7 @@ extension StoreLoop {
         var candidates = takeCandidates()
         if candidates.isEmpty { return }
         reclaiming.isUnderWay = true
-        let isShort = store.shedsWrites
+        let isShort = store.diskLevel >= .tight
         environment.executor.perform(on: .engine) { [engine] in
             for (index, candidate) in candidates.enumerated() {
                 let size = (try? engine.fileBytes(in: PartitionKeys(candidate.id).range)) ?? 0
@@ -77,7 +77,7 @@ extension StoreLoop {
             let partition = Reclaiming.Partition(id: id, counts: counts, reclaimedBytes: known?.reclaimedBytes ?? 0)
             let newBytes = counts.obsoleteBytes - partition.reclaimedBytes
             let isIdle = counts.records - (known?.counts.records ?? 0) < Self.idleCommits
-            if newBytes >= max(1, minBytes), isIdle || store.shedsWrites {
+            if newBytes >= max(1, minBytes), isIdle || store.diskLevel >= .tight {
                 candidates.append(Candidate(id: id, obsoleteBytes: counts.obsoleteBytes, newBytes: newBytes))
             }
             return partition

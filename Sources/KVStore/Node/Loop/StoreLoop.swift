@@ -164,7 +164,7 @@ public final class StoreLoop {
         placement = Placement(options.placement)
         incarnation = environment.entropy.next()
         liveness = NodeLiveness(peers, silenceTicks: options.store.raft.electionTicks)
-        let opened = try OpenedStorage(environment, options)
+        let opened = try OpenedStorage(of: node, peers: peers, environment, options)
         upgrade = ClusterUpgrade(program: options.log.newestLevel, log: opened.log.level)
         engine = opened.engine
         logDirectory = opened.directory
@@ -359,10 +359,7 @@ public final class StoreLoop {
         maintenanceIsDue = false
         try store.prepareMaintenance()
         var outcome = Result<Bool, StoreError>.success(false)
-        var freeBytes: Int?
-        var engineBytes = 0
-        var isCompacting = false
-        let mayBeShort = store.diskLevel > .ample
+        var budget: DiskBudget?
         let level = upgrade.due
         let write = membership?.takeWrite(logLevel: upgrade.log)
         var writeFailure: DiskError?
@@ -373,19 +370,12 @@ public final class StoreLoop {
                 if let level { try store.raiseLog(to: level) }
                 return hasMore
             }
-            // A compaction that ends between these two lines has returned its space.
-            isCompacting = mayBeShort && store.bufferingEngine?.isCompacting == true
-            freeBytes = try? logDirectory.freeBytes()
-            if let freeBytes, freeBytes < options.lowDiskBytes + options.compactionDiskBytes {
-                engineBytes = (try? engine.fileBytes(in: KeyRange([0x00], [0xFF]))) ?? 0
-            }
+            budget = DiskBudget.measure(logDirectory, engine, options)
         } completion: { [self] in
             store.completeMaintenance()
             if let write { wroteMemberFile(write, failure: writeFailure) }
-            sizes.budget = freeBytes.map {
-                DiskBudget(freeBytes: min($0, NodeUsage.maxBytes), engineBytes: engineBytes, options: options)
-            }
-            if let budget = sizes.budget { noteSpace(budget, isCompacting: isCompacting) }
+            sizes.budget = budget
+            if let budget { noteSpace(budget) }
             if store.isEngineFull { handOver(where: quorumHasMoreSpace) }
             switch outcome {
             case .success(let hasMore): maintenanceIsDue = hasMore

@@ -76,7 +76,8 @@ extension Transactions {
     }
 
     private func needsSpace(_ partition: PartitionID) -> Bool {
-        loop.store.lacksSpace(for: .data, in: partition) || loop.awaitsRecovery(in: partition)
+        loop.isTight(partition) || loop.store.lacksSpace(for: .data, in: partition)
+            || loop.awaitsRecovery(in: partition)
     }
 
     // MARK: Unsettled records

@@ -12,7 +12,7 @@ final class FailingEngine: Engine, @unchecked Sendable {
     var onWrite: ((WriteBatch) -> Void)?
     /// The size that it reports for any range.
     var fileBytes = 0
-    var isCompacting = false
+    var borrowedBytes = 0
     private(set) var reclaimed: [KeyRange] = []
     let rows = RowCounter()
 
