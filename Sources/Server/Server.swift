@@ -125,8 +125,10 @@ struct Server {
                 }
             )
         }
-        let clockCorrector = ClockCorrector(database: parts.database, node: configuration.nodeID)
-        var watchers: [any Service] = [accountsWatcher, clockCorrector]
+        var watchers: [any Service] = [accountsWatcher]
+        if let database = parts.database {
+            watchers.append(ClockCorrector(database: database, node: configuration.nodeID))
+        }
         if let money = platform?.money {
             watchers.append(
                 GateWatcher(gate: money.restoreGate, migrationObstacle: parts.migrationObstacle, logger: logger)
