@@ -46,6 +46,7 @@ package struct Item: Codable, Sendable {
     package let value: Data?
     package let version: Timestamp?
     package let counter: Bool?
+    let ttlSeconds: Int?
     let valueBytes: Int?
 
     package var name: ByteString? { keyBase64.map { ByteString($0) } ?? key.map { ByteString($0) } }

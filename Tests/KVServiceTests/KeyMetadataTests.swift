@@ -58,7 +58,7 @@ import Testing
         let written = try await shop.putWithoutReading(b("1"), at: b("a"))
         try await expectEqual(shop.keys.get(b("a"))?.plainValue, "1")
         try await expectEqual(shop.keys.get(b("a"), at: written)?.plainValue, "1")
-        try await expectEqual(shop.export(KeySelection(), at: nil, cursor: nil).contents, ["a": "1"])
+        try await expectEqual(shop.export(KeySelection(), at: nil, cursor: nil).permanent.contents, ["a": "1"])
         try await expectEqual(watch.next(wait: .zero).plainCommits, [[.put(key: "a", value: "1")]])
         let reads = try await shop.run {
             $0.reads = [b("a")]

@@ -26,7 +26,7 @@ import Testing
         try await expectEqual(watch.next(wait: .zero).plainCommits, [[.delete(key: "a"), .delete(key: "b")]])
         try await expectEqual(code { try await shop.renewLease(lease) }, .leaseNotFound)
         try await expectEqual(code { try await shop.put("a", "1", .lease(lease)) }, .leaseNotFound)
-        expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount])
+        expectEqual(world.model.contents.compactMap { shop.layout.table(of: $0.key) }, [.leaseCount, .leaseAges])
     }
 
     @Test func aRenewalThatTheExpiringNodeHasNotSeenSavesTheLease() async throws {

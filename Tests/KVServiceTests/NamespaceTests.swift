@@ -64,7 +64,7 @@ import Testing
         let rows = world.model.contents
         for selection in [KeySelection(), KeySelection(prefix: [255]), KeySelection(start: [], end: [255, 255])] {
             try await expectEqual(shop.keys.list(selection, isReversed: true).plainItems, [])
-            try await expectEqual(shop.export(selection, at: nil, cursor: nil).plainItems, [])
+            try await expectEqual(shop.export(selection, at: nil, cursor: nil).permanent.plainItems, [])
             try await expectEqual(shop.revert(selection, to: before, cursor: nil, isPreview: false).transfers, [])
             try await expectEqual(shop.keys.delete(selection).reads?.deleted, [0])
         }

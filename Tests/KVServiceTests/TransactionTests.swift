@@ -138,7 +138,10 @@ import Testing
         try await shop.put("ttl", "1", .seconds(5))
         try await shop.add(.min, to: "n")
         try await shop.add(0, to: "zero")
-        let page = try await shop.export(KeySelection(), at: nil, cursor: nil)
+        let export = try await shop.export(KeySelection(), at: nil, cursor: nil)
+        let page = export.permanent
+        expectEqual(export.expiring.map(\.item.key), [b("ttl")])
+        expectEqual(export.omitted, 1)
         expectEqual(page.contents, ["detached": "1", "n": .counter(.min), "zero": .counter(0)])
         _ = try await world.service.create("copy")
         let copy = try await world.service.open("copy")
@@ -151,6 +154,41 @@ import Testing
         try await expectEqual(copy.import(items), [])
         try await expectEqual(shop.import([(b("leased"), .bytes([]))]).map(\.action), [.skip])
         try await expectEqual(code { try await copy.limited(to: b("n")).import(items) }, .outsidePrefix)
+    }
+
+    @Test func aFullImportOfKeysWithATTLExpires() async throws {
+        let (world, shop) = try await World.make()
+        let names = (0..<ServiceLimits.transferKeys).map { b("k\($0)") }
+        let ttls = Dictionary(uniqueKeysWithValues: names.map { ($0, Int64(20)) })
+        _ = try await shop.import(names.map { ($0, .bytes([1])) }, ttlSeconds: ttls)
+        var worker = try await world.worker()
+        try await world.pass(seconds: 10, &worker)
+        let expiring = try await shop.export(KeySelection(), at: nil, cursor: nil, limit: 1_000).expiring
+        expectEqual(expiring.count, names.count)
+        expectAll(expiring) { (10...14).contains($0.seconds) }
+        try await world.pass(seconds: 15, &worker)
+        try await expectEqual(shop.contents, [:])
+        try await expectEqual(world.breaches, [])
+    }
+
+    @Test func aRevertRefusesWhatHasChangedSinceItsPreview() async throws {
+        let (_, shop) = try await World.make()
+        for key in ["deleted", "seen"] { try await shop.put(key) }
+        let past = try await shop.put("written")
+        try await shop.put("seen", "2")
+        let preview = try await shop.revert(KeySelection(), to: past, cursor: nil, isPreview: true)
+        try await shop.put("created")
+        try await shop.put("written", "2")
+        try await shop.keys.delete(b("deleted"))
+        let done = try await shop.revert(
+            KeySelection(),
+            to: past,
+            cursor: nil,
+            isPreview: false,
+            previewedAt: preview.readAt
+        )
+        expectEqual(done.transfers.map(\.action), [.put, .refuse, .refuse, .refuse])
+        try await expectEqual(shop.contents, ["created": "1", "seen": "1", "written": "2"])
     }
 
     @Test func aRevertPreviewsThenWritesNewVersionsAndLeavesLeasedKeys() async throws {

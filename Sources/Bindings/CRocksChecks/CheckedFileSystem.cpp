@@ -1,11 +1,12 @@
-// A file system that reports each failed table read to the current `ReadMonitor`, and that lets RocksDB's info log
-// survive a full disk.
+// A file system that reports each failed table read to the current `ReadMonitor`, that lets RocksDB's info log
+// survive a full disk, and that keeps compactions out of the reserved space.
 
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
 #include <rocksdb/options.h>
 
 #include "CRocksChecks.h"
+#include "CompactionSpace.h"
 #include "ReadMonitor.h"
 #include "TableFile.h"
 #include "TableFormat.h"
@@ -78,6 +79,7 @@ public:
                              std::unique_ptr<FSWritableFile> *result, IODebugContext *debug) override {
         IOStatus status = target()->NewWritableFile(path, options, result, debug);
         if (status.ok() && Slice(path).ends_with("/LOG")) *result = std::make_unique<InfoLogFile>(std::move(*result));
+        if (status.ok()) limitCompactionOutput(path, *result);
         return status;
     }
 

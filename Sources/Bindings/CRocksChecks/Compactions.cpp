@@ -1,27 +1,72 @@
-// Limits the disk space of compactions, and reports the refusal of a manual one, which RocksDB's C API does not.
+// Stops a compaction that needs a disk's reserved space, and reports that for a manual one, which RocksDB's C API does not.
 
 #include <rocksdb/db.h>
+#include <rocksdb/listener.h>
 #include <rocksdb/options.h>
-#include <rocksdb/sst_file_manager.h>
+#include <sys/statvfs.h>
 
 #include "CRocksChecks.h"
+#include "CompactionSpace.h"
 #include "Unwrap.h"
 
 using namespace rocksdb;
 
-void gala_options_limit_compactions(rocksdb_options_t *handle, uint64_t bytes) {
-    // The manager starts a compaction if its tables, the inputs of all compactions and a buffer fit into a maximum.
-    // But tables that exceed the maximum are a background error, which stops all writes. A huge buffer, which is also
-    // added to the maximum, keeps the first check and disables the second.
-    constexpr uint64_t buffer = uint64_t(1) << 60;
-    Options &options = gala::unwrap<Options>(handle);
-    if (!options.sst_file_manager) {
-        // RocksDB would preallocate each output table at up to its full size, so a compaction could exceed its input.
-        options.allow_fallocate = false;
-        options.sst_file_manager.reset(NewSstFileManager(options.env));
-        options.sst_file_manager->SetCompactionBufferSize(buffer);
+namespace gala {
+namespace {
+
+/// The space that the compaction on this thread must leave. Zero on other threads.
+thread_local uint64_t reservedBytes = 0;
+
+class ReserveListener final : public EventListener {
+public:
+    explicit ReserveListener(uint64_t bytes) : bytes_(bytes) {}
+
+    void OnSubcompactionBegin(const SubcompactionJobInfo &) override { reservedBytes = bytes_; }
+    void OnSubcompactionCompleted(const SubcompactionJobInfo &) override { reservedBytes = 0; }
+
+private:
+    const uint64_t bytes_;
+};
+
+class LimitedFile final : public FSWritableFileOwnerWrapper {
+public:
+    LimitedFile(std::unique_ptr<FSWritableFile> file, std::string path)
+        : FSWritableFileOwnerWrapper(std::move(file)), path_(std::move(path)) {}
+
+    IOStatus Append(const Slice &data, const IOOptions &options, IODebugContext *debug) override {
+        // After this status, RocksDB deletes the output and goes on. Any other would stop all writes.
+        if (!fits(data.size())) return status_to_io_status(Status::CompactionTooLarge());
+        return target()->Append(data, options, debug);
     }
-    options.sst_file_manager->SetMaxAllowedSpaceUsage(buffer + options.sst_file_manager->GetTotalSize() + bytes);
+
+    IOStatus Append(const Slice &data, const IOOptions &options, const DataVerificationInfo &,
+                    IODebugContext *debug) override {
+        return Append(data, options, debug);
+    }
+
+private:
+    /// A disk that cannot be measured must not stop compactions.
+    bool fits(size_t bytes) const {
+        struct statvfs disk;
+        return statvfs(path_.c_str(), &disk) != 0 || uint64_t(disk.f_bavail) * disk.f_frsize >= reservedBytes + bytes;
+    }
+
+    const std::string path_;
+};
+
+}  // namespace
+
+void limitCompactionOutput(const std::string &path, std::unique_ptr<FSWritableFile> &file) {
+    if (reservedBytes > 0 && Slice(path).ends_with(".sst")) file = std::make_unique<LimitedFile>(std::move(file), path);
+}
+
+}  // namespace gala
+
+void gala_options_reserve_disk_space(rocksdb_options_t *handle, uint64_t bytes) {
+    Options &options = gala::unwrap<Options>(handle);
+    // RocksDB would preallocate each output table at up to its full size, which no write would check.
+    options.allow_fallocate = false;
+    options.listeners.push_back(std::make_shared<gala::ReserveListener>(bytes));
 }
 
 bool gala_compact_range(rocksdb_t *database, const char *lower, size_t lower_bytes, const char *upper,

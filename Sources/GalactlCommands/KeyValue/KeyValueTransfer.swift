@@ -93,6 +93,7 @@ private struct TransferPage: Decodable {
 
     let changes: [Change]
     let nextCursor: String?
+    let readAt: Timestamp?
 }
 
 private struct TransferSummary: Encodable, CustomStringConvertible {
@@ -102,11 +103,13 @@ private struct TransferSummary: Encodable, CustomStringConvertible {
     var put = 0
     var deleted = 0
     var skipped = 0
+    var refused = 0
 
     mutating func add(_ page: TransferPage) {
         put += page.changes.count { $0.action == "put" }
         deleted += page.changes.count { $0.action == "delete" }
         skipped += page.changes.count { $0.action == "skip" }
+        refused += page.changes.count { $0.action == "refuse" }
     }
 
     var description: String { "\(put) put, \(deleted) deleted, \(skipped) skipped for a lease or TTL" }
@@ -121,7 +124,7 @@ struct KeyValueExport: AsyncParsableCommand {
         commandName: "export",
         abstract: "Print a namespace's keys at one timestamp, as JSON lines.",
         discussion: """
-            Leaves out keys with a lease or a TTL. The last line counts the keys, so that import refuses a truncated file.
+            Leaves out keys with a lease. The last line counts the keys, so that import refuses a truncated file.
 
             EXAMPLE
               galactl kv export config/ --namespace shop > config.jsonl
@@ -137,6 +140,9 @@ struct KeyValueExport: AsyncParsableCommand {
 
     private struct Page: Decodable {
         let items: [Item]
+        /// Both are nil if a node of level 8 has responded.
+        let expiring: [Item]?
+        let omitted: Int?
         let nextCursor: String?
         let at: Timestamp
     }
@@ -149,9 +155,12 @@ struct KeyValueExport: AsyncParsableCommand {
             try Console.writeLine(JSONOutput.line(ExportFile.Header(namespace: namespace.required(), at: page.at)))
             let progress = BackupProgress("Exported")
             var count = 0
+            var omitted = 0
             while true {
-                for item in page.items { try Console.writeLine(JSONOutput.line(item)) }
-                count += page.items.count
+                let items = page.items + (page.expiring ?? [])
+                for item in items { try Console.writeLine(JSONOutput.line(item)) }
+                count += items.count
+                omitted += page.omitted ?? 0
                 progress.report(count)
                 guard let cursor = page.nextCursor else { break }
                 let position = "&at=\(page.at)&cursor=\(PercentEncoding.encode(cursor.utf8))"
@@ -159,6 +168,7 @@ struct KeyValueExport: AsyncParsableCommand {
             }
             try Console.writeLine(JSONOutput.line(ExportFile.Trailer(keys: count)))
             printError("Exported \(count) keys as of \(BackupTime.text(of: page.at.rawValue)) (timestamp \(page.at)).")
+            if omitted > 0 { printError("Left out \(omitted) keys that have a lease.") }
         }
     }
 }
@@ -207,9 +217,9 @@ struct KeyValueRevert: AsyncParsableCommand {
         commandName: "revert",
         abstract: "Return a namespace's keys to their values at a past time.",
         discussion: """
-            Lists the changes first, and asks. The revert is not atomic: readers see it half done, and it also undoes \
-            writes made after the preview. If it is interrupted, repeat it. It writes new versions, and leaves keys with \
-            a lease or a TTL alone. The time must be within the store's history.
+            Lists the changes first, and asks. The revert is not atomic: readers see it half done. If it is \
+            interrupted, repeat it. It writes new versions. It leaves keys with a lease or a TTL alone, and also those \
+            that have changed since the preview, for which it exits with 1. The time must be within the store's history.
 
             EXAMPLES
               galactl kv revert config/ --namespace shop --at 2026-11-21T12:00:00Z --preview
@@ -231,7 +241,9 @@ struct KeyValueRevert: AsyncParsableCommand {
     func run() async throws {
         try await namespace.withClient(connection, defaultTimeout: TransferSummary.defaultTimeout) { client in
             try await at.warnOfSkew(client)
+            var previewedAt: Timestamp?
             let planned = try await pages(of: client, ["preview": true]) { page, _ in
+                previewedAt = previewedAt ?? page.readAt
                 for change in page.changes {
                     let line = "\(change.action) \(change.item.shownKey)"
                     if connection.output == .table { try Console.writeLine(line.utf8) } else { printError(line) }
@@ -245,10 +257,15 @@ struct KeyValueRevert: AsyncParsableCommand {
             printError("Preview: \(planned). The revert is not atomic; if it is interrupted, repeat it.")
             try confirmation.require("Revert to \(BackupTime.text(of: at.timestamp))?")
             let progress = BackupProgress("Reverted", of: planned.put + planned.deleted)
-            try await pages(of: client, [:]) { progress.report($1.put + $1.deleted) }.write(
-                "Reverted",
-                connection.output
-            )
+            let done = try await pages(of: client, ["previewedAt": previewedAt]) {
+                progress.report($1.put + $1.deleted)
+            }
+            try done.write("Reverted", connection.output)
+            guard done.refused == 0 else {
+                throw Failure.failed(
+                    "\(done.refused) keys have changed since the preview, and were left; repeat the command to see them"
+                )
+            }
         }
     }
 

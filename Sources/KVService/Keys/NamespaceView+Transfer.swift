@@ -6,33 +6,65 @@ package struct KeyTransfer: Hashable, Sendable {
         case put, delete
         /// The key has, or had, a lease or a TTL, so it is left to its owner.
         case skip
+        /// The key was written after the preview of the revert, and is left as it is.
+        case refuse
     }
 
     package let key: [UInt8]
     package let action: Action
 }
 
+/// One page of an export.
+package struct ExportPage: Sendable {
+    /// The keys without a lease or a TTL.
+    package let permanent: KeyPage
+    /// The keys with a TTL, and the seconds that each has left.
+    package var expiring: [(item: EntryPage.Entry, seconds: Int64)] = []
+    /// The number of keys with a lease, which is of no use without its holder.
+    package var omitted = 0
+}
+
 /// Export, import and revert, a page at a time. Imports and reverts write new versions and are not atomic, but they can be
 /// repeated: keys that already have the wanted content are not written.
 extension NamespaceView {
-    private typealias Wanted = (key: [UInt8], content: StoredEntry.Content?)
+    private struct Wanted {
+        let key: [UInt8]
+        /// Nil for a deletion.
+        var content: StoredEntry.Content?
+        var ttlSeconds: Int64?
+    }
 
-    /// Like ``KeyStore/list(_:at:cursor:isReversed:limit:)``, without the keys that have a lease or a TTL.
+    /// Like ``KeyStore/list(_:at:cursor:isReversed:limit:)``, with the keys sorted by their lifetimes.
     package func export(
         _ selection: KeySelection,
         at timestamp: Timestamp?,
         cursor: [UInt8]?,
         limit: Int = KeyValueLimits.pageEntries
-    ) async throws -> KeyPage {
+    ) async throws -> ExportPage {
         let page = try await keys.list(selection, at: timestamp, cursor: cursor, limit: limit)
         let share = try reserve(page)
         defer { withExtendedLifetime(share) {} }
-        let temporary = try await temporaryKeys(of: page.items, in: database.snapshot(at: page.at))
-        return KeyPage(items: page.items.filter { !temporary.contains($0.key) }, next: page.next, at: page.at)
+        let marks = try await marks(of: page.items, in: database.snapshot(at: page.at))
+        let permanent = page.items.filter { marks[$0.key] == nil }
+        var export = ExportPage(permanent: KeyPage(items: permanent, next: page.next, at: page.at))
+        for item in page.items {
+            guard let mark = marks[item.key] else { continue }
+            if let seconds = Self.secondsLeft(by: mark, at: page.at) {
+                export.expiring.append((item, seconds))
+            } else {
+                export.omitted += 1
+            }
+        }
+        return export
     }
 
     /// Writes exported keys, and returns those that differed.
-    package func `import`(_ items: [(key: [UInt8], content: StoredEntry.Content)]) async throws -> [KeyTransfer] {
+    ///
+    /// - Parameter ttlSeconds: The TTLs of the keys that have one.
+    package func `import`(
+        _ items: [(key: [UInt8], content: StoredEntry.Content)],
+        ttlSeconds: [[UInt8]: Int64] = [:]
+    ) async throws -> [KeyTransfer] {
         guard items.count <= ServiceLimits.transferKeys, Set(items.map(\.key)).count == items.count else {
             throw ServiceError.invalid("items", "must be at most \(ServiceLimits.transferKeys) distinct keys")
         }
@@ -49,7 +81,7 @@ extension NamespaceView {
             let entries = try await self.entries(of: stored, ifSizeIs: items.map(\.content.bytes), in: snapshot)
             for (item, entry) in zip(items, entries) {
                 if let entry, entry.omittedBytes == 0, scope.plain(entry).content == item.content { continue }
-                wanted.append((item.key, item.content))
+                wanted.append(Wanted(key: item.key, content: item.content, ttlSeconds: ttlSeconds[item.key]))
                 if let entry { current.append(EntryPage.Entry(key: item.key, entry: entry.withoutValue)) }
             }
             let skipped = try await temporaryKeys(of: current, in: snapshot)
@@ -59,14 +91,17 @@ extension NamespaceView {
 
     /// Returns one page of a selection to its content at a past time.
     ///
-    /// - Parameter isPreview: If true, nothing is written.
-    /// - Returns: The keys that differed, and the cursor of the next page.
+    /// - Parameters:
+    ///   - isPreview: If true, nothing is written.
+    ///   - previewedAt: The keys that have changed since then are refused.
+    /// - Returns: The keys that differed, the cursor of the next page, and the time at which the present was read.
     package func revert(
         _ selection: KeySelection,
         to timestamp: Timestamp,
         cursor: [UInt8]?,
-        isPreview: Bool
-    ) async throws -> (transfers: [KeyTransfer], next: [UInt8]?) {
+        isPreview: Bool,
+        previewedAt: Timestamp? = nil
+    ) async throws -> (transfers: [KeyTransfer], next: [UInt8]?, readAt: Timestamp) {
         let limit = ServiceLimits.transferKeys
         let past = try await keys.list(selection, at: timestamp, cursor: cursor, limit: limit)
         let pastShare = try reserve(past)
@@ -81,12 +116,28 @@ extension NamespaceView {
         let current = covered(present)
         let before = Dictionary(uniqueKeysWithValues: old.map { ($0.key, $0.entry.content) })
         let unchanged = try await equalKeys(of: current, to: old, in: database.snapshot(at: present.at))
-        let wanted: [Wanted] = Set((old + current).map(\.key)).sorted { KeyOrder.compare($0, $1) < 0 }
-            .filter { !unchanged.contains($0) }.map { ($0, before[$0]) }
+        let differing = Set((old + current).map(\.key)).subtracting(unchanged).sorted { KeyOrder.compare($0, $1) < 0 }
         let skipped = try await temporaryKeys(of: old, in: database.snapshot(at: past.at))
             .union(temporaryKeys(of: current, in: database.snapshot(at: present.at)))
-        if isPreview { return (Self.transfers(wanted, skipped), next) }
-        return (try await overwrite(current, readAt: present.at, with: wanted, skipping: skipped), next)
+        let refused = try await changed(differing.filter { !skipped.contains($0) }, since: previewedAt, current)
+        let wanted = differing.filter { !refused.contains($0) }.map { Wanted(key: $0, content: before[$0]) }
+        let transfers =
+            isPreview
+            ? Self.transfers(wanted, skipped)
+            : try await overwrite(current, readAt: present.at, with: wanted, skipping: skipped)
+        return (transfers + refused.map { KeyTransfer(key: $0, action: .refuse) }, next, present.at)
+    }
+
+    /// Returns those of the keys that were written, created or deleted between a time and the current entries.
+    private func changed(
+        _ names: [[UInt8]],
+        since timestamp: Timestamp?,
+        _ current: [EntryPage.Entry]
+    ) async throws -> [[UInt8]] {
+        guard let timestamp, !names.isEmpty else { return [] }
+        let now = Dictionary(uniqueKeysWithValues: current.map { ($0.key, $0.entry.version) })
+        let then = try await database.snapshot(at: timestamp).versions(of: names.map { try scope.stored($0) })
+        return zip(names, then).filter { now[$0] != $1 }.map(\.0)
     }
 
     /// Returns the keys that still have their old content. It reads only those that were rewritten with the same size.
@@ -132,9 +183,17 @@ extension NamespaceView {
     }
 
     private func temporaryKeys(of items: [EntryPage.Entry], in snapshot: Snapshot) async throws -> Set<[UInt8]> {
-        if items.isEmpty { return [] }
-        let marks = try await snapshot.get(items.map { layout.key(.marks, $0.key) })
-        return Set(zip(items, marks).filter { $0.entry.version == $1?.version }.map(\.0.key))
+        Set(try await marks(of: items, in: snapshot).keys)
+    }
+
+    /// Returns the marks of the items that have a lease or a TTL.
+    private func marks(of items: [EntryPage.Entry], in snapshot: Snapshot) async throws -> [[UInt8]: StoredEntry] {
+        if items.isEmpty { return [:] }
+        var found: [[UInt8]: StoredEntry] = [:]
+        for (item, mark) in zip(items, try await snapshot.get(items.map { layout.key(.marks, $0.key) })) {
+            if item.entry.version == mark?.version { found[item.key] = mark }
+        }
+        return found
     }
 
     private func overwrite(
@@ -147,19 +206,20 @@ extension NamespaceView {
         if wanted.contains(where: { $0.content != nil }) { try checkSpace() }
         let existing = Dictionary(uniqueKeysWithValues: current.map { ($0.key, $0.entry) })
         // A key changes its type, or a counter by more than 63 bits, only through a deletion.
-        let cleared = wanted.filter { key, content in
-            switch (existing[key]?.content, content) {
+        let cleared = wanted.filter { item in
+            switch (existing[item.key]?.content, item.content) {
             case (nil, _), (.bytes?, .bytes?): false
             case (.counter(let old)?, .counter(let new)?): new.subtractingReportingOverflow(old).overflow
             default: true
             }
         }
-        var skipped = try await temporary.union(write(cleared.map { ($0.key, nil) }, readAt: timestamp))
+        var skipped = try await temporary.union(write(cleared.map { Wanted(key: $0.key) }, readAt: timestamp))
         var rest = wanted.filter { $0.content != nil && !skipped.contains($0.key) }
         while !rest.isEmpty {
             // A key is written, and may be read together with its mark.
+            // With a TTL, it has two more rows.
             let batch = rest.prefix(costing: TransactionLimits.bytes / 4) {
-                3 * $0.key.count + ($0.content?.bytes ?? 0)
+                ($0.ttlSeconds == nil ? 3 : 5) * $0.key.count + ($0.content?.bytes ?? 0)
             }
             rest.removeFirst(batch.count)
             skipped.formUnion(try await write(batch, readAt: timestamp))
@@ -196,7 +256,9 @@ extension NamespaceView {
         let key = try scope.stored(item.key)
         switch item.content {
         case nil: transaction.delete(key)
-        case .bytes(let value): try scope.write(.put(value), at: key, in: transaction)
+        case .bytes(let value):
+            try scope.write(.put(value), at: key, in: transaction)
+            if let seconds = item.ttlSeconds { try await setExpiry(of: key, seconds: seconds, in: transaction) }
         case .counter(let sum): try transaction.add(sum &- (await transaction.counter(key)), to: key)
         }
     }

@@ -16,6 +16,8 @@ struct Attachment {
     static let operations = 4
     /// The store's loop copies deleted values to the history, so a batch that need not be atomic ends at this size.
     static let batchBytes = 8 << 20
+    /// Values up to this size are deleted in batches even while the disks refuse other deletes.
+    static let smallValueBytes = 4 << 10
 
     /// Reads the state of the rows' targets, without their values.
     static func read(

@@ -110,6 +110,9 @@ extension LeaseRemoval {
                 for attachment in attachments { attachment.remove(in: transaction) }
                 if let lease {
                     try transaction.add(-Int64(attachments.count), to: layout.key(.attachmentCounts, lease))
+                }
+                // The parts of one lease must not use up the space in which others could end whole.
+                if lease != nil, attachments.allSatisfy({ $0.valueBytes <= Attachment.smallValueBytes }) {
                     transaction.allowExpiryReserve()
                 } else {
                     transaction.allowDiskReserve()

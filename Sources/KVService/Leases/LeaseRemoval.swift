@@ -86,8 +86,9 @@ struct LeaseRemoval {
         }
         do {
             return try await drain(closed)
-        } catch is TransactionError where !lease.isClosed {
-            // Every other error would tell the caller that nothing has changed.
+        } catch let error as TransactionError where !lease.isClosed && error != .diskFull {
+            // Other errors would tell the caller that nothing has changed. A full disk must be named, because
+            // repeating the request does not help.
             throw TransactionError.unknown
         }
     }

@@ -20,6 +20,8 @@ struct LeaseTimers {
 
     /// The longest time that holders get to renew after an outage.
     static let maxGrace = Duration.seconds(5)
+    /// A shorter lease would be over before its age had been stored twice.
+    private static let minStoredTTL = Duration.seconds(3)
     /// A closed lease is left for so long to the node that has closed it.
     private static let takeoverDelay = Duration.seconds(1)
 
@@ -92,7 +94,7 @@ struct LeaseTimers {
             !timer.lease.isClosed
                 && (timer.inheritedAge != nil || timer.age(at: now) * 2 > .seconds(timer.lease.ttlSeconds))
         }
-        return silent.map { Duration.seconds($0.lease.ttlSeconds) }.min()
+        return silent.map { Duration.seconds($0.lease.ttlSeconds) }.filter { $0 >= Self.minStoredTTL }.min()
     }
 
     func ages(at now: MonotonicTime) -> LeaseAges {

@@ -11,6 +11,13 @@ extension NamespaceView {
         transaction.put(due, at: layout.key(.marks, name))
     }
 
+    /// Returns the TTL that a key has left, with its margin, or nil if its mark has no due time.
+    static func secondsLeft(by mark: StoredEntry, at now: Timestamp) -> Int64? {
+        guard case .bytes(let due) = mark.content, !due.isEmpty else { return nil }
+        let seconds = (Int64(Timestamp(UInt64(bytes: due[...])).milliseconds) - Int64(now.milliseconds)) / 1_000
+        return min(max(seconds, ServiceLimits.keySeconds.lowerBound), ServiceLimits.keySeconds.upperBound)
+    }
+
     /// Removes the earlier expiries of keys that get a new TTL. Call it after the transaction's other operations.
     ///
     /// The commit outdates every earlier expiry of these keys, so the read needs no validation, and concurrent puts do

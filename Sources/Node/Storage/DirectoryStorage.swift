@@ -47,11 +47,8 @@ public final class DirectoryStorage: NodeStorage, Sendable {
             if case .noSpace(let operation) = error { throw .noSpace(operation) }
             throw .inputOutput("\(error)")
         }
-        let engine = try RocksEngine.open(options) { [logger] availableBytes in
-            logger?.warning(
-                "a compaction waits for disk space: see `galactl doctor`",
-                metadata: ["availableBytes": "\(availableBytes)"]
-            )
+        let engine = try RocksEngine.open(options) { [logger] in
+            logger?.warning("a compaction waits for disk space: see `galactl doctor`")
         }
         return MeteredEngine(engine, counters)
     }

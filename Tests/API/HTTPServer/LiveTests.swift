@@ -111,7 +111,7 @@ import Testing
 
     @Test func connectionsBeyondTheLimitGet503() async throws {
         try await withServer(connectionsLimit: 2) { port, _ in
-            let last = "GET /livez HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
+            let last = "GET /readyz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
             // The test's own connection may be one of the two.
             try await RawConnection.with(port: port) { first in
                 let one = try await first.get("/livez", until: "ok\n")
@@ -123,6 +123,10 @@ import Testing
                         expect(three.contains("retry-after: 1") || three.contains("Retry-After: 1"))
                         expectSuffix(three, #""code":"overloaded"}"#)
                     }
+                    // The server closes this connection after one response.
+                    let probe = "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n"
+                    let alive = try await RawConnection.with(port: port, sending: probe) { try await $0.receive() }
+                    expectPrefix(alive, "HTTP/1.1 200 ")
                     expect(two.hasPrefix("HTTP/1.1 200 ") || two.hasPrefix("HTTP/1.1 503 "))
                 }
                 expectPrefix(one, "HTTP/1.1 200 ")

@@ -90,7 +90,7 @@ class Case:
         self.app, self.neighbour = (Application.create(self.cluster, name) for name in ("large", "neighbour"))
         self.kept, self.ended, self.lease = self.neighbour.lease(3600), self.neighbour.lease(3600), self.app.lease(3600)
         self.token = self.neighbour.lock("leader", self.kept)
-        self.neighbour.must("PUT", f"/kv/instance?lease={self.ended}", b"up")
+        self.neighbour.must("PUT", f"/kv/instance?lease={self.ended}", os.urandom(6_000))
         self.api_key = self.cluster.operator.must("POST", "/v1/api-keys", {"name": "old", "scopes": ["cluster"]})["id"]
         query = {"lease": f"?lease={self.lease}", "ttl": f"?ttlSeconds={TTL_SECONDS}"}.get(self.way, "")
         # In shuffled order, the tables overlap, and one compaction must merge them all.
@@ -151,7 +151,7 @@ class Case:
         if response.status == 503:
             assert response.json["code"] == "disk-full", response
             return False
-        # The end of a lease has an unknown outcome if the lease is closed, and its keys wait for space.
+        # The end of a large lease may take longer than a request.
         response.expect(200, 204, 404, *([504] if self.way == "lease" else []))
         return True
 

@@ -10,6 +10,7 @@ import shutil
 
 import pytest
 from harness import Cluster, say, wait_for
+from Nodes.test_tables import table_sizes
 
 REFUSALS = {2, 70}
 # Each pattern names one file or directory. Of several, the test takes the largest, and of those the newest.
@@ -35,6 +36,10 @@ def halve(file):
     os.truncate(file, len(file.read_bytes().rstrip(b"\0")) // 2)
 
 
+def cut_end(file):
+    os.truncate(file, max(0, len(file.read_bytes().rstrip(b"\0")) - 10))
+
+
 def flip_bit(file):
     content = bytearray(file.read_bytes() or b"\0")
     content[len(content.rstrip(b"\0")) // 2] ^= 1
@@ -42,7 +47,7 @@ def flip_bit(file):
 
 
 CASES = [(kind, remove) for kind in KINDS]
-CASES += [(kind, damage) for kind in KINDS if "/" in kind for damage in (empty, halve, flip_bit)]
+CASES += [(kind, damage) for kind in KINDS if "/" in kind for damage in (empty, halve, cut_end, flip_bit)]
 
 
 def put_values(cluster, values, count):
@@ -61,6 +66,8 @@ def killed(host):
     for _ in range(3):
         put_values(cluster, values, 300)
         node.restart()
+    # A table that a split or a compaction is still writing would not be needed.
+    wait_for(lambda: table_sizes(node) == table_sizes(node), "steady tables")
     put_values(cluster, values, 20)
     node.kill()
     original = node.directory / "original"

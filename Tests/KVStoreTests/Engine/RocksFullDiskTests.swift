@@ -68,7 +68,7 @@ import Testing
             var options = RocksOptions(directory: "\(root)/data")
             options.reservedDiskBytes = 32 << 20
             let reports = Atomic(0)
-            let engine = try RocksEngine.open(options) { _ in reports.add(1, ordering: .relaxed) }
+            let engine = try RocksEngine.open(options) { reports.add(1, ordering: .relaxed) }
             var random = SplitMix(seed: 1)
             // Each table replaces the value of the one before. There are more than would stall a flush.
             for _ in 0..<21 {
@@ -85,6 +85,32 @@ import Testing
             let start = ContinuousClock.now
             while try engine.fileBytes(in: range) > 200_000 {
                 guard ContinuousClock.now - start < .seconds(60) else { fatalError("the compactions did not resume") }
+                usleep(100_000)
+            }
+            try engine.close()
+        }
+    }
+
+    @Test(.enabled(if: SmallDisk.canBeMade))
+    func aCompactionRunsIfItsOutputFitsAlthoughItsInputDoesNot() async throws {
+        let root = try TemporaryDirectory.make()
+        await #expect(processExitsWith: .success) { [root = root as String] in
+            try SmallDisk.mount(at: root, megabytes: 48)
+            var options = RocksOptions(directory: "\(root)/data")
+            options.reservedDiskBytes = 32 << 20
+            let engine = try RocksEngine(options)
+            var random = SplitMix(seed: 1)
+            // Six versions of 2 MB leave 4 MB above the reserve.
+            for _ in 0..<6 {
+                let value = (0..<250_000).flatMap { _ in withUnsafeBytes(of: random.next(), Array.init) }
+                try engine.put([Pair([1], value)])
+                try engine.flush()
+            }
+            let range = KeyRange([1], [2])
+            try engine.reclaim(range)
+            let start = ContinuousClock.now
+            while try engine.fileBytes(in: range) > 3_000_000 {
+                guard ContinuousClock.now - start < .seconds(60) else { fatalError("the compaction was refused") }
                 usleep(100_000)
             }
             try engine.close()

@@ -5,7 +5,8 @@ package import NIOHTTPTypes
 
 /// A per-connection handler after the HTTP parser that enforces limits and timeouts:
 ///
-/// - Over the connection limit, the first request gets a 503 and the connection is closed.
+/// - Over the connection limit, the first request gets a 503 and the connection is closed. Only `/livez` and
+///   `/metrics` are served first, so that a busy node is neither restarted nor unobserved.
 /// - A request must arrive completely within the transfer timeout, however it is fragmented, or it gets a 408. The idle
 ///   timeout covers an incomplete head. Each further MiB of a body starts a new timeout, for files on slow networks.
 /// - A client that reads nothing of a response for the transfer timeout is disconnected.
@@ -33,6 +34,8 @@ package final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandl
     private var isCounted = false
     /// False if the connection is over the limit, and gets only a 503.
     private var isServed = true
+    /// Whether the request that is arriving is served although the connection is over the limit.
+    private var isReadingProbe = false
     private var isResponding = false
     /// Whether the server is shutting down.
     package private(set) var isEnding = false
@@ -132,9 +135,14 @@ package final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandl
     // MARK: Requests and responses
 
     package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let part = unwrapInboundIn(data)
+        var part = unwrapInboundIn(data)
         lastActivity = context.eventLoop.now
-        guard isServed else {
+        if !isServed, requestsRead == 0, case .head(var head) = part, Self.isProbe(head) {
+            isReadingProbe = true
+            head.headerFields[.connection] = "close"
+            part = .head(head)
+        }
+        guard isServed || isReadingProbe else {
             if case .head = part { reject(context, ConnectionRejection.connections) }
             return
         }
@@ -155,10 +163,15 @@ package final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandl
         case .end:
             requestsRead += 1
             isBodyExpected = false
+            isReadingProbe = false
             receiving?.cancel()
             receiving = nil
         }
-        context.fireChannelRead(data)
+        context.fireChannelRead(wrapInboundOut(part))
+    }
+
+    private static func isProbe(_ head: HTTPRequest) -> Bool {
+        head.method == .get && (head.path == "/livez" || head.path == "/metrics")
     }
 
     /// Most requests arrive in one read, so the timer is started only for the others.

@@ -14,26 +14,51 @@ import NIOCore
 /// A page can be several megabytes. The raw values count against the memory budget, and the JSON is generated
 /// incrementally.
 struct KeyValuePageResponse: Sendable {
-    /// `value` is nil if only keys were requested. The item then has `valueBytes`, the value's length, instead.
-    private let entries: [(key: [UInt8], value: [UInt8]?, valueBytes: Int, version: String, isCounter: Bool)]
+    private struct Item {
+        let key: [UInt8]
+        /// Nil if only keys were requested. The item then has `valueBytes`, the value's length, instead.
+        let value: [UInt8]?
+        let valueBytes: Int
+        let version: Timestamp
+        var isCounter = false
+        var ttlSeconds: Int64?
+    }
+
+    private let entries: [Item]
+    /// Nil unless the page is part of an export.
+    private var expiring: [Item]?
     /// The members after the items.
     var members: JSON.Members
 
     init(_ page: KeyValuePage) {
         entries = page.entries.map {
-            ($0.key, $0.value.bytes, $0.value.bytes.count, String($0.value.version.rawValue), false)
+            Item(key: $0.key, value: $0.value.bytes, valueBytes: $0.value.bytes.count, version: $0.value.version)
         }
         members = [("nextCursor", .optional(page.next.map { PageCursor(key: $0, timestamp: page.timestamp).text }))]
     }
 
     init(_ page: KeyPage, keysOnly: Bool = false) {
-        entries = page.items.map { item in
-            let value = VersionedValue(item.entry).bytes
-            let valueBytes = value.count + item.entry.omittedBytes
-            return (item.key, keysOnly ? nil : value, valueBytes, "\(item.entry.version)", item.entry.isCounter)
-        }
+        entries = page.items.map { Self.item($0, keysOnly: keysOnly) }
         let cursor = page.next.map { PageCursor(key: $0, timestamp: page.at).text }
         members = [("nextCursor", .optional(cursor)), ("at", .timestamp(page.at))]
+    }
+
+    init(_ page: ExportPage) {
+        self.init(page.permanent)
+        expiring = page.expiring.map { Self.item($0.item, ttlSeconds: $0.seconds) }
+        members.append(("omitted", .int(page.omitted)))
+    }
+
+    private static func item(_ item: EntryPage.Entry, keysOnly: Bool = false, ttlSeconds: Int64? = nil) -> Item {
+        let value = VersionedValue(item.entry).bytes
+        return Item(
+            key: item.key,
+            value: keysOnly ? nil : value,
+            valueBytes: value.count + item.entry.omittedBytes,
+            version: item.entry.version,
+            isCounter: item.entry.isCounter,
+            ttlSeconds: ttlSeconds
+        )
     }
 
     /// - Throws: 503 if the memory budget is exhausted.
@@ -46,7 +71,7 @@ struct KeyValuePageResponse: Sendable {
     }
 
     private func body(in budget: MemoryBudget) throws(Problem) -> ResponseBody {
-        let bytes = entries.reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) }
+        let bytes = (entries + (expiring ?? [])).reduce(0) { $0 + $1.key.count + ($1.value?.count ?? 0) }
         let pieces = pieces
         let reservation = try budget.reserve(responseBytes: bytes + pieces.count * MemoryLayout<JSONPiece>.stride)
         return .json(holding: reservation) { AnySequence(pieces) }
@@ -54,20 +79,29 @@ struct KeyValuePageResponse: Sendable {
 
     private var pieces: [JSONPiece] {
         var pieces = [JSONPiece.markup("{\"items\":[")]
-        for (number, entry) in entries.enumerated() {
-            pieces.append(.markup(number == 0 ? "{" : ",{"))
-            pieces += JSONPiece.members(
-                key: entry.key,
-                value: entry.value?[...],
-                version: entry.version,
-                isCounter: entry.isCounter
-            )
-            if entry.value == nil { pieces.append(.text(.int(entry.valueBytes), after: ",\"valueBytes\":")) }
-            pieces.append(.markup("}"))
+        Self.append(entries, to: &pieces)
+        if let expiring {
+            pieces.append(.markup("],\"expiring\":["))
+            Self.append(expiring, to: &pieces)
         }
         pieces.append(.markup("]"))
         for member in members { pieces += [.text(.string(member.name), after: ","), .text(member.value, after: ":")] }
         return pieces + [.markup("}")]
+    }
+
+    private static func append(_ items: [Item], to pieces: inout [JSONPiece]) {
+        for (number, item) in items.enumerated() {
+            pieces.append(.markup(number == 0 ? "{" : ",{"))
+            pieces += JSONPiece.members(
+                key: item.key,
+                value: item.value?[...],
+                version: String(item.version.rawValue),
+                isCounter: item.isCounter
+            )
+            if item.value == nil { pieces.append(.text(.int(item.valueBytes), after: ",\"valueBytes\":")) }
+            if let seconds = item.ttlSeconds { pieces.append(.text(.int(Int(seconds)), after: ",\"ttlSeconds\":")) }
+            pieces.append(.markup("}"))
+        }
     }
 }
 

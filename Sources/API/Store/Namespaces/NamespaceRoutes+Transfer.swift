@@ -20,12 +20,26 @@ extension NamespaceRoutes {
             .named("KeyChange")
         ).described("The keys that differed. Those with a lease or a TTL are skipped.")
     )
+    private static let ttl = Schema.integer(ServiceLimits.keySeconds)
+    private static let expiringItem = Schema.object(
+        KeySchemas.keyMembers + [
+            KeySchemas.required("value", KeySchemas.base64), KeySchemas.required("version", .string()),
+            KeySchemas.required("ttlSeconds", ttl),
+        ]
+    )
 
     var transferRoutes: [Route] {
         var export = KeyValueOperations.list(
             Self.root + "/export",
-            KeySchemas.page(KeySchemas.required("at", .string())),
-            summary: "Lists the keys without a lease or a TTL, for an import."
+            KeySchemas.page(
+                KeySchemas.required("at", .string()),
+                KeySchemas.required(
+                    "expiring",
+                    .list(of: Self.expiringItem).described("The keys with a TTL, and what is left of it.")
+                ),
+                KeySchemas.required("omitted", .integer(0...1_000).described("The number of keys with a lease."))
+            ),
+            summary: "Lists the keys without a lease, for an import."
         )
         export.query = KeyQuery.rangeParameters
         var load = Operation(
@@ -40,7 +54,7 @@ extension NamespaceRoutes {
         load.body = Operation.BodyDescription(bytesLimit: Self.bodyBytesLimit) {
             let members = [
                 KeySchemas.required("value", KeySchemas.base64), KeySchemas.optional("version", .string()),
-                KeySchemas.counter,
+                KeySchemas.counter, KeySchemas.optional("ttlSeconds", Self.ttl),
             ]
             let items = Schema.list(
                 of: .object(KeySchemas.keyMembers + members, isClosed: true),
@@ -54,6 +68,7 @@ extension NamespaceRoutes {
         }
         let result = Schema.object([
             Self.changes, KeySchemas.required("nextCursor", .string().orNull), KeySchemas.required("at", .string()),
+            KeySchemas.required("readAt", .string().described("The timestamp at which the present was read.")),
         ])
         var revert = Operation(
             .post(Self.root + "/reverts"),
@@ -73,6 +88,10 @@ extension NamespaceRoutes {
                 ),
                 KeySchemas.optional("preview", Schema.flag.described("Reports the changes without making them.")),
                 KeySchemas.optional("cursor", .string()),
+                KeySchemas.optional(
+                    "previewedAt",
+                    .string().described("The preview's first `readAt`. Keys that have changed since are refused.")
+                ),
             ]
             let example = KeySchemas.object([
                 "at": .string("2027-05-01T09:00:00Z"), "prefix": .string("config/"), "preview": .bool(true),
@@ -102,15 +121,20 @@ extension NamespaceRoutes {
         defer { withExtendedLifetime(held.reservation) {} }
         var members = try BodyMembers(of: request, held.buffer)
         var items: [(key: [UInt8], content: StoredEntry.Content)] = []
+        var ttls: [[UInt8]: Int64] = [:]
         for (index, value) in try members.array("items").enumerated() {
             var element = try members.element(value, of: "items", at: index)
             items.append((try element.key(), try Self.content(&element, maxBytes: view.maxValueBytes)))
+            ttls[items[index].key] = try element.integer("ttlSeconds", in: ServiceLimits.keySeconds)
+            if case .counter = items[index].content, ttls[items[index].key] != nil {
+                throw Problem.invalid(pointer: element.pointer("ttlSeconds"), "must be absent for a counter")
+            }
             // An exported item has its version, which is accepted and ignored.
             _ = try element.timestamp("version")
             try element.end()
         }
         try members.end()
-        return Self.response(try await inBody { try await view.import(items) })
+        return Self.response(try await inBody { try await view.import(items, ttlSeconds: ttls) })
     }
 
     private static func content(_ element: inout BodyMembers, maxBytes: Int) throws(Problem) -> StoredEntry.Content {
@@ -134,6 +158,7 @@ extension NamespaceRoutes {
         var members = try BodyMembers(of: request, try await view.bodies.read(request, limitBytes: 64 << 10).buffer)
         let time = try members.string("at", bytes: 1...64)
         let isPreview = try members.flag("preview")
+        let previewedAt = try members.timestamp("previewedAt")
         let selection = members.hasRange ? try members.selection() : KeySelection()
         let cursorText = try members.optionalString("cursor", bytes: 1...(8 << 10))
         try members.end()
@@ -147,10 +172,17 @@ extension NamespaceRoutes {
             throw Problem.invalid(pointer: "/\(name)", fault.detail)
         }
         let page = try await inBody {
-            try await view.revert(selection, to: at, cursor: cursor?.key, isPreview: isPreview)
+            try await view.revert(
+                selection,
+                to: at,
+                cursor: cursor?.key,
+                isPreview: isPreview,
+                previewedAt: previewedAt
+            )
         }
         let next = page.next.map { PageCursor(key: $0, timestamp: at).text }
-        return Self.response(page.transfers, [("nextCursor", .optional(next)), ("at", .timestamp(at))])
+        let times: JSON.Members = [("at", .timestamp(at)), ("readAt", .timestamp(page.readAt))]
+        return Self.response(page.transfers, [("nextCursor", .optional(next))] + times)
     }
 
     private static func response(_ transfers: [KeyTransfer], _ more: JSON.Members = []) -> Response {

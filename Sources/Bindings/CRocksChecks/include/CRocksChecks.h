@@ -24,12 +24,11 @@ void gala_options_set_checked_file_system(struct rocksdb_options_t *options);
 /// Makes compactions end a table once it has `min_table_bytes`, and the first `prefix_bytes` of its keys have changed.
 void gala_options_set_table_boundaries(struct rocksdb_options_t *options, size_t prefix_bytes, size_t min_table_bytes);
 
-/// Lets compactions start only if their inputs have at most `bytes` in all, less what the tables grow from now on.
-///
-/// The first call must precede the opening of the database. Later ones change its limit.
-void gala_options_limit_compactions(struct rocksdb_options_t *options, uint64_t bytes);
+/// Stops each compaction whose output would leave less than `bytes` free. RocksDB starts an automatic one again after the
+/// next flush. It needs the checked file system.
+void gala_options_reserve_disk_space(struct rocksdb_options_t *options, uint64_t bytes);
 
-/// Merges a range's tables down to the last level. Returns false if that limit has refused a part of the work.
+/// Merges a range's tables down to the last level. Returns false if that limit has stopped the work.
 bool gala_compact_range(struct rocksdb_t *database, const char *lower, size_t lower_bytes, const char *upper,
                         size_t upper_bytes);
 

@@ -223,8 +223,7 @@ final class FlushThread: @unchecked Sendable {
 
     /// Does not wait for compactions that lack disk space, because only a flush lets the log shrink.
     private func awaitCompactions(_ database: RocksDatabase) throws(EngineError) {
-        let refusals = database.refusedCompactions
-        while try database.isStalled(), database.refusedCompactions == refusals {
+        while try database.isStalled(), database.hasCompactions {
             checkCompactions(database)
             let mustContinue = lock.withLock {
                 if stallOverrides > 0 || isStopping { return true }

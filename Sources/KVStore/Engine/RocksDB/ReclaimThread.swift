@@ -1,20 +1,22 @@
 import CRocksDB
 
 /// Compacts ranges one after another, on a thread that exists only while there are any. A range for which the disk lacks
-/// the space is tried again after the others.
+/// the space is tried again after the others, at growing intervals, because each attempt writes until the disk is short.
 final class ReclaimThread: @unchecked Sendable {
-    private static let retrySeconds = 5
+    private static let retrySeconds = 5...40
 
     private let lock = ConditionLock()
     // Guarded by `lock`.
     private var waiting: [KeyRange] = []
     private var isRunning = false
+    private var pauseSeconds = retrySeconds.lowerBound
     /// The last thread, until it has been joined.
     private var thread: NamedThread?
 
     func add(_ range: KeyRange, _ database: RocksDatabase) {
         lock.withLock {
             if !waiting.contains(range) { waiting.append(range) }
+            pauseSeconds = Self.retrySeconds.lowerBound
             if isRunning { return }
             // It no longer needs the lock.
             thread?.join()
@@ -48,7 +50,9 @@ final class ReclaimThread: @unchecked Sendable {
             // `stop` has taken the thread.
             if thread == nil { return }
             if !waiting.contains(range) { waiting.append(range) }
-            _ = lock.wait(seconds: Self.retrySeconds)
+            let seconds = pauseSeconds
+            pauseSeconds = min(2 * seconds, Self.retrySeconds.upperBound)
+            _ = lock.wait(seconds: seconds)
         }
     }
 

@@ -16,7 +16,7 @@ final class RocksDatabase: @unchecked Sendable {
     private let compactions: Pacer
     /// Must outlive the open database.
     private let compactionFilter: RocksHandle
-    private let gate: CompactionGate
+    private let stops: StoppedCompactions
     let directory: String
 
     /// The directory for building sorted files. It is on the database's file system so that ingestion can hard-link
@@ -26,7 +26,7 @@ final class RocksDatabase: @unchecked Sendable {
     init(
         _ settings: RocksOptions,
         compactions: Pacer,
-        onRefusal: @escaping CompactionGate.Observer = { _ in }
+        onStop: @escaping StoppedCompactions.Observer = {}
     ) throws(EngineError) {
         try settings.validate()
         options = settings.makeHandle(.partitioned)
@@ -34,7 +34,7 @@ final class RocksDatabase: @unchecked Sendable {
         self.compactions = compactions
         compactionFilter = compactions.makeCompactionFilter()
         rocksdb_options_set_compaction_filter(options.pointer, compactionFilter.pointer)
-        gate = CompactionGate(settings, onRefusal: onRefusal)
+        stops = StoppedCompactions(onStop: onStop)
         directory = settings.directory
         reads = RocksHandle(rocksdb_readoptions_create(), destroy: rocksdb_readoptions_destroy)
         writes = RocksHandle(rocksdb_writeoptions_create(), destroy: rocksdb_writeoptions_destroy)
@@ -42,9 +42,8 @@ final class RocksDatabase: @unchecked Sendable {
 
         try Directory.create(settings.directory)
         rocksdb_options_set_create_if_missing(options.pointer, try RocksFiles(settings).haveDatabase() ? 0 : 1)
-        gate.update(options, refusals: nil)
+        gala_options_reserve_disk_space(options.pointer, UInt64(settings.reservedDiskBytes))
         pointer = try Self.open(options, settings.directory)
-        limitCompactions()
         // The directory is locked only now. Any files here were left by a previous process.
         try Directory.create(sortedFiles)
         try Directory.removeFiles(in: sortedFiles)
@@ -124,9 +123,10 @@ final class RocksDatabase: @unchecked Sendable {
         }
     }
 
-    /// How often a compaction has been refused for lack of space. RocksDB counts those among its background errors, and
-    /// reports the others to the next flush.
-    var refusedCompactions: Int { number("rocksdb.background-errors") ?? 0 }
+    /// Whether a compaction runs or is about to. One that was stopped for lack of space is not repeated before a flush.
+    var hasCompactions: Bool {
+        number("rocksdb.compaction-pending") ?? 0 > 0 || number("rocksdb.num-running-compactions") ?? 0 > 0
+    }
 
     /// The size of the tables that are on the disk, but not in the database. A compaction counts as running until it has
     /// deleted its input.
@@ -138,13 +138,13 @@ final class RocksDatabase: @unchecked Sendable {
         return max(0, onDisk - inUse)
     }
 
-    /// Must precede whatever may start a compaction.
-    private func limitCompactions() { gate.update(options, refusals: refusedCompactions) }
+    /// RocksDB counts a stopped compaction among its background errors, and reports the others to the next flush.
+    private func reportStops() { stops.note(number("rocksdb.background-errors") ?? 0) }
 
     /// Returns the backlog, and suspends the pacing of compactions while it is urgent. It takes RocksDB's main lock,
     /// which is held during some syncs.
     func checkCompactions() -> CompactionBacklog {
-        limitCompactions()
+        reportStops()
         let backlog = CompactionBacklog(
             levelZeroFiles: number("rocksdb.num-files-at-level0") ?? RocksOptions.urgentFiles,
             bytes: number("rocksdb.estimate-pending-compaction-bytes") ?? 0
@@ -162,7 +162,6 @@ final class RocksDatabase: @unchecked Sendable {
     /// Moves a finished SST file into the database. On return the file is synced and recorded in RocksDB's synced
     /// manifest.
     func ingest(path: String) throws(EngineError) {
-        limitCompactions()
         let ingestion = RocksHandle(
             rocksdb_ingestexternalfileoptions_create(),
             destroy: rocksdb_ingestexternalfileoptions_destroy
@@ -194,7 +193,7 @@ final class RocksDatabase: @unchecked Sendable {
     /// - Returns: False if the disk lacks the space.
     @discardableResult
     func compact(_ range: KeyRange) -> Bool {
-        limitCompactions()
+        defer { reportStops() }
         return range.lower.withCharacters { lower, lowerCount in
             range.upper.withCharacters { gala_compact_range(pointer, lower, lowerCount, $0, $1) }
         }

@@ -25,13 +25,12 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
         try self.init(options) { _ in }
     }
 
-    /// - Parameter onRefusal: Called at most every ten minutes while compactions wait for disk space, with the bytes
-    ///   that they may use.
+    /// - Parameter onStop: Called at most every ten minutes while compactions lack disk space.
     package static func open(
         _ options: RocksOptions,
-        onRefusal: @escaping @Sendable (Int) -> Void
+        onStop: @escaping @Sendable () -> Void
     ) throws(EngineError) -> RocksEngine {
-        try RocksEngine(options, onRefusal: onRefusal) { _ in }
+        try RocksEngine(options, onStop: onStop) { _ in }
     }
 
     /// - Parameters:
@@ -42,10 +41,10 @@ public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable 
         _ options: RocksOptions,
         flushes: Pacer = Pacer(),
         compactions: Pacer = Pacer(),
-        onRefusal: @escaping CompactionGate.Observer = { _ in },
+        onStop: @escaping StoppedCompactions.Observer = {},
         watcher: @escaping FlushThread.Watcher
     ) throws(EngineError) {
-        let opened = try RocksDatabase(options, compactions: compactions, onRefusal: onRefusal)
+        let opened = try RocksDatabase(options, compactions: compactions, onStop: onStop)
         let tables = MemtableList(tableBytes: options.writeBufferBytes, firstPercent: options.firstBufferPercent)
         memtables = tables
         flushThread = FlushThread(tables, maxWaiting: options.writeBufferCount - 1, pacer: flushes, watcher: watcher)

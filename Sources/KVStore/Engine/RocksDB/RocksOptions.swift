@@ -23,7 +23,7 @@ public struct RocksOptions: Hashable, Sendable {
     public var openFiles = 1024
     /// The number of RocksDB background threads. One is reserved for flushes and is unused. The others compact.
     public var backgroundJobs = 2
-    /// The free space that compactions leave on the disk. One that would need it waits.
+    /// The free space that compactions leave on the disk. One that reaches it is stopped.
     package var reservedDiskBytes = 0
 
     public init(directory: String) { self.directory = directory }

@@ -25,7 +25,7 @@ enum OnlyCopy {
             guard states == [nil] else { throw .logMissing }
             return
         }
-        let damage = found.damage.first
+        let damage = found.damage.last
         if found.mayMissGroups { throw .beyondRepair(damage) }
         for (group, state) in zip(groups, states) where !canStart(group, state: state) { throw .beyondRepair(damage) }
     }

@@ -8,7 +8,7 @@ public enum StoreLoopError: Error, Hashable, Sendable {
     case log(LogError)
     /// The engine has data but the log is missing. The node has lost its votes and acknowledgements and must not start.
     case logMissing
-    /// The log and the engine together lack acknowledged writes, and there is no other node. It has the log's first
+    /// The log and the engine together lack acknowledged writes, and there is no other node. It has the log's last
     /// damage, if any.
     case beyondRepair(LogDamage?)
     /// The engine cannot be opened.
