@@ -12,7 +12,7 @@ from Backup.following import ContinuousBackup, finding
 from harness import Cluster, say, wait_for
 from Namespaces.application import Application
 from Nodes.procedures import mount_tmpfs
-from Nodes.test_disk_levels import MEBIBYTE, leave_free, table_bytes
+from Nodes.test_disk_levels import MEBIBYTE, table_bytes
 
 SMALL_DISK_MEBIBYTES = 2048
 KEYS = 40
@@ -77,8 +77,10 @@ def test_a_compaction_that_fits_refuses_no_put_and_cuts_no_history(own_host):
     # In shuffled order, the tables overlap, and one compaction must merge them all.
     keys = random.Random(1).sample(range(1280), 1280)
     for count, key in enumerate(keys):
-        if count == len(keys) // 2:
-            leave_free(node, free_bytes + data_bytes - table_bytes(node))
+        if count % 16 == 0:
+            # The log grows too, but only the tables are to take the free space.
+            log_bytes = sum(file.stat().st_size for file in (node.data / "log").glob("*.segment"))
+            own_host.run(["mount", "-o", f"remount,size={log_bytes + data_bytes + free_bytes}", node.data])
         large.ask("PUT", f"/kv/{key}", os.urandom(data_bytes // len(keys)), final=[503]).expect()
     # Longer than the short history and a pass of garbage collection.
     end = time.monotonic() + 50

@@ -203,7 +203,7 @@ import Testing
         expectEqual(Array(errors.prefix(deleted == 0 ? 4 : 1)), deleted == 0 ? [nil, nil, nil, .diskFull] : [nil])
     }
 
-    @Test(arguments: [(kibibytes: 6_000, fits: false), (kibibytes: 6_500, fits: true)])
+    @Test(arguments: [(kibibytes: 10_000, fits: false), (kibibytes: 10_500, fits: true)])
     func aPartitionIsSplitOnlyIfEachDiskCanCopyIt(kibibytes: Int, fits: Bool) throws {
         nodes.setEngineBytes(1_000 << 10)
         leave(kibibytes: kibibytes, on: [3])

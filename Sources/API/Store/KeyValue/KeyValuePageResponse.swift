@@ -19,7 +19,7 @@ struct KeyValuePageResponse: Sendable {
         /// Nil if only keys were requested. The item then has `valueBytes`, the value's length, instead.
         let value: [UInt8]?
         let valueBytes: Int
-        let version: Timestamp
+        let version: String
         var isCounter = false
         var ttlSeconds: Int64?
     }
@@ -32,7 +32,12 @@ struct KeyValuePageResponse: Sendable {
 
     init(_ page: KeyValuePage) {
         entries = page.entries.map {
-            Item(key: $0.key, value: $0.value.bytes, valueBytes: $0.value.bytes.count, version: $0.value.version)
+            Item(
+                key: $0.key,
+                value: $0.value.bytes,
+                valueBytes: $0.value.bytes.count,
+                version: String($0.value.version.rawValue)
+            )
         }
         members = [("nextCursor", .optional(page.next.map { PageCursor(key: $0, timestamp: page.timestamp).text }))]
     }
@@ -55,7 +60,7 @@ struct KeyValuePageResponse: Sendable {
             key: item.key,
             value: keysOnly ? nil : value,
             valueBytes: value.count + item.entry.omittedBytes,
-            version: item.entry.version,
+            version: item.entry.version.description,
             isCounter: item.entry.isCounter,
             ttlSeconds: ttlSeconds
         )
@@ -95,7 +100,7 @@ struct KeyValuePageResponse: Sendable {
             pieces += JSONPiece.members(
                 key: item.key,
                 value: item.value?[...],
-                version: String(item.version.rawValue),
+                version: item.version,
                 isCounter: item.isCounter
             )
             if item.value == nil { pieces.append(.text(.int(item.valueBytes), after: ",\"valueBytes\":")) }

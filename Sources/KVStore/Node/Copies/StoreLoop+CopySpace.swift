@@ -45,12 +45,12 @@ extension StoreLoop {
         }
     }
 
-    /// A split copies rows too, and frees the originals only in a compaction. It can wait, so it must not take a disk
-    /// to its reserve either.
+    /// A split copies rows too, and frees the originals only in a compaction. It can wait, so it must not make a
+    /// disk refuse any write.
     func hasSpaceToSplit(_ partition: PartitionID) -> Bool {
         guard let bytes = estimatedBytes(of: partition), bytes > 0 else { return true }
         let voters = store.replicas[partition]?.core.configuration.voters ?? []
-        let neededBytes = bytes + options.resumeDiskBytes - options.compactionFloorBytes - options.diskMarginBytes
+        let neededBytes = bytes + options.tightDiskBytes - options.compactionFloorBytes - options.diskMarginBytes
         return voters.allSatisfy { copySpace(of: $0.node)?.allowedBytes ?? .max >= neededBytes }
     }
 
