@@ -31,13 +31,14 @@ extension Server {
             throw error
         }
         let control = NodeControl(node, configuration)
+        let stopper = NodeStopper(node)
         return NodeParts(
             store: node,
             inspector: control,
             operations: control,
             database: Database(node),
-            service: CleanupService { await node.stop() },
-            retreat: DrainService(control: control),
+            service: CleanupService { await stopper.stop() },
+            retreat: DrainService(control: control, stopper: stopper),
             liveNodes: {
                 await node.look(within: .seconds(1)) { loop in
                     1 + loop.peers.count { !loop.store.silentNodes.contains($0) }
@@ -175,10 +176,12 @@ extension NodeStartFailure {
 /// On graceful shutdown, fails readiness and transfers leaderships while the node still serves.
 private struct DrainService: Service {
     let control: NodeControl
+    let stopper: NodeStopper
 
     func run() async throws {
         try await gracefulShutdown()
         await control.retreat()
+        Task { await stopper.stopOnceMajorityIsGone() }
     }
 }
 

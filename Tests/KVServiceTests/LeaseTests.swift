@@ -167,6 +167,17 @@ import Testing
         try await expectEqual(shop.contents, [:])
     }
 
+    @Test func aNodeThatStartsAfterAnOutageGrantsTheGraceToo() async throws {
+        let (world, shop) = try await World.make()
+        try await shop.put("a", "1", .lease(shop.grant(6)))
+        var survivor = try await world.worker()
+        world.model.advance(by: .seconds(60))
+        try await world.pass(seconds: 1.5, &survivor)
+        var restarted = try await world.worker()
+        try await world.pass(seconds: 3, &restarted)
+        try await expectEqual(shop.contents, ["a": "1"])
+    }
+
     @Test func aHolderThatRenewsInTimeCausesNoFurtherWrite() async throws {
         let (world, shop) = try await World.make()
         var worker = try await world.worker()

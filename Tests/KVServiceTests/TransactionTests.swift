@@ -165,7 +165,7 @@ import Testing
         try await world.pass(seconds: 10, &worker)
         let expiring = try await shop.export(KeySelection(), at: nil, cursor: nil, limit: 1_000).expiring
         expectEqual(expiring.count, names.count)
-        expectAll(expiring) { (10...14).contains($0.seconds) }
+        expectAll(expiring) { (9...11).contains($0.seconds) }
         try await world.pass(seconds: 15, &worker)
         try await expectEqual(shop.contents, [:])
         try await expectEqual(world.breaches, [])

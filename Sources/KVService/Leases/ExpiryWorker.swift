@@ -86,7 +86,7 @@ final class ExpiryWorker: Sendable {
         let isLeader = isLeader
         state.withLock { state in
             if state.hadOutage || now - state.polledAt > wait + Self.outageDelay {
-                state.schedule.timers.grantGrace(at: now)
+                state.schedule.timers.grantGrace(after: now - state.polledAt, at: now)
             }
             state.hadOutage = false
             state.polledAt = now

@@ -10,7 +10,7 @@ struct LeaseTimers {
         let lease: Lease
         var due: MonotonicTime
         var mayGetGrace = false
-        /// When this node first saw the renewal.
+        /// When this node first saw the renewal, plus the outages since then.
         var seenAt = MonotonicTime.zero
         /// How old the renewal was by then. Nil if the node saw it arrive.
         var inheritedAge: Duration?
@@ -72,14 +72,18 @@ struct LeaseTimers {
     }
 
     /// Gives holders time to renew after an outage, once for each renewal, so that repeated outages keep no lease alive.
-    mutating func grantGrace(at now: MonotonicTime) {
+    ///
+    /// The outage adds nothing to the stored ages, or a node that continues from those would grant no grace.
+    mutating func grantGrace(after outage: Duration, at now: MonotonicTime) {
         timers = timers.mapValues { timer in
+            var timer = timer
+            timer.seenAt = min(now, timer.seenAt + outage)
             let end = now + Self.grace(of: timer.lease)
-            guard timer.mayGetGrace, timer.due < end else { return timer }
-            var extended = timer
-            extended.due = end
-            extended.mayGetGrace = false
-            return extended
+            if timer.mayGetGrace, timer.due < end {
+                timer.due = end
+                timer.mayGetGrace = false
+            }
+            return timer
         }
     }
 

@@ -11,10 +11,11 @@ extension NamespaceView {
         transaction.put(due, at: layout.key(.marks, name))
     }
 
-    /// Returns the TTL that a key has left, with its margin, or nil if its mark has no due time.
+    /// Returns the TTL that a key has left, without the margin, or nil if its mark has no due time.
     static func secondsLeft(by mark: StoredEntry, at now: Timestamp) -> Int64? {
         guard case .bytes(let due) = mark.content, !due.isEmpty else { return nil }
-        let seconds = (Int64(Timestamp(UInt64(bytes: due[...])).milliseconds) - Int64(now.milliseconds)) / 1_000
+        let total = (Int64(Timestamp(UInt64(bytes: due[...])).milliseconds) - Int64(now.milliseconds)) / 1_000
+        let seconds = total - 1 - min(total / 10, 60)
         return min(max(seconds, ServiceLimits.keySeconds.lowerBound), ServiceLimits.keySeconds.upperBound)
     }
 

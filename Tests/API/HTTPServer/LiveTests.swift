@@ -127,6 +127,7 @@ import Testing
                     let probe = "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n"
                     let alive = try await RawConnection.with(port: port, sending: probe) { try await $0.receive() }
                     expectPrefix(alive, "HTTP/1.1 200 ")
+                    expectContains(alive.lowercased(), "connection: close")
                     expect(two.hasPrefix("HTTP/1.1 200 ") || two.hasPrefix("HTTP/1.1 503 "))
                 }
                 expectPrefix(one, "HTTP/1.1 200 ")

@@ -1,6 +1,7 @@
 """A dead holder loses its lease although the nodes keep restarting, and a live one notices that its lock is gone."""
 
 import itertools
+import json
 import time
 
 import pytest
@@ -54,3 +55,17 @@ def test_a_holder_that_may_not_read_notices_a_release(own_host):
         assert holder.poll() is None
         app.must("DELETE", f"/locks/job?token={token}")
         assert holder.wait(6) == 76
+
+
+def test_the_last_node_stops_without_waiting_for_leaders(own_host):
+    cluster = Cluster(own_host).configure().bootstrap()
+    Application.create(cluster, "shop").lease(TTL_SECONDS)
+    for node in (cluster[1], cluster[2]):
+        node.stop()
+    # Its background work now waits for a leader.
+    time.sleep(2)
+    began = time.monotonic()
+    cluster[3].stop()
+    say(f"the last node has stopped after {time.monotonic() - began:.1f} s")
+    lines = [json.loads(line)["message"] for line in cluster[3].log.read_text().splitlines()]
+    assert lines[-1] == "The node shut down cleanly."

@@ -233,10 +233,14 @@ package final class ConnectionGuard: ChannelDuplexHandler, RemovableChannelHandl
 
     package func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         switch unwrapOutboundIn(data) {
-        case .head:
+        case .head(var head):
             // A response without a request is Hummingbird's bare reply to a parser error. Replace it with a problem.
             if isMalformed, openRequests == 0 { return writeMalformed(context, promise) }
             isResponding = true
+            if !isServed {
+                head.headerFields[.connection] = "close"
+                return context.write(wrapOutboundOut(.head(head)), promise: promise)
+            }
         case .body: break
         case .end:
             isResponding = false

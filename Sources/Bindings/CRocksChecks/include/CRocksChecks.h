@@ -25,7 +25,7 @@ void gala_options_set_checked_file_system(struct rocksdb_options_t *options);
 void gala_options_set_table_boundaries(struct rocksdb_options_t *options, size_t prefix_bytes, size_t min_table_bytes);
 
 /// Stops each compaction whose output would leave less than `bytes` free. RocksDB starts an automatic one again after the
-/// next flush. It needs the checked file system.
+/// next flush, or after a second if several are due. It needs the checked file system.
 void gala_options_reserve_disk_space(struct rocksdb_options_t *options, uint64_t bytes);
 
 /// Merges a range's tables down to the last level. Returns false if that limit has stopped the work.

@@ -146,7 +146,8 @@ extension Accounts {
         let old = try await Self.user(id, txn)
         var user = old
         user.profile.email = entry.address
-        user.emailStatus = entry.status
+        let isStillConfirmed = old.isEmailConfirmed && user.address == old.address
+        if !isStillConfirmed { user.emailStatus = entry.status }
         user.updatedAt = try await txn.now()
         let holder = try await txn.record(UsernameEntry.self, at: AddressIndex.holder(of: user.address))
         if user.isEmailConfirmed, let holder, holder.record.user != id { user.emailStatus = .unconfirmed }

@@ -223,7 +223,8 @@ final class FlushThread: @unchecked Sendable {
 
     /// Does not wait for compactions that lack disk space, because only a flush lets the log shrink.
     private func awaitCompactions(_ database: RocksDatabase) throws(EngineError) {
-        while try database.isStalled(), database.hasCompactions {
+        let stops = database.stoppedCompactions
+        while try database.isStalled(), database.hasCompactions, database.stoppedCompactions == stops {
             checkCompactions(database)
             let mustContinue = lock.withLock {
                 if stallOverrides > 0 || isStopping { return true }

@@ -123,7 +123,7 @@ final class RocksDatabase: @unchecked Sendable {
         }
     }
 
-    /// Whether a compaction runs or is about to. One that was stopped for lack of space is not repeated before a flush.
+    /// Whether a compaction runs or is about to. One that was stopped for lack of space may wait for the next flush.
     var hasCompactions: Bool {
         number("rocksdb.compaction-pending") ?? 0 > 0 || number("rocksdb.num-running-compactions") ?? 0 > 0
     }
@@ -138,8 +138,11 @@ final class RocksDatabase: @unchecked Sendable {
         return max(0, onDisk - inUse)
     }
 
-    /// RocksDB counts a stopped compaction among its background errors, and reports the others to the next flush.
-    private func reportStops() { stops.note(number("rocksdb.background-errors") ?? 0) }
+    /// How often a compaction has been stopped for lack of space. RocksDB counts those among its background errors, and
+    /// reports the others to the next flush.
+    var stoppedCompactions: Int { number("rocksdb.background-errors") ?? 0 }
+
+    private func reportStops() { stops.note(stoppedCompactions) }
 
     /// Returns the backlog, and suspends the pacing of compactions while it is urgent. It takes RocksDB's main lock,
     /// which is held during some syncs.
