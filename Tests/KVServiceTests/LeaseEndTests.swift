@@ -1,4 +1,5 @@
 import ModelStore
+import Synchronization
 import TestAssertions
 import Testing
 
@@ -115,8 +116,24 @@ import Testing
         try await world.pass(seconds: 1, &worker)
         try await expectEqual(shop.contents, ["k0": "1"])
         world.model.fillDisk { _ in true }
-        try await world.pass(seconds: 0.5, &worker)
+        // The pause after a refusal.
+        try await world.pass(seconds: 2, &worker)
         try await expectEqual(shop.contents, [:])
+    }
+
+    @Test(arguments: [true, false]) func aDeletionThatTheDisksRefuseIsNotRepeatedAtOnce(isLeased: Bool) async throws {
+        let (world, shop) = try await World.make()
+        try await shop.put("k", "1", isLeased ? .lease(shop.grant(1)) : .seconds(1))
+        var worker = try await world.worker()
+        let stuck = shop.layout.key(.data, b("k"))
+        let refusals = Atomic(0)
+        world.model.fillDisk { draft in
+            guard draft.changes.contains(where: { $0.key == stuck }) else { return true }
+            refusals.add(1, ordering: .relaxed)
+            return false
+        }
+        try await world.pass(seconds: 10, &worker)
+        expect((1...12).contains(refusals.load(ordering: .relaxed)))
     }
 
     @Test func aNamespacesBacklogIsLimitedToItsOwnJobs() async throws {

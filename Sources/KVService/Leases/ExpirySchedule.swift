@@ -27,6 +27,9 @@ struct ExpirySchedule {
     }
 
     static let retryDelay = Duration.milliseconds(200)
+    /// An attempt that the disks refuse has read many values. Without this pause, such attempts would occupy the store's
+    /// readers, and delay the renewals of all namespaces.
+    private static let fullDiskDelay = Duration.seconds(2)
     private static let minAgesInterval = Duration.seconds(1)
 
     var timers: LeaseTimers
@@ -42,6 +45,8 @@ struct ExpirySchedule {
     private var due: Deque<Lease> = []
     private var failed: Deque<(batch: [Lease], notBefore: MonotonicTime)> = []
     private var large: Deque<Lease> = []
+    private var lackingSpace: Deque<(lease: Lease, notBefore: MonotonicTime)> = []
+    private var keysNotBefore = MonotonicTime.zero
     private var agesToStore: LeaseAges?
     private var agesDue: MonotonicTime?
     /// The lane of each running job.
@@ -57,7 +62,7 @@ struct ExpirySchedule {
 
     private var hasJobs: Bool {
         !(running.isEmpty && due.isEmpty && failed.isEmpty && large.isEmpty && leasesToPrune.isEmpty)
-            || agesToStore != nil
+            || !lackingSpace.isEmpty || agesToStore != nil
     }
 
     private var hasExpiredKeys: Bool { earliestExpiry ?? .max <= cursor ?? .zero }
@@ -106,10 +111,14 @@ struct ExpirySchedule {
             guard let first = failed.first, first.notBefore <= now else { return nil }
             return confirm(failed.removeFirst().batch, now, isLeader).map(Job.expire)
         case .large:
+            while let first = lackingSpace.first, first.notBefore <= now {
+                large.append(lackingSpace.removeFirst().lease)
+            }
             guard let lease = large.popFirst(), confirm([lease], now, isLeader) != nil else { return nil }
             return .drain(lease)
         case .keys:
-            return isLeader && hasExpiredKeys ? earliestExpiry.take().map(Job.expireKeys) : nil
+            guard isLeader, hasExpiredKeys, now >= keysNotBefore else { return nil }
+            return earliestExpiry.take().map(Job.expireKeys)
         case .pruning:
             return leasesToPrune.popFirst().map(Job.prune)
         case .ages:
@@ -142,6 +151,13 @@ struct ExpirySchedule {
         due.append(contentsOf: outcome.remaining)
         large.append(contentsOf: outcome.large)
     }
+
+    /// Postpones a job that the disks have refused.
+    mutating func awaitSpace(for lease: Lease, at now: MonotonicTime) {
+        lackingSpace.append((lease, now + Self.fullDiskDelay))
+    }
+
+    mutating func awaitSpaceForKeys(at now: MonotonicTime) { keysNotBefore = now + Self.fullDiskDelay }
 
     /// The parts of a batch go first, because most of their leases are not at fault.
     mutating func retry(_ batch: [Lease], at now: MonotonicTime) {

@@ -200,17 +200,26 @@ final class ExpiryWorker: Sendable {
             withSchedule { $0.finish(closed, with: outcome) }
             runtime.count { $0.expiredLeases += outcome.ended }
         case .drain(let lease):
-            let end = try await retrying([lease]) {
-                try await removal.closeAndDrain(lease, if: .hasVersion(lease.renewedAt))
+            let end: Timestamp?
+            do { end = try await removal.closeAndDrain(lease, if: .hasVersion(lease.renewedAt)) } catch {
+                let now = database.now
+                let lacksSpace = error as? TransactionError == .diskFull
+                withSchedule { lacksSpace ? $0.awaitSpace(for: lease, at: now) : $0.retry([lease], at: now) }
+                throw error
             }
             withSchedule { $0.finish([lease]) }
             if end != nil { runtime.count { $0.expiredLeases += 1 } }
         case .expireKeys(let earliest):
             var next: Timestamp? = earliest
             defer { if let next { withSchedule { $0.noteExpiry(at: next) } } }
-            let result = try await removal.expireKeys(from: earliest)
-            next = result.earliest
-            runtime.count { $0.expiredKeys += result.deleted }
+            do {
+                let result = try await removal.expireKeys(from: earliest)
+                next = result.earliest
+                runtime.count { $0.expiredKeys += result.deleted }
+            } catch TransactionError.diskFull {
+                let now = database.now
+                withSchedule { $0.awaitSpaceForKeys(at: now) }
+            }
         case .prune(let id): try await view.pruneAttachments(of: id)
         case .store(let ages):
             _ = try await database.transact(patience: LeaseRemoval.timeout) { transaction in

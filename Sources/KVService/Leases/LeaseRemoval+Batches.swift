@@ -87,20 +87,39 @@ extension LeaseRemoval {
         return (next.map(due), removed.count(where: \.isLive))
     }
 
-    /// Returns those that it has removed. A row that was written meanwhile holds up only a few of its neighbours.
+    /// Returns those that it has removed. It goes on until a batch fails, because reading them again would read their
+    /// values from the disk.
     func removeSome(of attachments: [Attachment], from lease: LeaseID?) async throws -> [Attachment] {
-        if attachments.isEmpty { return [] }
+        var removed: [Attachment] = []
+        while removed.count < attachments.count {
+            do {
+                let batch = try await removeBatch(of: Array(attachments[removed.count...]), from: lease)
+                removed += batch.removed
+                if !batch.isWhole { break }
+            } catch  where !removed.isEmpty {
+                // The next attempt meets the error again.
+                break
+            }
+        }
+        return removed
+    }
+
+    /// A row that was written meanwhile holds up only a few of its neighbours.
+    private func removeBatch(
+        of attachments: [Attachment],
+        from lease: LeaseID?
+    ) async throws -> (removed: [Attachment], isWhole: Bool) {
         var isRemoved = false
         let batch = try await attachments.deleteFirstBatch(sizedBy: \.valueBytes) {
             isRemoved = try await removeAll($0, from: lease)
         }
-        if isRemoved { return batch }
-        if batch.count == 1 { return [] }
+        if isRemoved { return (batch, true) }
+        if batch.count == 1 { return ([], false) }
         return try await withThrowingTaskGroup(of: [Attachment].self) { group in
             for part in batch.smallerBatches { group.addTask { try await removeAll(part, from: lease) ? part : [] } }
             var removed: [Attachment] = []
             for try await part in group { removed += part }
-            return removed
+            return (removed, false)
         }
     }
 
