@@ -6,6 +6,7 @@ import time
 
 import pytest
 from harness import Cluster, faketime, say, wait_for
+
 from Namespaces.application import Application
 
 TTL_SECONDS = 20

@@ -1,7 +1,7 @@
 """Removes or damages each kind of file in the directory of a single node, and starts that node three times.
 
-It must serve every acknowledged write, or else refuse. A start that fails must change no table, manifest or log segment,
-and putting the file back must restore everything.
+It must serve every acknowledged write, or else refuse. A start that fails must change no table, manifest or log
+segment, and putting the file back must restore everything.
 """
 
 import hashlib
