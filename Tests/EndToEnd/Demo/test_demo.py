@@ -20,6 +20,7 @@ def demo(cluster):
         # A client and two helpers. The others would only cost password hashes.
         crowd = script.Crowd(script.Scene(data | {"donors": data["donors"][:3]}))
         cast, samples = script.cast(crowd), importlib.import_module("sample_dispatch")
+        cluster.operator.ask("POST", f"/v1/organizations/{cast.organization}/approve").expect()
         links = samples.create(cast)
         assert samples.create(cast) == links, "a second start has other links"
         helper = script.SimulatedHelper(cast)
