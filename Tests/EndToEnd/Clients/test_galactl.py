@@ -153,16 +153,19 @@ def test_export_import_revert_and_deletion_take_many_keys(cluster, app):
     app.run("head -n 2000 all.jsonl | galactl kv import -", code=1, words="truncated")
     app.run("galactl kv import all.jsonl", words="not atomic")
     app.run("galactl kv put temporary 1 --ttl 3600")
-    at, found = exported()
+    at, (*found, temporary) = exported()
     assert found == items
+    assert temporary["key"] == "temporary" and 3500 < temporary["ttlSeconds"] <= 3600
     app.run("galactl kv export > /dev/full", code=1, words="cannot be written")
     app.run("galactl kv delete --prefix k/", code=1, words="--batches")
     app.run("galactl kv delete --prefix k/ --batches", words="deleted 2500 keys")
     app.run("galactl kv put extra 1")
     app.run(f"galactl kv revert --at {at}", code=2, words="--yes")
-    assert app.json(f"galactl kv revert --at {at} --preview") == {"put": 2500, "deleted": 1, "skipped": 0}
+    preview = app.json(f"galactl kv revert --at {at} --preview")
+    assert preview == {"put": 2500, "deleted": 1, "skipped": 0, "refused": 0}
     app.run(f"galactl kv revert --at {at} --yes", words="not atomic")
-    assert exported()[1] == items
+    _, (*found, temporary) = exported()
+    assert found == items and temporary["key"] == "temporary"
     app.run(f"galactl kv export | galactl kv import - --token {cluster.operator.token}", words="0 put")
 
 

@@ -1,5 +1,6 @@
 """Each role follows every link from the start page: first on a platform, then on the charity's own site."""
 
+import math
 import re
 import subprocess
 import types
@@ -68,7 +69,8 @@ def guest(scene, charity):
         open_mailed(visitor, GUEST, "/guest/sign-in")
         visitor.press("Open my gifts and tickets")
         visitor.sees("Roofs before the rain")
-        return types.SimpleNamespace(id=None, cookies=visitor.context.storage_state())
+        # A guest has no password with which to sign in again, so the scene keeps these cookies.
+        return types.SimpleNamespace(id=None, cookies=visitor.context.storage_state(), cookie_time=math.inf)
 
 
 @pytest.fixture(scope="session")

@@ -138,16 +138,16 @@ def timers(scene):
     order, code = scene.order(maximumMinutes=1, paymentSeconds=3)
     scene.alan.call("POST", f"{order}/arrive", code)
     started = seconds(scene.alan.call("POST", f"{order}/start", code)["startedAt"])
-    feed = Feed(scene.rita, order)
-    feed.next("order")
-    check(feed.next("order")["minutes"] == 1, "a timer stops the work after maximumMinutes")
+    time.sleep(max(0, started + 65 - time.time()))
+    check(scene.rita.call("GET", order)["status"] == "started", "no timer stops the work after maximumMinutes")
+    check(scene.alan.call("POST", f"{order}/stop")["minutes"] == 1, "but no more than maximumMinutes are billed")
     check(
         scene.rita.ask("DELETE", "/v1/users/me", {"password": PASSWORD}).json["code"] == "open-orders", "no erasure yet"
     )
-    eventually(lambda: not scene.alan.call("GET", "/v1/associates/me")["order"], "another releases the associate", 15)
+    eventually(lambda: not scene.alan.call("GET", "/v1/associates/me")["order"], "a timer releases the associate", 15)
     times = {entry["event"]: seconds(entry["at"]) for entry in scene.mia.call("GET", f"{order}/history")["items"]}
-    late = [round(1_000 * (times[event] - started - due)) for event, due in (("stopped", 60), ("released", 63))]
-    check(all(0 <= each < 5_000 for each in late), f"they are late by {late} ms")
+    late = round(1_000 * (times["released"] - times["stopped"] - 3))
+    check(0 <= late < 5_000, f"it is late by {late} ms")
     scene.mia.call("POST", f"{order}/waive", {"reason": "Charity"})
 
 
