@@ -45,6 +45,7 @@ class Dinner:
         self.cluster, self.money, self.promised = cluster, collections.Counter(), collections.Counter()
         self.owner, *self.clerks = (Person(cluster, name.lower(), name) for name in STAFF)
         self.organization = self.owner.post("/v1/organizations", {"name": CHARITY})["id"]
+        cluster.operator.must("POST", f"/v1/organizations/{self.organization}/approve")
         for clerk in self.clerks:
             self.owner.must("PUT", f"/v1/organizations/{self.organization}/members/{clerk.id}", {"role": "member"})
         details = {"name": EVENT, "currency": "USD", "capacity": 61, "goal": 2_000_000}
@@ -406,13 +407,15 @@ def check_figures(scene, dinner, screen, olga):
         if not row["Kind"].endswith("balance"):
             sums.update({row["Debit"]: column([row], "Amount"), row["Credit"]: -column([row], "Amount")})
     online = dinner.total("online")
-    expected = {"online": online, "undeposited": dinner.total("offline"), "gifts": -gifts}
+    # The sandbox's fee is 1% of each charge, including that of the refunded seat, and the event bears it.
+    fees = decimal.Decimal(online + SEAT) / 100
+    expected = {"online": online - fees, "fees": fees, "undeposited": dinner.total("offline"), "gifts": -gifts}
     expected |= {"tickets": -tickets - SEAT, "refunds": SEAT}
     check(sums == collections.Counter(expected), f"the books have {dict(sums)} for {expected}")
     balance = dinner.owner.get(f"{dinner.api}/balance")
     in_ledger = sum(balance[account]["available"] for account in ("gifts", "sales"))
     charged = sum(scene.cluster.sandbox.charges().values()) - SEAT * 100
-    check(in_ledger == online * 100 == charged, "the ledger and the gateway agree")
+    check(in_ledger + fees * 100 == online * 100 == charged, "the ledger and the gateway agree", balance)
 
     for report, expected in (("sales", tickets), ("donations", gifts)):
         olga.navigate("Reports")

@@ -3,12 +3,36 @@
 import re
 import subprocess
 
-from harness import check
+import pytest
+from harness import Cluster, Sandbox, check, faketime
 from Pages.sample import Person, moment
 from Pages.steps import GOOD, PHONE, enter_card, mailed_link, mails_to, payer, reach_card_page, wait_for_heading
 
-# The trial's tests share an outbox, so no other one may use these.
 SPONSOR, BUYER = "priya@acme.example", "colin@cox.example"
+
+
+@pytest.fixture
+def cluster(own_host, settings):
+    """A cluster of its own, whose clocks start 25 hours in the past."""
+    cluster = Cluster(own_host).configure(settings, sandbox=Sandbox(own_host), balancer=True)
+    for node in cluster:
+        node.prefix = faketime(own_host, "-25h")
+    return cluster.bootstrap()
+
+
+def found_a_day_ago(cluster):
+    """Returns an organization and its founder, whose second factor is old enough to change bank details."""
+    founder = Person(cluster, "frida", "Frida")
+    organization = founder.post("/v1/organizations", {"name": "Otter Valley Hospice"})["id"]
+    founder.add_second_factor(shift_seconds=-25 * 3_600)
+    # The cluster accepts a step of less than a day without a confirmation.
+    for prefix in (faketime(cluster.host, "-2h"), []):
+        cluster.stop()
+        for node in cluster:
+            node.prefix = prefix
+        cluster.start()
+        founder.sign_in_again()
+    return organization, founder
 
 
 def attached(mail, prefix, options):
@@ -25,8 +49,9 @@ def expect(text, *parts):
 
 
 def test_invoices_and_receipts_reach_sponsor_and_buyer(scene, cluster, options):
+    organization, founder = found_a_day_ago(cluster)
     owner = Person(cluster, "ines", "Ines")
-    organization = owner.post("/v1/organizations", {"name": "Otter Valley Hospice"})["id"]
+    founder.must("PUT", f"/v1/organizations/{organization}/members/{owner.id}", {"role": "owner"})
     details = {"name": "Spring dinner", "currency": "GBP", "startsAt": moment(30, 18), "organizationId": organization}
     event = owner.post("/v1/events", details)["id"]
     types = f"/v1/events/{event}/ticket-types"
@@ -39,7 +64,7 @@ def test_invoices_and_receipts_reach_sponsor_and_buyer(scene, cluster, options):
         ines.sees("Bank details")
         # She would need a second factor that is a day old.
         bank = {"bankDetails": "Otter Valley Hospice\nSort code 12-34-56, account 12345678"}
-        cluster.operator.must("PUT", f"/v1/organizations/{organization}/receipt-settings", bank)
+        founder.must("PUT", f"/v1/organizations/{organization}/receipt-settings", bank)
         ines.go(f"/organize/{event}/guests/new")
         ines.fill("Name", "Priya Nair")
         ines.fill("Email", SPONSOR)

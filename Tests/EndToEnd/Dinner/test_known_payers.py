@@ -44,7 +44,7 @@ def test_a_suggested_donor_pays_two_invoices_at_once(scene, cluster, width):
         scene.inspect(olga, f"guest-added-{width}")
 
         today = datetime.datetime.now(datetime.UTC).date()
-        upload(olga, home, f"{HEADER}\n{today},FPI,ADA ALDER,,300.00")
+        upload(olga, home, f"{HEADER}\n{today},FPI,ADA ALDER,,300.00", lambda: olga.sees("Check the statement"))
         row = olga.page.locator(".bank tbody tr")
         decide(row, "Several of these")
         parts = row.locator("[data-parts] label").filter(has_not_text="+").locator("input")

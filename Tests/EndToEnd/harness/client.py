@@ -33,9 +33,9 @@ def gift(event, amount, source=None):
     return {"allocations": allocations, "currency": "USD", "source": source or {"type": "wallet"}}
 
 
-def one_time_code(secret):
-    """RFC 6238, by the true time."""
-    digest = hmac.digest(base64.b32decode(secret), int(time.time() // 30).to_bytes(8, "big"), "sha1")
+def one_time_code(secret, shift_seconds=0):
+    """RFC 6238, by the true time plus the shift of the nodes' clocks."""
+    digest = hmac.digest(base64.b32decode(secret), int((time.time() + shift_seconds) // 30).to_bytes(8, "big"), "sha1")
     start = digest[-1] & 15
     return f"{(int.from_bytes(digest[start : start + 4], 'big') & 0x7FFFFFFF) % 1_000_000:06}"
 
@@ -72,10 +72,11 @@ class Client:
         self.credentials = {"username": name, "password": password}
         self.adopt(Client(self.cluster).must("POST", "/v1/sessions", self.credentials, timeout=90))
 
-    def add_second_factor(self):
+    def add_second_factor(self, shift_seconds=0):
         """Signs in again afterwards, so that the token has the roles that need a factor."""
         secret = self.must("POST", "/v1/users/me/second-factor", {"password": PASSWORD})["secret"]
-        activation = self.must("POST", "/v1/users/me/second-factor/activate", {"code": one_time_code(secret)})
+        code = one_time_code(secret, shift_seconds)
+        activation = self.must("POST", "/v1/users/me/second-factor/activate", {"code": code})
         self.recovery_codes = activation["recoveryCodes"]
         self.sign_in_again()
 
