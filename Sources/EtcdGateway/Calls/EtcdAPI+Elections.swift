@@ -52,7 +52,7 @@ extension EtcdAPI {
     }
 }
 
-/// What a campaign returns, and what identifies its key in later calls.
+/// The result of `Campaign`. It identifies the leader's key in later calls.
 private struct LeaderKey {
     let key: [UInt8]
     let created: Int64

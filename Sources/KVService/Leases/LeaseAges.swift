@@ -4,8 +4,8 @@ import KVStore
 /// restarts does not begin each TTL again.
 ///
 /// A mark says that each renewal up to a version was sent at least so long ago. That stays true for ever, so any node may
-/// write the row, and an old one does no harm. The ages are sums of what nodes have measured on their monotonic clocks,
-/// and leave out the time in which all of them were down.
+/// write the row, and a stale row only delays an expiry. The ages are sums of intervals that nodes have measured on
+/// their monotonic clocks, and exclude the time in which all nodes were down.
 struct LeaseAges: Equatable {
     struct Mark: Equatable {
         let version: Timestamp

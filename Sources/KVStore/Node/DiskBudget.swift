@@ -10,7 +10,7 @@
 ///     176 MiB     ─ compactions stop
 ///     160 MiB     ─ essential writes stop; see ``SpaceNeed/essential``
 ///
-/// A running compaction uses *C*, so what it will return counts as free in the limits that include *C*.
+/// A running compaction uses *C*, so the space that it will release counts as free in the limits that include *C*.
 ///
 /// The ``DiskLevel``, the allowance for copies and the advice to operators are all derived here, from one measurement.
 /// If other files have taken the space, deleting cannot help, and the allowance is zero.

@@ -1,7 +1,7 @@
 import Raft
 
-/// Checks the data of a node without peers before its engine is opened. No other node can rebuild what it has lost, so
-/// it refuses to start, and leaves its files as they are for whoever repairs them.
+/// Checks the data of a node without peers before its engine is opened. No other node can restore lost data, so a
+/// node with missing or damaged files refuses to start, and leaves them unchanged for the operator to repair.
 enum OnlyCopy {
     /// Returns whether neither the settings nor the stored topology name another node.
     static func isHeld(by node: NodeID, peers: [NodeID], logDirectory: any DiskDirectory) -> Bool {
