@@ -17,7 +17,7 @@ public struct FeatureLevel: Hashable, Comparable, Sendable, ExpressibleByInteger
     /// The lowest level at which this program serves. Data of an earlier level is migrated first.
     public static let oldest: FeatureLevel = 8
     /// The newest level that this program supports.
-    public static let newest: FeatureLevel = 8
+    public static let newest: FeatureLevel = 9
 
     /// Creates a level. `rawValue` must be at least 1.
     public init(_ rawValue: UInt32) {

@@ -316,11 +316,11 @@ import Testing
         harness.kill()
         let name = "00000000000000000001.segment"
         var header = try require(harness.disk.contents("log", name)).prefix(508).map { $0 }
-        header[8] = 9
+        header[8] = 10
         let checksum = header.withUnsafeBytes { Checksum.of($0) }
         withUnsafeBytes(of: checksum.littleEndian) { header.append(contentsOf: $0) }
         harness.disk.overwrite("log", name, at: 0, with: header)
-        expectThrows(LogError.unknownLevel(9, known: .newest)) {
+        expectThrows(LogError.unknownLevel(10, known: .newest)) {
             try WriteAheadLog.open(in: harness.disk.directory("log"), options: .small)
         }
     }
