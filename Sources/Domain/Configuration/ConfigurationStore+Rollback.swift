@@ -3,7 +3,8 @@ import KVStore
 
 extension ConfigurationStore {
     /// Restores the values as they were after `version`, as a new version. Version 0 has no stored values. Settings
-    /// with a ``SettingHook`` keep their values, and a hold of `effects` may stay.
+    /// with a ``SettingHook`` keep their values. So does `effects`: an operator who holds the emails to repair a
+    /// setting must not release them with that repair.
     ///
     /// - Throws: ``DomainError`` (`invalid`) or ``TransactionError``.
     package func rollBack(
@@ -15,9 +16,6 @@ extension ConfigurationStore {
         let result = try await Requests(services).run(key, RequestSubject(.configuration, ConfigurationID.only)) {
             txn in
             let edit = try await rollback(to: version, by: author, in: txn)
-            for change in edit.changes where change.name == Self.effectsName {
-                _ = try await effects.write(Effects.Mode(change.value), author.comment, by: author.user, in: txn)
-            }
             try await edit.write(to: txn)
             return answer(edit)
         }
@@ -43,27 +41,14 @@ extension ConfigurationStore {
             throw DomainError.invalid("/version", "out-of-range", "must be from 0 to \(edit.version - 1)")
         }
         for entry in edit.state.entries
-        where entry.version > version && settings.setting(named: entry.name)?.hook == nil {
+        where entry.version > version && entry.name != Self.effectsName
+            && settings.setting(named: entry.name)?.hook == nil
+        {
             let earlier = try await value(of: entry.name, after: version, in: txn)
             guard earlier != entry.value else { continue }
-            if entry.name == Self.effectsName, try await mustKeepHold(restoring: earlier, over: entry, in: txn) {
-                continue
-            }
             edit.set(entry.name, to: earlier)
         }
         return edit
-    }
-
-    /// Returns whether `effects` must stay on hold. A rollback releases only a hold that is in the history. Above all,
-    /// a copy of the data must not start to contact users as a side effect.
-    private func mustKeepHold(
-        restoring value: SettingValue?,
-        over entry: ConfigurationEntry,
-        in txn: Transaction
-    ) async throws -> Bool {
-        let current = try await effects.setting(in: txn).record
-        guard current.mode == .hold, Effects.Mode(value) == .run else { return false }
-        return effects.isCopy(current) || Effects.Mode(entry.value) == .run
     }
 
     private func value(of name: String, after version: Int, in txn: Transaction) async throws -> SettingValue? {

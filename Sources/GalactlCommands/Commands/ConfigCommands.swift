@@ -176,8 +176,7 @@ struct ConfigCommands: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Restore all values as they were after a version.",
             discussion: """
-                The rollback is a new version, so it can be rolled back too. It does not release effects if the data \
-                come from another cluster.
+                The rollback is a new version, so it can be rolled back too. It neither holds nor releases effects.
 
                 EXAMPLES
                   galactl config rollback 3 --comment "The new limits were too low."

@@ -131,32 +131,17 @@ import Testing
         }
     }
 
-    @Test func effectsAreRolledBackButACopyStaysHeld() async throws {
-        let backend = ModelBackend()
-        let original = Node(backend)
-        try await original.set("effects", "hold")
-        try await original.rollBack(0)
-        try await expectEqual(original.value("effects"), "run")
-        try await original.rollBack(1)
-        try await expectEqual(original.value("effects"), "hold")
-        let copy = Node(backend, cluster: "two")
-        try await copy.rollBack(0)
-        try await expectEqual(copy.value("effects"), "hold")
-        try await copy.set("effects", "run")
-        try await expectEqual(copy.value("effects"), "run")
-        try await expectEqual(copy.breaches, [])
-    }
-
-    @Test func aRollbackKeepsAHoldThatIsNotInTheHistory() async throws {
+    @Test func aRollbackNeitherHoldsNorReleasesEffects() async throws {
         let node = Node(ModelBackend())
-        // Below feature level 3, a hold was stored only in this record.
-        _ = try await node.services.database.transact { txn in
-            try await node.store.effects.write(.hold, nil, by: nil, in: txn)
-        }
-        try await expectEqual(node.value("effects"), "hold")
         try await node.set("log.level", "debug")
+        try await node.set("effects", "hold")
         try await node.rollBack(0)
         try await expectEqual(node.value("effects"), "hold")
+        try await node.set("effects", "run")
+        try await node.rollBack(2)
+        try await expectEqual(node.value("log.level"), "debug")
+        try await expectEqual(node.value("effects"), "run")
+        try await expectEqual(node.breaches, [])
     }
 
     @Test(arguments: 0..<4) func verificationFindsAMissingRecord(index: Int) async throws {

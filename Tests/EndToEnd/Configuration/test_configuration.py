@@ -159,7 +159,8 @@ def test_galactl_works_under_the_lowest_limit(cluster):
     config(cluster, "rollback", str(before))
     values = {item["name"]: item["value"] for item in json.loads(config(cluster, "get", "--all", "--output", "json"))}
     assert values["support.hours"] == hours and values[LIMIT] > 1, f"the rollback left {values}"
-    assert values["effects"] == "run" and values["support.visitorCases"] == 200, f"the rollback left {values}"
+    assert values["effects"] == "hold" and values["support.visitorCases"] == 200, f"the rollback left {values}"
+    config(cluster, "set", "effects", "run")
     config(cluster, "rollback", "0")
     own = {1_000_000}
     wait(time.monotonic(), "the rollback", lambda: {quota_of(cluster, node, "/v1/config") for node in NODES} == own)
