@@ -75,8 +75,12 @@ extension Meetings {
                 now: now
             ).redacted()
         case .token(let token):
-            guard let numbers = tokens.verify("rsvp", token), numbers.count == 2 else { throw DomainError.notFound }
-            return try await view(as: .attendee(AttendeeID(numbers[1]), of: MeetingID(numbers[0])), in: store, at: now)
+            guard let link = InvitationLink(token, tokens) else { throw DomainError.notFound }
+            let view = try await view(as: .attendee(link.attendee, of: link.meeting), in: store, at: now)
+            guard let found = view.attendee, try await link.isLatest(for: found, in: store) else {
+                throw DomainError.notFound
+            }
+            return view
         case .attendee(let attendee, let id):
             let stored = try await store.meeting(id)
             let found = try await store.attendee(attendee, of: id)
@@ -95,7 +99,7 @@ extension Meetings {
 
     /// Returns the token with which the holder of an invitation's link reads another part of the same series.
     package func token(for other: MeetingID, _ view: MeetingView) -> String? {
-        view.attendee.flatMap { tokens.sign("rsvp", [other.rawValue, $0.id.rawValue]) }
+        view.attendee.flatMap { InvitationLink(for: $0, to: other).token(tokens) }
     }
 
     /// Reads a meeting that the user is about to change.

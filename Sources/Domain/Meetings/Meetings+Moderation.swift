@@ -9,24 +9,25 @@ extension Meetings {
     /// - Throws: `forbidden`, `not-found`.
     package func reported(_ reference: String, _ actor: Actor) async throws -> Meeting {
         guard actor.isAdmin else { throw DomainError.forbidden }
-        guard let id = tokens.verify("rsvp", reference)?.first.map({ MeetingID($0) }) ?? MeetingID(reference) else {
+        guard let id = InvitationLink(reference, tokens)?.meeting ?? MeetingID(reference) else {
             throw DomainError.notFound
         }
         return try await services.database.snapshot().meeting(id).record
     }
 
-    /// Hides a meeting from its attendees, or shows it again. Idempotent. Nobody is notified, and the notifications
-    /// that were dropped while it was hidden are not sent later.
+    /// Hides all parts of a meeting's series from their attendees, or shows them again. Idempotent. Nobody is notified,
+    /// and the notifications that were dropped while they were hidden are not sent later.
     ///
     /// - Throws: `forbidden`, `not-found`.
     package func setHidden(_ isHidden: Bool, _ id: MeetingID, _ actor: Actor) async throws {
         guard actor.isAdmin else { throw DomainError.forbidden }
         _ = try await services.database.transact { txn in
             txn.allowDiskReserve()
-            let old = try await txn.meeting(id).record
-            var meeting = old
-            meeting.isHidden = isHidden
-            if meeting != old { try await txn.save(meeting, replacing: old) }
+            for old in try await txn.parts(of: txn.meeting(id).record) where old.isHidden != isHidden {
+                var part = old
+                part.isHidden = isHidden
+                try await txn.save(part, replacing: old)
+            }
         }
     }
 

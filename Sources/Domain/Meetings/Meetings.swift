@@ -94,7 +94,7 @@ package final class Meetings: Sendable {
         _ id: MeetingID,
         seen version: Timestamp?,
         by user: UserID,
-        scope: MeetingScope = .part,
+        scope: MeetingScope = .series,
         _ edit: (inout MeetingDetails) throws -> Void
     ) async throws -> MeetingView {
         try await update(id, seen: version, by: user) { meeting, now, txn in
@@ -142,7 +142,7 @@ package final class Meetings: Sendable {
         of id: MeetingID,
         reason: String? = nil,
         by user: UserID,
-        scope: MeetingScope = .part,
+        scope: MeetingScope = .series,
         isAdmin: Bool = false,
         once key: RequestKey?,
         answer: (MeetingView) -> RecordedResponse

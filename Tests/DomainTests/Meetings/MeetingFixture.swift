@@ -97,7 +97,7 @@ struct MeetingFixture: DomainFixture {
     func view(_ id: MeetingID) async throws -> MeetingView { try await meetings.view(as: .user(ada, of: id)) }
 
     @discardableResult func change(_ id: MeetingID, _ edit: (inout MeetingDetails) -> Void) async throws -> Meeting {
-        try await meetings.change(id, seen: view(id).version, by: ada, edit).meeting
+        try await meetings.change(id, seen: view(id).version, by: ada, scope: .part, edit).meeting
     }
 
     @discardableResult func change(
@@ -111,7 +111,8 @@ struct MeetingFixture: DomainFixture {
     /// Changes an occurrence and those that follow it, and returns the part that has them.
     func split(_ id: MeetingID, at occurrence: String, _ edit: (inout MeetingDetails) -> Void) async throws -> MeetingID
     {
-        try await meetings.change(from: Self.local(occurrence), of: id, seen: nil, by: ada, edit).meeting.id
+        try await meetings.change(from: Self.local(occurrence), of: id, seen: nil, by: ada, scope: .part, edit).meeting
+            .id
     }
 
     func upload() async throws -> AttachmentID {
@@ -129,7 +130,7 @@ struct MeetingFixture: DomainFixture {
     }
 
     func take(_ step: Meeting.Step, of id: MeetingID) async throws {
-        _ = try await meetings.take(step, of: id, by: ada, once: nil, answer: Self.respond)
+        _ = try await meetings.take(step, of: id, by: ada, scope: .part, once: nil, answer: Self.respond)
     }
 
     /// Invites users by name, and guests by address.
@@ -178,7 +179,7 @@ struct MeetingFixture: DomainFixture {
         sequence: UInt64? = nil
     ) async throws -> MeetingView {
         let reply = MeetingReply(answer: answer, occurrence: occurrence.map(Self.local), sequence: sequence)
-        return try await meetings.answer(reply, as: .user(user, of: id))
+        return try await meetings.answer(reply, as: .user(user, of: id), scope: .part)
     }
 
     /// Returns a user's answer for each occurrence, or `invited` if it is outdated.

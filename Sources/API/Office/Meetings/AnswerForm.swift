@@ -63,7 +63,7 @@ struct AnswerForm: Sendable {
     ) async throws {
         func record(_ reply: MeetingReply) async throws -> MeetingView {
             try await RetryPolicy().run(
-                { try await meetings.answer(reply, as: caller, scope: .series) },
+                { try await meetings.answer(reply, as: caller) },
                 settledBy: \.isAboutState
             )
         }

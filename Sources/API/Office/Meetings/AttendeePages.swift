@@ -154,7 +154,6 @@ struct AttendeePages: MeetingPageGroup {
                     invitees,
                     to: id,
                     by: call.user(),
-                    scope: .series,
                     once: key,
                     answer: MeetingSchemas.invited
                 )
@@ -186,7 +185,7 @@ struct AttendeePages: MeetingPageGroup {
     @Sendable private func remove(_ call: PageCall) async throws -> PageReply {
         let id: MeetingID = try call.id("meeting")
         try await call.repeating {
-            try await meetings.remove(call.id("attendee"), from: id, by: call.user(), scope: .series)
+            try await meetings.remove(call.id("attendee"), from: id, by: call.user())
         }
         return .redirect("/meetings/\(id)/attendees?done=removed")
     }

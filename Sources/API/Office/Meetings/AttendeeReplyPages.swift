@@ -66,7 +66,7 @@ struct AttendeeReplyPages: MeetingPageGroup {
         let attendee: AttendeeID = try call.id("attendee")
         let user: UserID = try call.user()
         _ = try await RetryPolicy().run(
-            { try await meetings.enter(reply, for: attendee, of: part.meeting.id, by: user, scope: .series) },
+            { try await meetings.enter(reply, for: attendee, of: part.meeting.id, by: user) },
             settledBy: \.isAboutState
         )
         return .redirect(part.base + "/attendees?done=saved" + (reply.occurrence.map { "&date=\($0)" } ?? ""))

@@ -10,21 +10,22 @@ extension MeetingRoutes {
     static let laterParts = QueryParameter(
         "scope",
         .choice(MeetingScope.self),
-        "`series` includes the later parts of a split series. The default is `part`."
+        "The default, `series`, includes the later parts of a split series. `part` leaves them out."
     )
     static let allParts = QueryParameter(
         "scope",
         .choice(MeetingScope.self),
-        "`series` includes all parts of a split series. The default is `part`."
+        "The default, `series`, includes all parts of a split series. `part` is only the meeting in the path."
     )
 }
 
 extension Call {
-    func meetingScope() throws(Problem) -> MeetingScope { try parameter(MeetingRoutes.allParts) ?? .part }
+    func meetingScope() throws(Problem) -> MeetingScope { try parameter(MeetingRoutes.allParts) ?? .series }
 
     /// Returns the idempotency key. Its fingerprint covers the scope, so a result for one part is not replayed for all.
     func keyWithMeetingScope() throws(Problem) -> RequestKey? {
-        guard let key, try meetingScope() == .series else { return key }
-        return RequestKey(caller: key.caller, route: key.route, key: key.key, fingerprint: key.fingerprint + [1])
+        guard let key, let scope = try parameter(MeetingRoutes.allParts) else { return key }
+        let fingerprint = key.fingerprint + [scope == .series ? 1 : 2]
+        return RequestKey(caller: key.caller, route: key.route, key: key.key, fingerprint: fingerprint)
     }
 }

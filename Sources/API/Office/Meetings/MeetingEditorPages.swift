@@ -140,7 +140,7 @@ struct MeetingEditorPages: MeetingPageGroup {
         try await call.savingChanges {
             let part = try await organizersVisit(call).current
             let details = try edited(part.meeting.details, call)
-            _ = try await meetings.change(part.meeting.id, seen: part.view.version, by: call.user(), scope: .series) {
+            _ = try await meetings.change(part.meeting.id, seen: part.view.version, by: call.user()) {
                 $0 = details
             }
             return .redirect(part.base + "?done=saved")
@@ -166,8 +166,7 @@ struct MeetingEditorPages: MeetingPageGroup {
                 from: first.slot,
                 of: view.meeting.id,
                 seen: view.version,
-                by: user,
-                scope: .series
+                by: user
             ) {
                 $0 = details
             }
@@ -201,8 +200,7 @@ struct MeetingEditorPages: MeetingPageGroup {
                 from: first.slot,
                 of: view.meeting.id,
                 seen: view.version,
-                by: call.user(),
-                scope: .series
+                by: call.user()
             )
             return .redirect(dates + "?done=saved")
         }
@@ -237,7 +235,6 @@ struct MeetingEditorPages: MeetingPageGroup {
                     of: id,
                     reason: reason,
                     by: call.user(),
-                    scope: .series,
                     once: key,
                     answer: MeetingSchemas.changed
                 )

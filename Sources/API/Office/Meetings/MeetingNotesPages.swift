@@ -59,7 +59,7 @@ struct MeetingNotesPages: MeetingPageGroup {
             }
             let form = merged.form
             let user = try call.user()
-            _ = try await meetings.change(part.meeting.id, seen: part.view.version, by: user, scope: .series) {
+            _ = try await meetings.change(part.meeting.id, seen: part.view.version, by: user) {
                 details in
                 if form.isChanged("agenda") { details.agenda = agenda }
                 if form.isChanged("minutes") { details.minutes = minutes }

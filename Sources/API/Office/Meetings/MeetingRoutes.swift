@@ -191,7 +191,7 @@ struct MeetingRoutes: SimpleRouteGroup {
             },
             moderation(
                 "hide",
-                "Hides a meeting from its attendees, and stops its mail except cancellations. Idempotent."
+                "Hides all parts of a meeting from their attendees, and stops their mail except cancellations. Idempotent."
             ),
             moderation("show", "Shows a hidden meeting to its attendees again. Idempotent."),
         ]

@@ -41,6 +41,7 @@ extension Transaction {
         var removed = twin
         removed.isRemoved = true
         removed.mergedInto = old.id
+        removed.mergedLinkRevision = old.linkRevision
         if twin.answer == .accepted {
             kept.answer = .accepted
             kept.answeredSequence = twin.answeredSequence

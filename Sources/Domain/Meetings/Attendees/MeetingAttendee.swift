@@ -53,6 +53,10 @@ package struct MeetingAttendee: Record, Hashable {
     package var isEntered = false
     /// The other record of the same person, in whose favour this one was removed. Its links lead there.
     var mergedInto: AttendeeID?
+    /// The ``linkRevision`` of that other record at the merge. This record's links end when those of the other do.
+    var mergedLinkRevision: UInt64 = 0
+    /// How often the person was invited again after a removal. Only the links of the latest invitation work.
+    var linkRevision: UInt64 = 0
     /// The language and time zone of the browser in which the attendee last answered.
     var locale: AttendeeLocale?
     package var unknownFields = UnknownFields()
@@ -124,6 +128,8 @@ package struct MeetingAttendee: Record, Hashable {
         isEntered = try reader.flag(ifPresent: 13) ?? false
         mergedInto = try reader.id(ifPresent: 14)
         locale = try reader.record(ifPresent: 15)
+        linkRevision = try reader.number(ifPresent: 16) ?? 0
+        mergedLinkRevision = try reader.number(ifPresent: 17) ?? 0
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -142,6 +148,8 @@ package struct MeetingAttendee: Record, Hashable {
         writer.flag(13, isEntered ? true : nil)
         writer.id(14, mergedInto)
         writer.record(15, locale)
+        writer.number(16, linkRevision == 0 ? nil : linkRevision)
+        writer.number(17, mergedLinkRevision == 0 ? nil : mergedLinkRevision)
     }
 }
 

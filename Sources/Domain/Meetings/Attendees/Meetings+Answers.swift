@@ -32,7 +32,7 @@ extension Meetings {
     @discardableResult package func answer(
         _ reply: MeetingReply,
         as caller: MeetingCaller,
-        scope: MeetingScope = .part
+        scope: MeetingScope = .series
     ) async throws -> MeetingView {
         try await record(reply) { txn, numbers in
             var view = try await view(as: caller, in: txn, at: txn.now())
@@ -69,7 +69,7 @@ extension Meetings {
         for attendee: AttendeeID,
         of id: MeetingID,
         by user: UserID,
-        scope: MeetingScope = .part
+        scope: MeetingScope = .series
     ) async throws -> MeetingView {
         let snapshot = try await services.database.snapshot()
         return try await record(reply) { txn, numbers in

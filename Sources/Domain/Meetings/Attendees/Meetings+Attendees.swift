@@ -50,7 +50,7 @@ extension Meetings {
         _ invitees: [MeetingInvitee],
         to id: MeetingID,
         by user: UserID,
-        scope: MeetingScope = .part,
+        scope: MeetingScope = .series,
         once key: RequestKey?,
         answer: (Meeting, [MeetingAttendee]) -> RecordedResponse
     ) async throws -> IdempotentResult {
@@ -207,8 +207,8 @@ extension Meetings {
             let isClaimed = twin.email.map(FoldedAddress.init) == candidate.email.map(FoldedAddress.init)
             if isClaimed || known?.mergedInto == twin.id { return (twin, false) }
         }
-        // An attendee who was removed keeps their id, so the links in their earlier emails work again.
-        let attendee = MeetingAttendee(
+        // An attendee who was removed keeps their id, to which their messages and feedback belong.
+        var attendee = MeetingAttendee(
             id: known?.id ?? AttendeeID(number),
             meeting: view.meeting.id,
             user: candidate.user,
@@ -217,6 +217,10 @@ extension Meetings {
             invitedBy: inviter,
             invitedAt: view.now
         )
+        if let known {
+            guard txn.level >= .renewedInvitationLinks else { throw DomainError.upgradeNotFinished }
+            attendee.linkRevision = known.linkRevision + 1
+        }
         if let user = candidate.user, try await txn.isErased(user) {
             throw DomainError.invalid("/attendees", "unknown-user", "must not name a user who has left")
         }
@@ -267,7 +271,7 @@ extension Meetings {
         _ attendee: AttendeeID,
         from id: MeetingID,
         by user: UserID,
-        scope: MeetingScope = .part
+        scope: MeetingScope = .series
     ) async throws {
         try await remove(attendee, fromPart: id, by: user)
         guard scope == .series else { return }

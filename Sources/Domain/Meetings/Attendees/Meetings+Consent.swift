@@ -48,14 +48,15 @@ private struct UnansweredMeetings: InvitationSource {
     }
 
     func accept(_ subject: UInt64, _ actor: Actor) async throws {
-        try await meetings.answer(MeetingReply(answer: .accepted), as: .user(actor.user, of: MeetingID(subject)))
+        let caller = MeetingCaller.user(actor.user, of: MeetingID(subject))
+        try await meetings.answer(MeetingReply(answer: .accepted), as: caller, scope: .part)
     }
 
     func decline(_ subject: UInt64, _ actor: Actor) async throws {
         let caller = MeetingCaller.user(actor.user, of: MeetingID(subject))
         do {
             guard isOpen(try await meetings.view(as: caller)) else { return }
-            try await meetings.answer(MeetingReply(answer: .rejected), as: caller)
+            try await meetings.answer(MeetingReply(answer: .rejected), as: caller, scope: .part)
         } catch let error as DomainError where error == .notFound {
             return
         }

@@ -36,7 +36,7 @@ struct MeetingMail {
         content.replyTo = try await own.replyAddress()
         let entry = try await CalendarEntry(own.meeting, sender: mail.settings.sender.address, in: mail.snapshot)
         // Users get the same link as guests, so that they can answer without signing in.
-        let token = mail.tokens.sign("rsvp", [id.rawValue, own.attendee.id.rawValue])
+        let token = InvitationLink(for: own.attendee, to: id).token(mail.tokens)
         let link = token.map { "\(mail.settings.siteURL)/rsvps/\($0)" } ?? page
         content.arguments["link"] = link + own.subpage
         content.arguments["details"] = try await own.details(organizer: entry.organizer.name)

@@ -51,7 +51,8 @@ extension MeetingReplies {
         }
         var refusal: MeetingNoticeJob?
         do {
-            try await meetings.answer(reply, as: .attendee(attendee.id, of: attendee.meeting))
+            // A calendar shows each part as an event of its own, and replies to it separately.
+            try await meetings.answer(reply, as: .attendee(attendee.id, of: attendee.meeting), scope: .part)
         } catch let error as DomainError where error == .meetingFull {
             let message = MeetingMessage(.full, about: view.meeting, occurrence: nil, at: view.now)
             refusal = MeetingNoticeJob(message, to: attendee, number: try await meetings.services.ids.mint(1)[0])

@@ -16,7 +16,7 @@ extension Meetings {
         of id: MeetingID,
         seen version: Timestamp?,
         by user: UserID,
-        scope: MeetingScope = .part,
+        scope: MeetingScope = .series,
         _ edit: (inout MeetingDetails) throws -> Void
     ) async throws -> MeetingView {
         let numbers = try await services.ids.mint(2)
@@ -65,7 +65,7 @@ extension Meetings {
         of id: MeetingID,
         seen version: Timestamp?,
         by user: UserID,
-        scope: MeetingScope = .part
+        scope: MeetingScope = .series
     ) async throws -> MeetingView {
         try await update(id, seen: version, by: user) { meeting, now, txn in
             try meeting.requireComing(from: local, at: now)

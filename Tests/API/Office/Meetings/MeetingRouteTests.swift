@@ -36,7 +36,7 @@ import Testing
                 body: #"{"location": "Hall"}"#
             )
             let later = "/v1/meetings/" + (try require(split.json["id"].string))
-            for (query, count) in [("", 0), ("?scope=series", 1)] {
+            for (query, count) in [("?scope=part", 0), ("", 1)] {
                 let guest = #"{"attendees": [{"email": "gus@example.org"}]}"#
                 try await expectEqual(
                     client.send(.post, first + "/attendees" + query, as: ada, body: guest).status,
@@ -47,7 +47,11 @@ import Testing
                     count
                 )
             }
-            for (query, status) in [("", "scheduled"), ("?scope=series", "cancelled")] {
+            for (step, isHidden) in [("/hide", true), ("/show", false)] {
+                try await expectEqual(client.send(.post, first + step).status, 204)
+                try await expectEqual(client.send(.get, later, as: ada).json["hidden"].bool, isHidden)
+            }
+            for (query, status) in [("?scope=part", "scheduled"), ("", "cancelled")] {
                 try await expectEqual(client.send(.post, first + "/cancel" + query, as: ada).status, 200)
                 try await expectEqual(client.send(.get, later, as: ada).json["status"].string, status)
             }

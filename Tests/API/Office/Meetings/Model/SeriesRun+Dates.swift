@@ -77,7 +77,7 @@ extension SeriesRun {
         let reached = model.coming.filter {
             $0 >= first && (step != .editRestOfPart || model.dates[$0].part == date.part)
         }
-        let path = "/occurrences/\(date.slot)/following" + (step == .editRestOfPart ? "" : "?scope=series")
+        let path = "/occurrences/\(date.slot)/following" + (step == .editRestOfPart ? "?scope=part" : "")
         let id = try await send(.patch, date.part, path, members).json["id"].string
         try require(id == date.part, model.indices(of: date.part).first == first, "the part stays whole")
         model.split(at: first, into: try TestAssertions.require(id))

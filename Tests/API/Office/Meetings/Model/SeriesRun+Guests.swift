@@ -11,7 +11,7 @@ extension SeriesRun {
         let part = model.dates[index].part
         guard let guest = pick(Self.guests.filter { !model.isInvited($0, to: part) }) else { return false }
         let members = #""attendees": [{"email": "\#(guest)", "name": "Guest"}]"#
-        try await send(.post, part, step == .invite ? "/attendees?scope=series" : "/attendees", members)
+        try await send(.post, part, step == .invite ? "/attendees" : "/attendees?scope=part", members)
         model.invite(guest, to: step == .invite ? model.openParts(from: index) : [part])
         return true
     }
@@ -22,7 +22,7 @@ extension SeriesRun {
         let attendees = try await client.send(.get, "/v1/meetings/\(part)/attendees", as: organizer).json["items"].array
         let id = try TestAssertions.require(attendees?.first { $0["email"].string == guest }?["id"].string)
         note(guest)
-        try await send(.delete, part, "/attendees/" + id + (step == .remove ? "?scope=series" : ""))
+        try await send(.delete, part, "/attendees/" + id + (step == .remove ? "" : "?scope=part"))
         model.remove(guest, from: step == .remove ? Array(model.parts.keys) : [part])
         return true
     }
