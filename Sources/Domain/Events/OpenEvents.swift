@@ -54,6 +54,26 @@ extension Events {
         }
     }
 
+    /// Returns the cause that an organization's Give button leads to: the chosen one while it is open, and otherwise the
+    /// oldest open cause that is listed.
+    package func mainCause(of organization: OrganizationID, chosen: EventID?) async throws -> EventID? {
+        let snapshot = try await services.database.snapshot()
+        if let chosen, let event = try await snapshot.event(chosen), event.organizationID == organization,
+            event.acceptsDonations
+        {
+            return chosen
+        }
+        let now = services.now
+        let prefix = OpenEvents.causes(nil).prefix(of: organization)
+        let newestFirst = ListCursor { page throws(TransactionError) in
+            try await select(page, Filter(), snapshot, where: { !$0.details.isOver(at: now) }) {
+                part throws(TransactionError) in
+                try await snapshot.events(listedIn: snapshot.entries(under: [prefix], part))
+            }
+        }
+        return try await newestFirst.collect().last?.record.id
+    }
+
     /// Returns the first open events that start at or after an instant, in the order of their starts.
     package func starting(from start: Instant, limit: Int, _ filter: Filter) async throws(TransactionError) -> [Event] {
         try await read(.byStart, from: start, limit: limit, filter) { event in

@@ -17,11 +17,10 @@ package struct StartPageView: Sendable {
     let text: String
     let picture: Picture?
     let sponsors: [Sponsor]
-    /// Where the Give button leads; nil if none of the given causes is the owner's and open.
+    /// Where the Give button leads; nil if the owner has no open cause.
     let give: String?
 
-    /// - Parameter causes: The candidates for the button. Unless the page names one, the owner's oldest gets it.
-    package init(_ page: StartPage, of owner: OrganizationIdentity, causes: [Event]) {
+    package init(_ page: StartPage, of owner: OrganizationIdentity, _ events: Events) async throws {
         let root = "/o/\(owner.id)/pictures/"
         headline = page.headline ?? owner.name
         text = page.text ?? tr("Support our work with a gift, or join us at an event.")
@@ -29,7 +28,6 @@ package struct StartPageView: Sendable {
             Picture(large: root + $0, small: root + (page.pictureFile(.small) ?? $0))
         }
         sponsors = page.sponsors.map { Sponsor(name: $0.name, logo: root + $0.logo) }
-        let own = causes.filter { $0.organizationID == owner.id && $0.acceptsDonations }.map(\.id)
-        give = (own.first { $0 == page.cause } ?? own.min()).map { "/causes/\($0)#give" }
+        give = try await events.mainCause(of: owner.id, chosen: page.cause).map { "/causes/\($0)#give" }
     }
 }

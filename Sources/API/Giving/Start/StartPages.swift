@@ -42,27 +42,20 @@ struct StartPages: PlatformPageGroup {
                 events: rows.map { PageTemplates.render("agenda-row", $0) },
                 hasMore: causes.count > shown.count || events.count == Self.eventsShown,
                 gifts: totals.values.reduce(0) { $0 + Int($1.count + $1.offlineCount) },
-                welcome: try await Self.welcome(among: causes, platform)
+                welcome: try await Self.welcome(platform)
             )
         }
     }
 
     /// Returns the site owner's welcome section. Nil shows Gala's default scene, which a platform keeps until its
     /// operator has saved a start page.
-    private static func welcome(among causes: [Event], _ platform: Platform) async throws -> StartPageView? {
+    private static func welcome(_ platform: Platform) async throws -> StartPageView? {
         let site = await platform.siteIdentity()
         guard let owner = site.owner else { return nil }
         let snapshot = try await platform.services.database.snapshot()
         let page = try await snapshot.startPage(of: owner.id)
         guard site.isCharity || page != StartPage() else { return nil }
-        var causes = causes
-        // The chosen cause may be older than those on the page.
-        if let id = page.cause, !causes.contains(where: { $0.id == id }), let event = try await snapshot.event(id),
-            !event.isHidden
-        {
-            causes.append(event)
-        }
-        return StartPageView(page, of: owner, causes: causes)
+        return try await StartPageView(page, of: owner, platform.events)
     }
 
     var routes: [PageRoute] {

@@ -84,7 +84,7 @@ struct PublicOrganizationPages: PlatformPageGroup {
         let start = try await platform.services.database.snapshot().startPage(of: identity.id)
         let view = View(
             organization: OrganizerByline(identity),
-            welcome: start == StartPage() ? nil : StartPageView(start, of: identity, causes: causes),
+            welcome: start == StartPage() ? nil : try await StartPageView(start, of: identity, platform.events),
             lines: identity.lines(in: PageLanguage.current),
             contact: contact,
             mailto: contact.map(Self.mailto),

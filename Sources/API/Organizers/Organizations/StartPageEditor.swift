@@ -31,7 +31,7 @@ struct StartPageEditor: OrganizerPageGroup {
         let causes = try await causes(of: visit.id)
         let form = call.form.editing { Self.suggest(page, causes, in: &$0) }
         let view = View(
-            current: StartPageView(page, of: identity, causes: causes),
+            current: try await StartPageView(page, of: identity, platform.events),
             causes: causes.map {
                 SelectOption(value: "\($0.id)", text: $0.details.name, isChosen: "\($0.id)" == form.text("cause"))
             },

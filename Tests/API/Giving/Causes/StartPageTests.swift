@@ -56,6 +56,18 @@ import Testing
         }
     }
 
+    @Test func theGiveButtonStaysWithTheOldestCause() async throws {
+        try await CharityScene.run { world in
+            try await world.ownSite()
+            for number in 1...13 {
+                let body =
+                    #"{"name": "Appeal \#(number)", "currency": "GBP", "organizationId": "\#(world.organization)"}"#
+                try await expectEqual(world.client.send(.post, "/v1/events", as: world.owner, body: body).status, 201)
+            }
+            try await expectContains(Browser(world.client.client).open("/").html, "/causes/\(world.event)#give")
+        }
+    }
+
     @Test func theOverviewListsOnlyTheStepsThatAreLeft() async throws {
         try await CharityScene.run { world in
             try await world.ownSite()
