@@ -44,18 +44,41 @@ struct SecurityLogPages: PlatformPageGroup {
         let page = try await sessions.securityEntries(list, of: user, call.page(limit: 50), call.actor())
         let organizations = try await services.database.snapshot()
             .identities(of: Array(Set(page.items.compactMap(\.entry.organization))))
+        let names = try await names(in: page.items.map(\.entry.action.phrase))
         let view = View(
             isRefusals: list == .refusals,
             filter: user.map { "?user=\($0)" },
             rows: page.items.map {
-                Self.row($0, organization: $0.entry.organization.flatMap { organizations[$0]?.name })
+                Self.row($0, organization: $0.entry.organization.flatMap { organizations[$0]?.name }, names)
             },
             more: call.next(page).map { next in next + (user.map { "&user=\($0)" } ?? "") }
         )
         return .page("console-security-log", view, title: "Security log")
     }
 
-    private static func row(_ named: NamedSecurityEntry, organization: String?) -> Row {
+    /// Matches the id of a user, an organization or an event in the path that an admin's write has logged.
+    private static var namedID: Regex<(Substring, kind: Substring, id: Substring)> {
+        #//(?<kind>users|organizations|events)/(?<id>[0-9]+)/#
+    }
+
+    /// Returns the current name for each match of ``namedID`` whose record exists. The log itself stores no names,
+    /// because an erasure would have to find them.
+    private func names(in phrases: [String]) async throws -> [Substring: String] {
+        let snapshot = try await services.database.snapshot()
+        var names: [Substring: String] = [:]
+        for match in phrases.flatMap({ $0.matches(of: Self.namedID) }) where names[match.0] == nil {
+            if match.kind == "users", let id = UserID(String(match.id)) {
+                names[match.0] = try await snapshot.user(id)?.username.description
+            } else if match.kind == "organizations", let id = OrganizationID(String(match.id)) {
+                names[match.0] = try await snapshot.identities(of: [id])[id]?.name
+            } else if match.kind == "events", let id = EventID(String(match.id)) {
+                names[match.0] = try await snapshot.event(id)?.details.name
+            }
+        }
+        return names
+    }
+
+    private static func row(_ named: NamedSecurityEntry, organization: String?, _ names: [Substring: String]) -> Row {
         let entry = named.entry
         var details = [entry.at.consoleText]
         if entry.count > 1 { details.append("\(entry.count) times") }
@@ -65,7 +88,9 @@ struct SecurityLogPages: PlatformPageGroup {
         return Row(
             who: named.actorName ?? (entry.actor == nil ? "Somebody" : "A former user"),
             account: entry.actor?.description,
-            phrase: entry.action.phrase,
+            phrase: entry.action.phrase.replacing(namedID) { match in
+                names[match.0].map { "/\(match.kind)/“\($0)”" } ?? String(match.0)
+            },
             subject: named.subjectName,
             details: details.joined(separator: ", ")
         )

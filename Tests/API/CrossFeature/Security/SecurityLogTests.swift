@@ -81,6 +81,15 @@ import Testing
         }
     }
 
+    @Test func theConsoleNamesWhatAnAdminsWriteConcerns() async throws {
+        try await TestServer().test(.live) { client async throws in
+            let ada = try await client.user("ada")
+            try await expectComparison(client.send(.post, "/v1/users/\(ada.id)/block").status, <, 300)
+            let browser = try await Browser(client.client, username: "admin", password: "secret")
+            try await expectContains(browser.open("/console/security-log").text, "sent POST /v1/users/“ada”/block")
+        }
+    }
+
     @Test func entriesFollowErasureAndExpire() async throws {
         let server = try await TestServer()
         try await server.test(.live) { client async throws in
