@@ -10,8 +10,8 @@ extension EventsCapability: PageProvider {
 }
 
 extension EventsCapability: NoticeLinkProvider {
-    /// Links to the organizers' page of the event.
+    /// Links the notifications for organizers to their page of the event. Those for its guests belong to the tickets.
     static func link(to subject: NoticeSubject, kind: String) -> String? {
-        subject.type == "event" ? "/organize/\(subject.id)" : nil
+        subject.type == "event" && ["event-hidden", "event-shown"].contains(kind) ? "/organize/\(subject.id)" : nil
     }
 }

@@ -32,10 +32,16 @@ extension MenuEntry {
 }
 
 extension TicketsCapability: NoticeLinkProvider {
+    /// The notifications to an event's guests whose subject is the event itself.
+    private static let kindsAboutEvents = [
+        "event-moved", "cancelled-before-purchase", "waitlist-closed", "ticket-passed-on", "guest-replaced",
+    ]
+
     static func link(to subject: NoticeSubject, kind: String) -> String? {
         switch subject.type {
         case "reservation": "/reservations/\(subject.id)" + (kind.hasPrefix("commitments-") ? "/commitments" : "")
         case "ticket": MenuEntry.tickets.path
+        case "event" where kindsAboutEvents.contains(kind): MenuEntry.tickets.path
         default: nil
         }
     }
