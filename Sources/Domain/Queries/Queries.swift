@@ -14,6 +14,8 @@ package struct QueryScope: Hashable, Sendable {
     package var to: Instant?
     /// The IANA name of the zone of local times, or nil for the organization's. The initializer's default is UTC.
     package var timeZone: String?
+    /// Adds rows of earlier periods, if the query refers to `:from`.
+    package var lateEntries: LateEntries?
 
     package init(organization: OrganizationID, from: Instant? = nil, to: Instant? = nil, timeZone: String? = "UTC") {
         self.organization = organization

@@ -158,10 +158,12 @@ enum QueryField: String, Hashable, Sendable {
     case service, zone, outcome, minutes, requester, associate, closedAt, invoice
     case discount, tax, tip, commission, earnings
     case settlement, netDiscount, netTax, netTip, netCommission, netEarnings
+    /// When staff recorded an offline payment, bounce or refund. No query can name it: see ``LateEntries``.
+    case recordedAt
 
     var type: QueryType {
         switch self {
-        case .at, .usedAt, .closedAt: .time
+        case .at, .usedAt, .closedAt, .recordedAt: .time
         case .amount, .returned, .discount, .tax, .tip, .commission, .earnings, .net, .coveredFee, .fee, .paidOffline:
             .money
         case .price, .paid, .paidBack, .due, .netDiscount, .netTax, .netTip, .netCommission, .netEarnings: .money

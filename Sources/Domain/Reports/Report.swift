@@ -32,6 +32,8 @@ package struct Report: Record, Hashable {
     package internal(set) var schedule: ReportScheduleID?
     /// The occurrence of the schedule for which the report was made. Nil for a requested report.
     package internal(set) var slot: LocalDateTime?
+    /// The entries that the schedule's earlier reports have missed.
+    var lateEntries: LateEntries?
     /// The schedule's recipients who were still members when the report was queued. ``isShared(with:)`` says which of
     /// them may read it without being organizers.
     package internal(set) var recipients: [UserID] = []
@@ -101,6 +103,7 @@ package struct Report: Record, Hashable {
         storedParts = try reader.tally(21)
         finishedAt = try reader.instant(ifPresent: 22)
         notified = try reader.numbers(23).map { UserID($0) }
+        lateEntries = try reader.record(ifPresent: 24)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -127,6 +130,7 @@ package struct Report: Record, Hashable {
         writer.tally(21, storedParts)
         writer.instant(22, finishedAt)
         writer.numbers(23, notified.map(\.rawValue))
+        writer.record(24, lateEntries)
     }
 
     /// The time at which a finished report expires.

@@ -23,12 +23,16 @@ package struct QueryRun: Sendable {
     package let formatter: QueryFormatter
     /// The sum of the movements before the period, as far as this run has read their times and amounts.
     private(set) var openingBalance = DonorSums()
+    /// Whether this run has selected a row only because of ``QueryScope/lateEntries``.
+    package private(set) var hasLateEntries = false
 
     private let plan: QueryPlan
     private let start: Instant?
     private let limits: QueryLimits
     private let evaluator: QueryEvaluator
     private let filter: QueryPlan.Test?
+    /// The late entries, with the evaluator of their periods. The last field of a source row is then `recordedAt`.
+    private let late: (entries: LateEntries, evaluator: QueryEvaluator)?
     private var table: TableReader
     private var cursor: QueryCursor
     private var collector: QueryCollector?
@@ -51,6 +55,14 @@ package struct QueryRun: Sendable {
         // Wide rows come in shorter batches.
         var limits = limits
         limits.scanEntries = max(2, limits.scanEntries / (1 + plan.items.count / 16))
+        var plan = plan
+        if let entries = scope.lateEntries, plan.usesFrom {
+            let earlier = QueryScope(organization: scope.organization, from: entries.from, to: entries.to)
+            late = (entries, QueryEvaluator(earlier, zone))
+            plan.fields.append(.recordedAt)
+        } else {
+            late = nil
+        }
         self.plan = plan
         start = scope.from
         self.limits = limits
@@ -81,8 +93,19 @@ package struct QueryRun: Sendable {
         if let collected { return try nextBatch(of: collected) }
         let sources = try await table.next()
         if plan.table == .movements { addToOpeningBalance(sources) }
-        let rows = try sources.filter { try evaluator.passes(filter, QueryRow(source: $0)) }
+        let rows = try sources.filter { try selects(QueryRow(source: $0)) }
         return collector == nil ? try stream(rows) : try collect(rows)
+    }
+
+    private mutating func selects(_ row: QueryRow) throws(QueryLimitError) -> Bool {
+        guard let late, case .time(let recordedAt)? = row.source.last else { return try evaluator.passes(filter, row) }
+        if let cutoff = late.entries.recordedBefore, recordedAt >= cutoff { return false }
+        if try evaluator.passes(filter, row) { return true }
+        guard recordedAt >= late.entries.recordedSince, try late.evaluator.passes(plan.filter, row) else {
+            return false
+        }
+        hasLateEntries = true
+        return true
     }
 
     private mutating func addToOpeningBalance(_ rows: [[QueryValue]]) {

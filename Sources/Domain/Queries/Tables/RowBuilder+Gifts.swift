@@ -38,8 +38,15 @@ extension RowBuilder {
         in zone: NamedTimeZone,
         _ scan: GiftScan
     ) async throws -> [[QueryValue]] {
-        try await scan.gifts(of: entries.records(of: OfflineGift.self).filter { !$0.isVoid }).map { gift in
-            row { $0 == .at ? .time(zone.startOfDay(gift.date)) : Self.value(of: $0, in: gift) }
+        let offline = try entries.records(of: OfflineGift.self).filter { !$0.isVoid }
+        return zip(offline, try await scan.gifts(of: offline)).map { stored, gift in
+            row { field in
+                switch field {
+                case .at: .time(zone.startOfDay(gift.date))
+                case .recordedAt: .time(stored.recordedAt)
+                default: Self.value(of: field, in: gift)
+                }
+            }
         }
     }
 
@@ -51,10 +58,11 @@ extension RowBuilder {
     ) async throws -> [[QueryValue]] {
         let offline = try entries.records(of: OfflineGift.self).filter { $0.payment.status != .removed }
         return zip(offline, try await scan.gifts(of: offline)).flatMap { stored, gift in
-            stored.payment.income.map { income in
+            stored.payment.income(recordedAt: stored.recordedAt, voidedAt: stored.voidedAt).map { income in
                 row { field in
                     switch field {
                     case .at: .time(zone.startOfDay(income.date))
+                    case .recordedAt: income.recordedAt
                     case .amount: .money(income.paid)
                     case .returned: .money(income.paidBack)
                     default: Self.value(of: field, in: gift)

@@ -10,20 +10,31 @@ struct OfflineIncome {
     let paid: Money
     /// The refunded part. As with a card, it is shown in the row of the payment.
     let paidBack: Money
+    /// The time at which staff recorded the movement, or null if that is not stored.
+    let recordedAt: QueryValue
 }
 
 extension OfflinePayment {
-    var income: [OfflineIncome] {
+    func income(recordedAt: Instant?, voidedAt: Instant?) -> [OfflineIncome] {
         movements.filter { $0.kind != .refunded }.map { movement in
             let paidBack = Money(movement.kind == .received ? refunded : 0, money.currency)
-            return OfflineIncome(date: movement.date, paid: Money(movement.amount, money.currency), paidBack: paidBack)
+            return OfflineIncome(
+                date: movement.date,
+                paid: Money(movement.amount, money.currency),
+                paidBack: paidBack,
+                recordedAt: (movement.kind == .received ? recordedAt : voidedAt).map(QueryValue.time) ?? .null
+            )
         }
     }
 }
 
+extension OfflineSale {
+    fileprivate var income: [OfflineIncome] { payment.income(recordedAt: recordedAt, voidedAt: voidedAt) }
+}
+
 extension Sale {
     /// Oldest first.
-    var offlineIncome: [OfflineIncome] { offlinePayments.flatMap(\.payment.income).sorted { $0.date < $1.date } }
+    var offlineIncome: [OfflineIncome] { offlinePayments.flatMap(\.income).sorted { $0.date < $1.date } }
 }
 
 /// Rows for offline payments. A movement has only a date. Its time is the start of that day in the query's zone, so
@@ -35,15 +46,16 @@ extension RowBuilder {
         event: (id: EventID, name: String?),
         in zone: NamedTimeZone
     ) -> [[QueryValue]] {
-        payment.movements.filter { $0.kind == .refunded }.map { refund in
+        (payment.status == .removed ? [] : payment.refunds).map { refund in
             row { field in
                 switch field {
                 case .id: QueryValue(id: id)
                 case .at: .time(zone.startOfDay(refund.date))
+                case .recordedAt: .time(refund.recordedAt)
                 case .eventId: QueryValue(id: event.id)
                 case .event: QueryValue(text: event.name)
                 case .currency: .text(payment.money.currency.code)
-                case .amount: .money(Money(-refund.amount, payment.money.currency))
+                case .amount: .money(Money(refund.amount, payment.money.currency))
                 case .status: .text(Refund.Status.succeeded.name)
                 default: .null
                 }
@@ -60,11 +72,12 @@ extension RowBuilder {
         let orders = try await snapshot.reservations(withIDs: sales.map { (id: $0.order, holder: $0.holder) })
         let unused = zip(sales, orders).filter { $1?.tickets.isEmpty == true || $1?.isPaidOnline == true }
         return unused.flatMap { sale, order in
-            sale.payment.income.map { income in
+            sale.income.map { income in
                 row { field in
                     switch field {
                     case .id: QueryValue(id: sale.id)
                     case .at: .time(zone.startOfDay(income.date))
+                    case .recordedAt: income.recordedAt
                     case .eventId: QueryValue(id: sale.event)
                     case .event: QueryValue(text: events[sale.event])
                     case .currency: .text(sale.money.currency.code)

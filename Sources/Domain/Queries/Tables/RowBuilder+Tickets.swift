@@ -55,6 +55,7 @@ extension RowBuilder {
             case .id: QueryValue(id: ticket.id)
             case .at:
                 (income.map { zone.startOfDay($0.date) } ?? times[ticket.reservation]).map(QueryValue.time) ?? .null
+            case .recordedAt: income?.recordedAt ?? .null
             case .currency: .text(ticket.price.currency.code)
             case .amount: .money(ticket.price)
             case .returned: .money(returnedOnline)

@@ -39,13 +39,10 @@ struct ReportWriter: Sendable {
             \.offset
         )
         progress = report.progress.cursor == nil ? ReportProgress() : report.progress
-        query = try queries.start(
-            plan,
-            QueryScope(organization: report.organization, from: report.from, to: report.to, timeZone: report.timeZone),
-            in: snapshot,
-            limits: limits,
-            after: progress.cursor
-        )
+        var scope = QueryScope(organization: report.organization, from: report.from, to: report.to)
+        scope.timeZone = report.timeZone
+        scope.lateEntries = report.lateEntries
+        query = try queries.start(plan, scope, in: snapshot, limits: limits, after: progress.cursor)
         let format: QueryEncoder.Format = report.format == .csv ? .csv : .json
         encoder =
             isPDF
@@ -103,7 +100,8 @@ struct ReportWriter: Sendable {
 
     func printable(_ report: Report, on letterhead: Letterhead, isTest: Bool) -> PrintableReport {
         let time = Language.english.text(of: at.instant, in: NamedTimeZone(storedOrUTC: report.timeZone))
-        let notes = ["Period: \(report.periodText)", "Data as of \(time)"]
+        var notes = ["Period: \(report.periodText)", "Data as of \(time)"]
+        if query.hasLateEntries { notes.append("Includes entries of earlier periods that were recorded late") }
         return PrintableReport(
             letterhead: letterhead,
             title: report.content.title,

@@ -40,6 +40,8 @@ package struct ReportSchedule: Record, Hashable {
     package internal(set) var nextAt: Instant?
     /// The latest slot that has a report. Later slots must have later names, even if the time zone is changed.
     var lastSlot: LocalDateTime?
+    /// The late entries for the next report, still without its cutoff.
+    var nextLateEntries: LateEntries?
     /// The number of reports in a row that have failed.
     var failures = 0
     package let createdAt: Instant
@@ -84,6 +86,7 @@ package struct ReportSchedule: Record, Hashable {
         createdAt = try reader.instant(16)
         changedAt = try reader.instant(ifPresent: 17)
         if try reader.flag(ifPresent: 18) == true, pauseReason == .requested { pauseReason = .recovered }
+        nextLateEntries = try reader.record(ifPresent: 19)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -105,6 +108,7 @@ package struct ReportSchedule: Record, Hashable {
         writer.instant(16, createdAt)
         writer.instant(17, changedAt)
         writer.flag(18, pauseReason == .recovered ? true : nil)
+        writer.record(19, nextLateEntries)
     }
 
     package func series() throws(RecurrenceError) -> OccurrenceSeries {

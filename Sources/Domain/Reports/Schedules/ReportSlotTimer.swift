@@ -107,6 +107,10 @@ struct ReportSlotTimer: Job {
             )
             report.schedule = schedule.id
             report.slot = slot.local
+            if txn.level >= .lateEntries {
+                let isLast = try !schedule.slots(from: slot.instant).contains { $0.instant > slot.instant }
+                report.lateEntries = schedule.lateEntries(for: report, isLast: isLast)
+            }
             for user in schedule.recipients
             where try await reports.access.organizers.isMember(user, of: schedule.organization, in: txn) {
                 report.recipients.append(user)
@@ -114,7 +118,7 @@ struct ReportSlotTimer: Job {
             guard try await reports.enqueue(report, waitingLimit: ReportLimits.waitingSlots, in: txn) else {
                 return try txn.schedule(self, at: schedule.home, due: now.advanced(by: Self.fullQueueDelay))
             }
-            schedule.lastSlot = slot.local
+            schedule.advance(past: report)
         }
         schedule.nextAt = try schedule.slots(from: due).first { $0.instant > due }?.instant
     }
@@ -148,6 +152,7 @@ extension Transaction {
         else { return }
         var schedule = old
         schedule.failures = report.status == .failed ? schedule.failures + 1 : 0
+        if report.status == .failed { schedule.takeBackLateEntries(of: report) }
         if schedule.failures >= ReportLimits.failures, schedule.pauseReason == nil {
             schedule.pause(.failing)
         }

@@ -59,6 +59,10 @@ package struct OfflineSale: DatedRecord, Hashable {
     package internal(set) var isCorrected = false
     /// Whether ``OfflineSaleSums`` includes this payment.
     var isCounted = false
+    /// Nil for a payment that a release below level 9 has recorded.
+    package let recordedAt: Instant?
+    /// When the payment's bounce or removal was recorded, if that is known.
+    package internal(set) var voidedAt: Instant?
     package var unknownFields = UnknownFields()
 
     package var money: Money { payment.money }
@@ -97,6 +101,7 @@ package struct OfflineSale: DatedRecord, Hashable {
         holder = held.holder
         event = held.event
         self.organization = organization
+        recordedAt = now
         let money = Money(amount, held.currency)
         payment = OfflinePayment(money, on: entry.date, by: entry.method.general, reference: entry.reference)
         payment.postmarkedOn = entry.postmarkedOn
@@ -120,6 +125,8 @@ package struct OfflineSale: DatedRecord, Hashable {
         agreedPrice = try reader.signed(ifPresent: 15)
         isCorrected = try reader.flag(ifPresent: 16) ?? false
         payment.postmarkedOn = try reader.text(ifPresent: 20).flatMap { CalendarDate($0) }
+        recordedAt = try reader.instant(ifPresent: 21)
+        voidedAt = try reader.instant(ifPresent: 22)
         if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
         if let returnedOn { payment.refunds = [.unclassified(money.amount, on: returnedOn)] }
     }
@@ -143,6 +150,8 @@ package struct OfflineSale: DatedRecord, Hashable {
         writer.signed(15, agreedPrice)
         writer.flag(16, isCorrected ? true : nil)
         writer.text(20, payment.postmarkedOn?.description)
+        writer.instant(21, recordedAt)
+        writer.instant(22, voidedAt)
     }
 }
 

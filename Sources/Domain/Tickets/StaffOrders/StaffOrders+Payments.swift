@@ -132,6 +132,7 @@ extension StaffOrders {
     ) async throws {
         var sale = old
         sale.payment = payment
+        if sale.isVoid != old.isVoid { sale.voidedAt = sale.isVoid ? try await txn.now() : nil }
         guard let before = try await txn.reservation(old.order, of: old.holder), !before.isPaidOnline else {
             return try await save(sale, replacing: old, in: txn)
         }

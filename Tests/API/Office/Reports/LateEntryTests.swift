@@ -1,0 +1,88 @@
+import Domain
+import DomainHarness
+import HTTPTypes
+import TestAssertions
+import Testing
+
+@testable import APISiteServices
+@testable import APITestSupport
+
+/// Offline money that is recorded after the scheduled report of its day is in the next report, and in no other.
+@Suite struct LateEntryTests {
+    @Test(arguments: ["day", "today", "end-of-day"]) func theNextReportListsALateGiftOnce(period: String) async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let schedule = try await scene.scheduleDaily("select amount from all_gifts", period: period)
+            let day = period == "day" ? "2031-03-09" : "2031-03-10"
+            try await scene.recordGift(100, on: day)
+            // A commit with this time could still be under way when the report takes its snapshot.
+            try await scene.advance(to: "2031-03-10T17:59:50Z")
+            try await scene.recordGift(200, on: day)
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-10"), ["1.00"])
+
+            try await scene.recordGift(300, on: day)
+            // No report of this schedule has covered that day.
+            try await scene.recordGift(400, on: "2031-02-01")
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-11"), ["2.00", "3.00"])
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-12"), [])
+            try await scene.recordGift(500, on: day)
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-13"), ["5.00"])
+        }
+    }
+
+    @Test func lateTicketPaymentsBouncesAndRefundsAreListedToo() async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let gifts = try await scene.scheduleDaily("select amount from all_donations")
+            let sales = try await scene.scheduleDaily("select paid from all_sales")
+            let refunds = try await scene.scheduleDaily("select amount from all_refunds")
+            let bounced = try await scene.recordGift(100, on: "2031-03-10")
+            let refunded = try await scene.recordGift(200, on: "2031-03-10")
+            try await expectEqual(scene.amounts(of: gifts, on: "2031-03-10"), ["1.00", "2.00"])
+
+            let payments = scene.uri + "/offline-payments/"
+            let date = #""date": "2031-03-10""#
+            try await scene.create(payments + bounced + "/bounce", "{\(date)}")
+            try await scene.create(payments + refunded + "/refunds", #"{"amount": 50, \#(date)}"#)
+            let event = "/v1/events/\(scene.event)"
+            let type = try await scene.create(event + "/ticket-types", #"{"name": "A", "price": 700}"#)
+            let order = #"{"ticketTypeId": "\#(type)", "name": "Ada", "payment": "cheque", \#(date)}"#
+            let sale = try await scene.create(event + "/staff-orders", order)
+            for (schedule, amount) in [(gifts, "-1.00"), (sales, "7.00"), (refunds, "0.50")] {
+                try await expectEqual(scene.amounts(of: schedule, on: "2031-03-11"), [amount])
+            }
+
+            try await scene.create(payments + sale + "/bounce", "{\(date)}")
+            for (schedule, amounts) in [(gifts, []), (sales, ["-7.00"]), (refunds, [])] {
+                try await expectEqual(scene.amounts(of: schedule, on: "2031-03-12"), amounts)
+            }
+        }
+    }
+}
+
+extension CharityScene {
+    /// Schedules a query for 18:00 on each day, and returns the schedule's id.
+    fileprivate func scheduleDaily(_ select: String, period: String = "today") async throws -> String {
+        let body = """
+            {"organizationId": "\(organization)", "query": "\(select) where at >= :from and at < :to", \
+            "format": "csv", "period": "\(period)", "start": "2031-03-10T18:00", "recurrence": "FREQ=DAILY"}
+            """
+        return try await create("/v1/report-schedules", body)
+    }
+
+    @discardableResult
+    fileprivate func recordGift(_ amount: Int, on day: String) async throws -> String {
+        let body = #"{"eventId": "\#(event)", "amount": \#(amount), "date": "\#(day)", "method": "cheque"}"#
+        return try await create(uri + "/offline-gifts", body)
+    }
+
+    /// Runs the reports of a day unless they have run, and returns the rows of a schedule's report.
+    fileprivate func amounts(of schedule: String, on day: String) async throws -> [String] {
+        let time = day + "T18:00:01Z"
+        if try server.backend.estimatedNow.instant < require(Instant(rfc3339: time)) { try await advance(to: time) }
+        try await runJobs()
+        let latest = try await get("/v1/reports?scheduleId=\(schedule)").json["items"][0]["id"].string
+        let file = try await get("/v1/reports/\(try require(latest))/file").text
+        return file.split(whereSeparator: \.isNewline).dropFirst().map(String.init)
+    }
+}
