@@ -23,11 +23,12 @@ extension DispatchScene {
 
 /// A booking counts wherever an order does.
 @Suite struct BookingTests {
-    @Test(arguments: [10, 180]) func theSearchSkipsAnAssociateWhoseBookingWouldOverlap(minutes: Int) async throws {
+    /// The journey to the booking begins in 45 minutes, and the request's own journey takes 30 of them.
+    @Test(arguments: [10, 20]) func theSearchSkipsAnAssociateWhoseBookingWouldOverlap(minutes: Int) async throws {
         try await DispatchScene.run { api in
             let service = try await api.service()
             let bea = try await api.client.user("bea")
-            try await api.confirmedBooking(service, inMinutes: 45)
+            try await api.confirmedBooking(service, inMinutes: 75)
             try await api.engage(bea, at: 3_000)
             let fits = minutes == 10
             let nearby = try await api.get("/v1/services?latitude=47&longitude=8&minutes=\(minutes)", as: api.rita)

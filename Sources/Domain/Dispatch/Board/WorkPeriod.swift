@@ -11,15 +11,17 @@ struct WorkPeriod {
 
     private let range: Range<Instant>
 
-    init(from start: Instant, minutes: Int) {
-        range = start.advanced(by: .zero - MatchingLimits.searchLead)..<start.advanced(by: .minutes(minutes))
+    /// The journey cannot begin before `now`, so work that is needed at once, soon or overdue begins only after it.
+    init(neededAt: Instant, minutes: Int, at now: Instant) {
+        let departure = max(neededAt.advanced(by: .zero - MatchingLimits.searchLead), now)
+        range = departure..<departure.advanced(by: MatchingLimits.searchLead + .minutes(minutes))
     }
 
-    /// Work that is overdue cannot begin before `now`.
     init(of request: DispatchRequest, at now: Instant) {
         self.init(
-            from: max(request.neededAt, now),
-            minutes: request.details.minutes ?? max(request.terms.rules.minimumMinutes, Self.assumedMinutes)
+            neededAt: request.neededAt,
+            minutes: request.details.minutes ?? max(request.terms.rules.minimumMinutes, Self.assumedMinutes),
+            at: now
         )
     }
 

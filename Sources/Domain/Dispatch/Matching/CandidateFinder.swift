@@ -247,7 +247,7 @@ struct CandidateFinder {
 
     private func period(of search: AssociateSearch) async throws -> WorkPeriod? {
         let now = snapshot.timestamp.instant
-        if let minutes = search.minutes { return WorkPeriod(from: now, minutes: minutes) }
+        if let minutes = search.minutes { return WorkPeriod(neededAt: now, minutes: minutes, at: now) }
         let request = try await snapshot.dispatchRequest(DispatchRequestID(search.request))
         return request.map { WorkPeriod(of: $0.record, at: now) }
     }
