@@ -73,7 +73,7 @@ def create(demo: Demo) -> dict[str, str]:
             demo.organizer.patch(f"{organization}/services/{service['id']}", {"searchMeters": EARTH_METERS})
     if demo.admin and not demo.admin.items("/v1/dispatch/promo-codes"):
         code = {"code": "HELLO", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 50_000}
-        demo.admin.post("/v1/dispatch/promo-codes", code)
+        demo.admin.post("/v1/dispatch/promo-codes", code | {"organizationId": demo.organization})
     place = f"{PLACE['latitude']},{PLACE['longitude']}"
     return {
         "ask for help": f"/helpers?place={place}",

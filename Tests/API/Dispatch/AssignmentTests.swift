@@ -147,8 +147,7 @@ extension DispatchScene {
     @Test func anUnservedRequestCanBeAssignedForADayAndHasNoFee() async throws {
         try await DispatchScene.run { api in
             let service = try await api.service()
-            let promo = #"{"code": "HELLO", "currency": "USD", "amountOff": 300, "budget": 3000}"#
-            try await expectEqual(api.client.send(.post, "/v1/dispatch/promo-codes", body: promo).status, 201)
+            try await api.promoCode("HELLO", #""amountOff": 300, "budget": 3000"#)
             try await api.shift(api.alan, online: false)
             let request = try await api.request(service, #", "promoCode": "HELLO""#)
             let unwanted = try await api.request(service)

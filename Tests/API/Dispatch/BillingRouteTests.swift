@@ -9,7 +9,9 @@ import Testing
 
 @testable import API
 @testable import APIRequestHandling
+@testable import APISiteServices
 @testable import APITestSupport
+@testable import DomainDispatch
 
 /// Unless a test says otherwise, a bill is 1,500 plus 122 tax, with a commission of 225.
 @Suite struct BillingRouteTests {
@@ -32,10 +34,10 @@ import Testing
 
     @Test func aWalletPaymentIsBookedInvoicedAndRefunded() async throws {
         try await DispatchScene.run { api in
-            let code = #"{"code": "Spring", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 900}"#
-            try await expectEqual(api.client.send(.post, "/v1/dispatch/promo-codes", body: code).status, 201)
+            let terms = #""percentOff": 10, "maxDiscount": 500, "budget": 900"#
+            try await expectEqual(api.promoCode("Spring", terms).status, 201)
             try await expectEqual(
-                api.client.send(.post, "/v1/dispatch/promo-codes", body: code).code,
+                api.promoCode("Spring", terms).code,
                 "promo-code-taken"
             )
             let order = try await Self.unpaid(api, #", "promoCode": "spring""#)
@@ -93,11 +95,15 @@ import Testing
         }
     }
 
-    @Test func aPromoCodeCanBeLimitedToOneOrganizationAndEnded() async throws {
+    @Test func aPromoCodeIsLimitedToOneOrganizationAndCanBeEnded() async throws {
         try await DispatchScene.run { api in
             let service = try await api.service()
-            let own = api.organization.dropFirst("/v1/organizations/".count)
-            for (code, organization, status) in [("A", api.rita.id, 422), ("B", String(own), 201)] {
+            for member in ["", #", "organizationId": "7""#] {
+                let body = #"{"code": "A", "currency": "USD", "amountOff": 1, "budget": 9\#(member)}"#
+                let refused = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: body)
+                expectEqual(refused.json["errors"][0]["pointer"].string, "/organizationId")
+            }
+            for (code, organization, status) in [("A", api.rita.id, 422), ("B", api.sellerID, 201)] {
                 let body = #"{"code": "\#(code)", "currency": "USD", "amountOff": 1, "budget": 9, "#
                 _ = try await api.client.send(
                     .post,
@@ -110,6 +116,22 @@ import Testing
             expect(ended.json["endsAt"].string != nil)
             expectEqual(ended.json["reserved"].int, 1)
             try await expectEqual(api.ask(service, #", "promoCode": "B""#).code, "unknown-promo-code")
+        }
+    }
+
+    @Test(arguments: ["stranger", "approved", "charity"])
+    func aStoredCodeWithoutAnOrganizationIsOnlyForSellersThatAnAdminChose(seller: String) async throws {
+        try await DispatchScene.run { api in
+            let service = try await api.service()
+            try await api.promoCode("OLD", #""amountOff": 1, "budget": 9"#)
+            _ = try await api.server.platform.services.database.transact { txn in
+                var promo = try require(try await txn.dispatchPromo("OLD"))
+                promo.organization = nil
+                txn.put(promo, at: BillingKeys.promo("OLD"))
+            }
+            if seller == "approved" { try await api.moderate(api.organization + "/approve") }
+            if seller == "charity" { try await api.giveSiteToSeller() }
+            try await expectEqual(api.ask(service, #", "promoCode": "OLD""#).status, seller == "stranger" ? 422 : 201)
         }
     }
 
@@ -170,7 +192,7 @@ import Testing
                 api.post(order + "/cash", as: api.alan, no).json["payment"]["status"].string,
                 "disputed"
             )
-            try await expectEqual(api.post(order + "/cash", as: api.alan, yes).code, "cash-disputed")
+            try await expectEqual(api.post(order + "/cash", as: api.mia, yes).status, 403)
             try await expectEqual(
                 api.post(order + "/cash", as: api.mia, no).json["payment"]["status"].string,
                 "declined"

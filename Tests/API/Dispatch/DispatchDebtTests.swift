@@ -21,14 +21,24 @@ import Testing
         return Dictionary(uniqueKeysWithValues: items.map { ($0["userId"].string ?? "", $0["amount"].int ?? 0) })
     }
 
-    @Test func cashThatTheAssociateDidNotConfirmIsNotTheirDebt() async throws {
+    @Test func cashThatTheAssociateDidNotConfirmIsNobodysDebt() async throws {
         try await DispatchScene.run { api in
             let (request, order) = try await api.order(api.service(#", "baseFee": 2000, "cancelFee": 100000000"#))
             try await api.runJobs(after: .seconds(121))
             try await api.post(request + "/cancel", as: api.rita)
-            let closed = try await api.post(order + "/cash", as: api.mia, Self.received).json
-            expectEqual(closed["bill"]["total"].int, 2_000)
-            expectEqual(closed["payment"]["guarantorId"].string, api.mia.id)
+            try await expectEqual(api.post(order + "/cash", as: api.mia, Self.received).status, 403)
+            try await expectEqual(api.status(of: order), "unpaid")
+            try await expectEqual(Self.debts(api), [:])
+            try await api.post(order + "/cash", as: api.alan, Self.received)
+            try await expectEqual(Self.debts(api), [api.alan.id: 300])
+        }
+    }
+
+    @Test func theRefundOfAStoredOrderReversesTheBookingOfItsGuarantor() async throws {
+        try await DispatchScene.run { api in
+            let order = try await api.finishedOrder(api.service(#", "baseFee": 2000"#))
+            try await api.closeWithGuarantor(order, api.mia)
+            try await expectEqual(api.get(order, as: api.mia).json["payment"]["guarantorId"].string, api.mia.id)
             try await expectEqual(Self.debts(api), [api.mia.id: 300])
             try await api.post(order + "/refunds", as: api.mia, #"{"amount": 1000}"#)
             try await expectEqual(Self.debts(api), [api.mia.id: 150])

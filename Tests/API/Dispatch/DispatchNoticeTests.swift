@@ -23,7 +23,11 @@ import Testing
         try await DispatchScene.run { api in
             let holder = isManager ? try await api.secondManager() : api.alan
             let order = try await api.finishedOrder(api.service())
-            try await api.post(order + "/cash", as: holder, #"{"received": true}"#)
+            if isManager {
+                try await api.closeWithGuarantor(order, holder)
+            } else {
+                try await api.post(order + "/cash", as: holder, #"{"received": true}"#)
+            }
             try await api.post(order + "/refunds", as: api.mia, #"{"amount": 1000}"#)
             try await api.expectLatest("refund", of: api.rita, has: "will hand it back")
             try await api.expectLatest("order-refunded", of: holder, has: "Return 10.00 USD in cash", "by 1.50 USD")

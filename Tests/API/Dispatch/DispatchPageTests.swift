@@ -136,7 +136,8 @@ import Testing
             _ = try await api.browser("rita").take("pay", on: page, ["source": "cash"])
             try await api.browser("alan").take("cash-missing", on: page).shows("A manager will decide")
             try await mia.open(api.scene + "/orders").shows("Cash disputed")
-            try await mia.take("cash-received", on: page).shows("$15.00 was paid in cash")
+            try await mia.open(page).text.expect(has: "Only the helper can confirm", "No cash was paid")
+            try await api.browser("alan").take("cash-received", on: page).shows("$15.00 was paid in cash")
             try await mia.take("refund", on: page, ["amount": "16"]).shows("At most $15.00")
             try await mia.take("refund", on: page, ["amount": "5", "reason": "Late"]).shows("Credit note", "−$5.00")
             try await mia.open(page + "/history").shows("The cash was not received", "Money was refunded")
@@ -158,7 +159,7 @@ import Testing
             let page = String(order.dropFirst(3))
             try await api.start(order)
             try await api.runJobs(after: .seconds(570))
-            try await mia.take("stop", on: page).shows("To pay $15.00", "$2.25 of commission")
+            try await mia.take("stop", on: page).shows("To pay $15.00")
             try await mia.take("correct", on: page, ["price": "16", "why": "Slow"]).shows("at most $15.00")
             try await mia.take("correct", on: page, ["minutes": "11", "why": "Slow"]).shows("from 0 to 10")
             try await mia.take("correct", on: page, ["minutes": "4", "why": "Slow"]).shows("To pay $12.00", "Slow")
@@ -252,10 +253,12 @@ import Testing
             let rita = try await api.browser("rita")
             try await expectEqual(rita.open("/console/dispatch").status, 403)
             let form = try await admin.open("/console/dispatch").form()
-            var typed = ["code": "hello", "discount": "10 %", "budget": "100"]
+            var typed = ["code": "hello", "organizationId": "7", "discount": "10 %", "budget": "100"]
             try await admin.send(form, typed).shows("Each request reserves")
             typed["maxDiscount"] = "3"
-            try await admin.send(form, typed).shows("HELLO", "at most $3 per order", "Valid")
+            try await admin.send(form, typed).shows("There is no organization with this id")
+            typed["organizationId"] = api.sellerID
+            try await admin.send(form, typed).shows("HELLO", "at most $3 per order", "Valid", "Helping Hands")
 
             let page = try await api.billPage()
             _ = try await api.browser("alan").take("cash-received", on: page)

@@ -112,7 +112,7 @@ import Testing
 
     @Test func aGuarantorFindsTheDebtInTheMenu() async throws {
         try await DispatchScene.run { api in
-            try await api.post(api.billedOrder() + "/cash", as: api.mia, Self.received)
+            try await api.closeWithGuarantor(api.billedOrder(), api.mia)
             try await api.pageText("/me", as: "mia").expect(has: "Earnings")
             try await api.pageText("/associate/money", as: "mia").expect(has: "You owe $35.00", "Tax collected in cash")
         }
@@ -193,6 +193,7 @@ import Testing
 
     @Test func decisionsAboutMoneyAreInTheActivityLog() async throws {
         try await DispatchScene.run { api in
+            try await api.giveSiteToSeller()
             let first = try await api.billedOrder()
             try await api.post(first + "/correct", as: api.mia, #"{"price": 9000, "reason": "Slow"}"#)
             for _ in 0..<2 { try await api.post(first + "/waive", as: api.mia, #"{"reason": "Gift"}"#) }
@@ -208,12 +209,6 @@ import Testing
 }
 
 extension DispatchScene {
-    fileprivate var sellerID: Substring { organization.dropFirst("/v1/organizations/".count) }
-
-    fileprivate func giveSiteToSeller() async throws {
-        try await client.configure("site.organization", "\"\(sellerID)\"")
-    }
-
     fileprivate func billedOrder() async throws -> String {
         try await finishedOrder(service(#", "baseFee": 10000, "taxBasisPoints": 2000"#), minutes: 1)
     }

@@ -15,8 +15,7 @@ import Testing
 @Suite struct OrderManagementTests {
     @Test func aManagerStopsTheWorkAndLowersItsBill() async throws {
         try await DispatchScene.run { api in
-            let promo = #"{"code": "TEN", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 900}"#
-            _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
+            try await api.promoCode("TEN", #""percentOff": 10, "maxDiscount": 500, "budget": 900"#)
             let service = try await api.service(DispatchScene.prices + #", "taxBasisPoints": 1000"#)
             let order = try await api.order(service, #", "promoCode": "TEN""#).order
             func correct(_ members: String, as user: TestUser? = nil) async throws -> APIResponse {
@@ -73,11 +72,47 @@ import Testing
             for user in [api.rita, api.alan] { try await expectEqual(reassign(to: user).code, "associate-unavailable") }
             try await expectEqual(api.status(of: request), "matched")
             for _ in 0..<2 { try await expectEqual(reassign(to: far).json["bill"]["total"].int, 0) }
+            try await expectEqual(api.status(of: order), hasStarted ? "unpaid" : "cancelled")
             try await expectEqual(api.notices(of: api.alan).last, "order-cancelled")
             expect(try await api.notices(of: api.rita).contains("order-searching"))
             try await expectEqual(api.me(near)["offer"], .null)
             try await api.post(api.offer(to: far) + "/decline", as: far)
             try await expectEqual(api.post(api.offer(to: near) + "/accept", as: near).status, 200)
+        }
+    }
+
+    @Test(arguments: ["started", "notStarted", "dismissed"]) func theWorkOfAReplacedAssociateCanBeBilled(
+        visit: String
+    ) async throws {
+        try await DispatchScene.run { api in
+            // Only the site's charity can claim that a missing arrival took place.
+            if visit == "dismissed" { try await api.giveSiteToSeller() }
+            try await api.promoCode("TEN", #""amountOff": 1000, "budget": 1000"#)
+            let (request, order) = try await api.order(api.service(), #", "minutes": 60, "promoCode": "TEN""#)
+            if visit == "started" { try await api.start(order) }
+            if visit == "notStarted" { try await api.post(order + "/arrive", as: api.alan) }
+            try await api.runJobs(after: .seconds(2_400))
+            let bea = try await api.client.user("bea")
+            try await api.engage(bea)
+            if visit == "dismissed" {
+                _ = try await api.client.send(.delete, "\(api.organization)/associates/\(api.alan.id)", as: api.mia)
+            } else {
+                api.server.backend.level = FeatureLevel.oldest
+                try await expectEqual(api.post(order + "/reassign", as: api.mia).code, "upgrade-not-finished")
+                api.server.backend.level = FeatureLevel.newest
+                try await api.post(order + "/reassign", as: api.mia)
+            }
+            try await api.runJobs(after: .seconds(1))
+            try await api.browser("mia").open(api.scene).shows("Length unknown")
+            try await expectContains(api.get("/v1/notifications", as: api.rita).text, "any work is to be billed")
+            let second = try await api.post(api.offer(to: bea) + "/accept", as: bea).json
+            expectEqual(second["bill"]["discount"].int, 1_000)
+            try await api.server.verify()
+
+            let billed = try await api.post(order + "/correct", as: api.mia, #"{"minutes": 30, "reason": "Half"}"#)
+            expectEqual(billed.json["bill"]["total"].int, 2_500)
+            try await expectEqual(api.post(order + "/cash", as: api.alan, #"{"received": true}"#).status, 200)
+            try await expectEqual(api.get(request, as: api.rita).json["orderId"], second["id"])
         }
     }
 

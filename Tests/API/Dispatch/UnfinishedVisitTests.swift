@@ -95,8 +95,7 @@ extension String {
 
     @Test(arguments: [false, true]) func aRaisedBillGetsAsMuchDiscountAsTheBudgetHas(isTaken: Bool) async throws {
         try await DispatchScene.run { api in
-            let promo = #"{"code": "TEN", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 700}"#
-            _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
+            try await api.promoCode("TEN", #""percentOff": 10, "maxDiscount": 500, "budget": 700"#)
             let service = try await api.service()
             let order = try await api.visitWithoutSignal(service, #", "promoCode": "TEN""#)
             if isTaken { try await api.request(service, #", "promoCode": "TEN""#) }
@@ -108,8 +107,7 @@ extension String {
     /// An erasure can reach a request just after an associate has accepted it.
     @Test func anErasedRequestReturnsItsPromoCodeWhenItsHelperCancels() async throws {
         try await DispatchScene.run { api in
-            let promo = #"{"code": "ONCE", "currency": "USD", "amountOff": 500, "budget": 500}"#
-            _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
+            try await api.promoCode("ONCE", #""amountOff": 500, "budget": 500"#)
             let service = try await api.service()
             let members = #", "promoCode": "ONCE""#
             let (request, order) = try await api.order(service, members)
@@ -163,8 +161,7 @@ extension String {
     @Test(arguments: ["stop", "cancel", "dismiss", "hide"], ["bill", "billOneMinute", "waive"])
     func anOrderOfUnknownLengthStaysOpenUntilAManagerDecides(ending: String, decision: String) async throws {
         try await DispatchScene.run { api in
-            let promo = #"{"code": "FREE", "currency": "USD", "amountOff": 2000, "budget": 2000}"#
-            _ = try await api.client.send(.post, "/v1/dispatch/promo-codes", body: promo)
+            try await api.promoCode("FREE", #""amountOff": 2000, "budget": 2000"#)
             let service = try await api.service()
             let order = try await api.endWithUnknownLength(service, by: ending)
             try await api.runJobs(after: .seconds(100 * 86_400))
@@ -190,7 +187,7 @@ extension String {
                 try await mia.take("correct", on: order.asPage, ["minutes": "50", "why": "Asked"])
                     .shows("50 min of help", "To pay $15.00")
                 expect(try await !mia.open(api.scene).html.contains("Payment overdue"))
-                let paid = try await api.post(order + "/cash", as: api.mia, #"{"received": true}"#).json
+                let paid = try await api.post(order + "/cash", as: api.alan, #"{"received": true}"#).json
                 expectEqual(paid["outcome"].string, "completed")
             case "billOneMinute": try await expectEqual(api.bill(order, minutes: 1).status, 200)
             default: try await mia.take("waive", on: order.asPage, ["reason": "No work"]).shows("was waived")

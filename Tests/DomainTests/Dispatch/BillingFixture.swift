@@ -92,7 +92,14 @@ struct BillingFixture: DomainFixture {
         budget: Int64,
         in currency: Currency = TestDomain.usd
     ) async throws -> DispatchPromo {
-        let draft = DispatchPromoDraft(code: code, currency: currency, reduction, maxDiscount: max, budget: budget)
+        let draft = DispatchPromoDraft(
+            code: code,
+            organization: .personal(maker.manager),
+            currency: currency,
+            reduction,
+            maxDiscount: max,
+            budget: budget
+        )
         return try await maker.result {
             try await maker.registry[DispatchPromoCodes.self].create(
                 draft,

@@ -75,16 +75,15 @@ def pay_without_cards(scene):
     path = scene.finished()
     scene.pay(path, {"type": "cash"}, (202,), tip=78)
     scene.associate.call("POST", f"{path}/cash", {"received": False})
-    assert scene.manager.call("POST", f"{path}/cash", {"received": True})["bill"]["total"] == 1_700, "the tip is lost"
     assert not scene.associate.call("GET", "/v1/associates/me")["balances"], "unconfirmed cash is the associate's debt"
-    path = scene.finished()
-    scene.associate.call("POST", f"{path}/cash", {"received": True})
+    assert scene.associate.call("POST", f"{path}/cash", {"received": True})["bill"]["total"] == 1_700, "the tip is lost"
     assert scene.balance() == -TAX - COMMISSION, f"after cash, the balance is {scene.balance()}"
     scene.associate.call("POST", "/v1/wallet/top-ups", {"amount": 100, "currency": "USD", "source": "tok_ok"})
     scene.associate.call("POST", "/v1/associates/me/repayments", {"amount": 100, "currency": "USD"})
     scene.refund(path, "cash", amount=500)
 
     code = {"code": "spring", "currency": "USD", "percentOff": 10, "maxDiscount": 500, "budget": 1_000}
+    code["organizationId"] = scene.manager.path.rsplit("/", 1)[1]
     scene.cluster.operator.call("POST", "/v1/dispatch/promo-codes", code)
     path = scene.finished(promoCode="SPRING")
     invoice = scene.pay(path, {"type": "wallet"}, (200,), tip=200)["invoiceId"]
@@ -134,8 +133,8 @@ def take_back(scene):
 
 def check_books(scene):
     invoices = scene.manager.items(f"{scene.manager.path}/invoices")
-    # The repayment, the lost dispute, and the cash that the manager confirmed.
-    expected = 100 - (TOTAL - TAX - COMMISSION) + TAX + COMMISSION
+    # The repayment and the lost dispute.
+    expected = 100 - (TOTAL - TAX - COMMISSION)
     for each in invoices:
         gain = each["bill"]["earnings"] - (each["bill"]["total"] if each["paidBy"] == "cash" else 0)
         expected += gain if each["kind"] == "invoice" else -gain

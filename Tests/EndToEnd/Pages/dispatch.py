@@ -123,10 +123,8 @@ def pages(sample):
     searching, later = agency.ask(eve, **details)["id"], agency.ask(eve, startsAt=moment(3, 9))["id"]
     manager.must("PUT", f"/v1/dispatch/requests/{later}/assignment", {"associateId": driver.id})
     social_post(cluster, "looks", HOSTILE)
-    hana.post(
-        "/v1/dispatch/promo-codes",
-        {"code": LONG[:40], "currency": "USD", "amountOff": 300, "budget": 9_000, "endsAt": moment(30, 0)},
-    )
+    promo = {"code": LONG[:40], "currency": "USD", "amountOff": 300, "budget": 9_000, "endsAt": moment(30, 0)}
+    hana.post("/v1/dispatch/promo-codes", promo | {"organizationId": agency.id})
     return [
         ("dispatch-find", None, "/helpers"),
         ("dispatch-found", eve, "/helpers?place=10,8.5"),

@@ -32,7 +32,7 @@ def test_dispatch_takes_an_order_through_all_19_steps(scene, hana):
     """Two windows follow one order live, from the first position to the feedback. The helper's clock is wrong."""
     agency = Agency(scene.cluster, "steps", 20, offerSeconds=60)
     requester, helper = Person(scene.cluster, "stepsada", "Ada"), agency.helper()
-    promo = {"code": "HELLO", "currency": "USD", "amountOff": 300, "budget": 3_000}
+    promo = {"code": "HELLO", "organizationId": agency.id, "currency": "USD", "amountOff": 300, "budget": 3_000}
     hana.post("/v1/dispatch/promo-codes", promo)
     with phone(scene, requester, 20) as ada, phone(scene, helper, 20.012) as ivo:
         ivo.context.add_init_script("{ const now = Date.now; Date.now = () => now() + 600_000; }")
@@ -187,8 +187,9 @@ def test_dispatch_is_set_up_and_settled_by_a_manager(scene):
         mia.navigate("Board")
         mia.sees("Cash disputed")
         mia.follow("Ada, with Ivo")
-        mia.press("The cash was paid")
-        wait_for_heading(ivo, "The order is closed")
+        mia.sees("Only the helper can confirm the cash")
+        ivo.press("I have received the cash after all")
+        wait_for_heading(mia, "The order is closed")
         mia.expand("Refund")
         fill(mia, {"Amount": "$5", "Reason (optional)": "A scratch"})
         mia.press("Refund it")

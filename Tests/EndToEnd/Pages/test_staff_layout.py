@@ -114,7 +114,8 @@ def seed_console(s):
     fill(s.hana, "till")
     s.hana.must("POST", "/v1/api-keys", {"name": "Till", "namespace": "till", "scopes": ["read"]})
     s.hana.must("POST", "/v1/api-keys", {"name": "Monitoring", "scopes": ["metrics"]})
-    s.hana.post("/v1/dispatch/promo-codes", {"code": "AUTUMN", "currency": "USD", "amountOff": 300, "budget": 9_000})
+    promo = {"code": "AUTUMN", "organizationId": s.organization, "currency": "USD", "amountOff": 300, "budget": 9_000}
+    s.hana.post("/v1/dispatch/promo-codes", promo)
     social_post(s.cluster, "layout", "Thanks to the nice helper!")
     setting = "/v1/config/reports.keepDays"
     s.hana.must("PUT", setting, {"value": 60}, version=s.hana.ask("GET", setting).headers["ETag"])

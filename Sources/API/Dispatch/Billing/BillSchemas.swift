@@ -77,7 +77,11 @@ package enum BillSchemas {
         .choice("status", OrderPayment.Status.allCases.map(\.name)) { $0.payment?.status.name ?? "" },
         .id("id", .orAbsent, "The card payment, under `/v1/payments`.") { $0.payment?.id },
         .text("reason", .orAbsent, "Why it was waived.") { $0.payment?.reason },
-        .id("guarantorId", .orAbsent, "The manager who confirmed the cash, if they owe its commission and tax.") {
+        .id(
+            "guarantorId",
+            .orAbsent,
+            "Only in old orders: the manager who was charged commission and tax for the cash."
+        ) {
             $0.cashGuarantor
         },
         .integer("refunded", "Including pending refunds.") { $0.refunded },
@@ -188,7 +192,9 @@ package enum BillSchemas {
         .integer("remaining") { $0.remaining },
         .time("startsAt", .orAbsent) { $0.startsAt },
         .time("endsAt", .orAbsent) { $0.endsAt },
-        .id("organizationId", .orAbsent) { $0.organization },
+        .id("organizationId", .orAbsent, "Without it, the site's charity and approved organizers take the code.") {
+            $0.organization
+        },
         .time("createdAt") { $0.createdAt },
     ]
 }

@@ -69,8 +69,9 @@ struct DispatchPromoRoutes: SimpleRouteGroup {
             code: "either-or",
             "exactly one of percentOff and amountOff is required"
         )
-        var draft = DispatchPromoDraft(
+        return DispatchPromoDraft(
             code: code,
+            organization: body.required("organizationId", .id(OrganizationID.self), "Only its services take the code."),
             currency: currency,
             percent.map { PromoTerms.Reduction.percent($0) } ?? .amount(amount ?? 1),
             maxDiscount: body.optional(
@@ -82,11 +83,5 @@ struct DispatchPromoRoutes: SimpleRouteGroup {
             startsAt: body.optional("startsAt", .time),
             endsAt: body.optional("endsAt", .time)
         )
-        draft.organization = body.optional(
-            "organizationId",
-            .id(OrganizationID.self),
-            "Only its services take the code."
-        )
-        return draft
     }
 }

@@ -62,10 +62,9 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
             .confirmCash,
             "Records whether an order was paid in cash. For its associate and managers.",
             details: """
-                `false` makes `payment.status` `disputed`. A manager other than the associate then decides: `true` \
-                closes the order, and `false` leaves it to be paid anew. Commission and tax are taken from the balance \
-                of the one who sends `true`. If the seller owns the site, the associate always owes them, and may send \
-                `true` after `false`.
+                `true` closes the order, and takes commission and tax from the associate's balance. A manager can send \
+                it only if the seller owns the site. `false` makes `payment.status` `disputed`. If a manager other than \
+                the associate sends `false` again, the order is to be paid anew.
                 """,
             for: .users(foreign: 404),
             key: .required,

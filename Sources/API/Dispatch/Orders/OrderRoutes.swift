@@ -110,10 +110,11 @@ struct OrderRoutes: PlatformRouteGroup {
             },
             route(
                 .reassign,
-                "Takes an order from its associate, without a bill. Its request searches again.",
-                "For managers, until the work has ended. To choose an associate who is offline or booked, assign the "
-                    + "request afterwards.",
-                problems: [.associateUnavailable]
+                "Takes an order from its associate. Its request searches again.",
+                "For managers, until the work has ended. If work may have been done, the order becomes `unpaid` with a "
+                    + "total of 0, until a manager corrects or waives it. Otherwise it is `cancelled`. To choose an "
+                    + "associate who is offline or booked, assign the request afterwards.",
+                problems: [.associateUnavailable, ProblemKind("upgrade-not-finished", 409, "An upgrade is under way.")]
             ) { .reassign(to: $0.alternative("associateId", .id(UserID.self), "Gets the first offer.")) },
             route(
                 .correct,

@@ -26,6 +26,7 @@ struct DispatchConsolePages: DispatchPageGroup {
         struct Row: Sendable {
             let code: String
             let terms: String
+            let seller: String
             let budget: String
             let starts: Moment?
             let ends: Moment?
@@ -43,8 +44,18 @@ struct DispatchConsolePages: DispatchPageGroup {
         let page = try await codes.list(for: call.actor(), call.page(limit: 50))
         var form = call.form
         form.suggest("USD", for: "currency")
+        let snapshot = try await database.snapshot()
+        form.suggest(try await snapshot.siteCharity()?.description, for: "organizationId")
         let fields = [
-            LabelledField("code", "Code", in: form), LabelledField("currency", "Currency", in: form),
+            LabelledField("code", "Code", in: form),
+            LabelledField(
+                "organizationId",
+                "Organization",
+                hint: "Its id, as Services shows it. Only its services take the code",
+                mode: "numeric",
+                in: form
+            ),
+            LabelledField("currency", "Currency", in: form),
             LabelledField("discount", "Discount", hint: "A percentage such as 10 %, or an amount such as 5", in: form),
             LabelledField(
                 "maxDiscount",
@@ -55,11 +66,16 @@ struct DispatchConsolePages: DispatchPageGroup {
             ),
             LabelledField("budget", "Budget", hint: "Across all orders", mode: "decimal", in: form),
         ]
-        let view = Codes(rows: page.items.map(row), more: call.next(page), fields: fields)
+        let sellers = page.items.compactMap(\.organization)
+        let names = Dictionary(zip(sellers, try await snapshot.displayNames(of: sellers))) { first, _ in first }
+        let rows = page.items.map { promo in
+            row(promo, seller: promo.organization.map { (names[$0] ?? nil) ?? "Organization \($0)" })
+        }
+        let view = Codes(rows: rows, more: call.next(page), fields: fields)
         return .page("console-dispatch", view, title: "Promo codes for orders", form: form)
     }
 
-    private func row(_ promo: DispatchPromo) -> Codes.Row {
+    private func row(_ promo: DispatchPromo, seller: String?) -> Codes.Row {
         let text = { MoneyText.short(Money($0, promo.currency)) }
         let (state, tone) =
             if let end = promo.endsAt, end <= now { ("Ended", "") } else if let start = promo.startsAt, start > now {
@@ -71,6 +87,7 @@ struct DispatchConsolePages: DispatchPageGroup {
         return Codes.Row(
             code: promo.terms.code,
             terms: "\(off) off, at most \(text(promo.terms.maxDiscount)) per order",
+            seller: seller ?? "the site’s charity and approved organizers",
             budget: "\(text(promo.used)) used and \(text(promo.reserved)) reserved of \(text(promo.budget))",
             starts: promo.startsAt.map { Moment($0, now: now) },
             ends: promo.endsAt.map { Moment($0, now: now) },
@@ -82,6 +99,7 @@ struct DispatchConsolePages: DispatchPageGroup {
 
     private static func draft(_ form: inout Form) -> DispatchPromoDraft {
         let code = form.required("code", "Code", .text(DispatchPromoDraft.codeCharacters))
+        let organization = form.required("organizationId", "Organization", IdentifierRule<OrganizationID>())
         let currency = form.currency("currency")
         let reduction: PromoTerms.Reduction =
             form.text("discount")?.contains("%") == true
@@ -107,6 +125,7 @@ struct DispatchConsolePages: DispatchPageGroup {
         }
         return DispatchPromoDraft(
             code: code,
+            organization: organization,
             currency: currency,
             reduction,
             maxDiscount: limit,
@@ -131,6 +150,8 @@ struct DispatchConsolePages: DispatchPageGroup {
             }
         } catch let error as DomainError where error.code == "promo-code-taken" {
             throw call.form.rejecting("code", "Code", "This code already exists.", status: 409)
+        } catch let error as DomainError where error.faults.first?.pointer == "/organizationId" {
+            throw call.form.rejecting("organizationId", "Organization", "There is no organization with this id.")
         }
     }
 

@@ -38,7 +38,7 @@ struct DispatchModerationPages: DispatchPageGroup {
         let providers = try await database.snapshot().displayNames(of: page.items.map(\.organization))
         let rows = zip(page.items, providers).map { service, provider in
             let detail =
-                "\(provider ?? "An operator"), \(DispatchText.price(service.details.terms))"
+                "\(provider ?? "An operator") (id \(service.organization)), \(DispatchText.price(service.details.terms))"
             return ServiceList.Row(
                 id: "\(service.id)",
                 name: service.details.name,

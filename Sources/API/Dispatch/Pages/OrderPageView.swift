@@ -49,7 +49,8 @@ struct OrderPageView: Sendable {
         let dues: String
         /// Whether the reader owes the dues, rather than the helper for whom they decide.
         let isOwedByReader: Bool
-        let confirm: String
+        /// The label of the button that confirms the payment. Nil if only the helper may confirm it.
+        let confirm: String?
         /// The label of the button that denies the payment. Nil unless somebody claims that cash was paid.
         let deny: String?
     }
@@ -205,11 +206,8 @@ struct OrderPageView: Sendable {
         guard !order.awaitsMinutes else { return }
         let claim = order.billing.payment?.status
         let isDisputed = claim == .disputed
-        guard view.role == .manager || view.role == .associate && (!isDisputed || view.isManager || hasTrustedSeller)
-        else {
-            return
-        }
         let isOwn = view.role == .associate
+        guard isOwn || view.role == .manager && (hasTrustedSeller || isDisputed) else { return }
         let receipt = isDisputed ? tr("I have received the cash after all") : tr("I have received the cash")
         var form = form
         form.suggest(
@@ -221,8 +219,8 @@ struct OrderPageView: Sendable {
             total: money(order.bill.total - order.bill.tip),
             maxTotal: OrderPages.maxTotal(of: order),
             dues: money(order.bill.commission + order.bill.tax),
-            isOwedByReader: isOwn || !hasTrustedSeller,
-            confirm: isOwn ? receipt : "The cash was paid",
+            isOwedByReader: isOwn,
+            confirm: isOwn ? receipt : hasTrustedSeller ? "The cash was paid" : nil,
             deny: isDisputed && !isOwn
                 ? "No cash was paid" : claim == .awaitingCash && isOwn ? tr("I did not receive it") : nil
         )

@@ -46,7 +46,7 @@ struct OrderPages: DispatchPageGroup {
         }
         let order = found.order
         var searchesAgain = false
-        if order.status == .cancelled, found.role != .associate {
+        if order.outcome == .cancelled, found.role != .associate {
             searchesAgain =
                 try await platform.dispatchRequests.request(order.request, for: call.user()).request.order != order.id
         }

@@ -68,7 +68,7 @@ struct OrderStatusText: Sendable {
 
     private static func awaitingMinutes(_ view: OrderView) -> String {
         view.isManager
-            ? "A step was late or missing. Please ask how long the work took and bill it, or waive the bill."
+            ? "Work may have been done. Please ask how long the work took and bill it, or waive the bill."
             : tr("A manager will check how long the work took. There is nothing to pay until then.")
     }
 
@@ -183,7 +183,7 @@ struct OrderStatusText: Sendable {
         case .refunded: tr("Money was refunded")
         case .disputeChanged: tr("A chargeback began or ended")
         case .released: tr("The helper became free for other orders")
-        case .reassigned: tr("The order was taken from the helper")
+        case .reassigned, .replaced: tr("The order was taken from the helper")
         case .corrected: tr("The bill was corrected")
         case .finished: tr("A manager ended the order and set its bill")
         case .interrupted: tr("The order ended before a start was reported")

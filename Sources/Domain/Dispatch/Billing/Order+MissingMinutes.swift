@@ -2,7 +2,8 @@ import DomainAccounts
 package import DomainCore
 import KVStore
 
-/// Orders that end while Gala cannot know how long the work took, because a step was late or missing.
+/// Orders that end while Gala cannot know how long the work took, because a step was late or missing, or
+/// because their associate was replaced.
 ///
 /// A closed or cancelled order can never be billed. Such an order therefore stays `unpaid` with a total of 0, until a
 /// manager states the minutes or waives it.

@@ -25,8 +25,8 @@ package struct OrderBilling: Record, Hashable {
     package internal(set) var correctionReason: String?
     /// The manager who made the latest correction. Nil for one that was stored below level 8.
     package internal(set) var correctedBy: UserID?
-    /// The manager who has confirmed cash in the associate's place, and so owes its commission and tax. Nil for a
-    /// trusted seller (the site's own charity), whose associates always owe them.
+    /// The manager who confirmed cash in the associate's place, and whose account was booked with its commission and
+    /// tax. Refunds reverse that booking. Only orders that a release below level 9 has closed have one.
     package internal(set) var cashGuarantor: UserID?
     package var unknownFields = UnknownFields()
 

@@ -9,8 +9,7 @@ import DomainLedger
 ///     order-commission   associate → commission                     commission
 ///
 /// The associate's account therefore grows by the earnings, less the total if they hold it in cash. If the cash has a
-/// guarantor, who is the manager who confirmed it in the associate's place, the guarantor's account pays tax and
-/// commission instead.
+/// guarantor (see ``OrderBilling/cashGuarantor``), the guarantor's account pays tax and commission instead.
 struct OrderBooking {
     struct Leg {
         let label: Transfer.Label

@@ -4,17 +4,15 @@ import KVStore
 
 /// The statements of an associate or a manager about the cash for an unpaid order.
 extension OrderEditor {
-    /// Closes the order as paid in cash. The associate then owes the commission and the tax. A manager who confirms in
-    /// their place owes them instead, unless the organization is a *trusted seller*: the site's own charity.
+    /// Closes the order as paid in cash. The associate holds the cash, and so owes the commission and the tax.
     ///
-    /// - Throws: `cash-disputed` if the cash is disputed, and the associate may not withdraw the denial.
+    /// - Throws: `forbidden` for a manager, unless the organization is a *trusted seller*: the site's own charity.
+    ///   Anybody can found another organization, and must not be able to put an associate into debt.
     mutating func confirmCash(tip: Int64?, by user: UserID, as role: Order.Role) async throws {
         order.billing.bill.tip = tip ?? order.bill.tip
         if role == .manager {
-            if try await !txn.hasTrustedSeller(order) { order.billing.cashGuarantor = user }
+            guard try await txn.hasTrustedSeller(order) else { throw DomainError.onlyAssociateConfirmsCash }
             try await recordActivity(.orderCashConfirmed, amount: order.bill.total, by: user)
-        } else if order.billing.payment?.status == .disputed, try await !mayWithdrawDenial(user) {
-            throw DomainError.cashDenialStands
         }
         try await close(paidBy: .cash, .paid, by: user)
     }
@@ -32,17 +30,12 @@ extension OrderEditor {
             try take(.cashDisputed, by: user)
         }
     }
-
-    private func mayWithdrawDenial(_ associate: UserID) async throws -> Bool {
-        if try await txn.hasTrustedSeller(order) { return true }
-        return try await context.organizers.mayOrganize(associate, for: order.organization, in: txn)
-    }
 }
 
 extension DomainError {
-    fileprivate static let cashDenialStands = DomainError(
-        .conflict,
-        cashDisputed.code,
-        "The cash payment is disputed. If you have the cash, ask a manager to decide that none was paid, and then confirm it."
+    fileprivate static let onlyAssociateConfirmsCash = DomainError(
+        .forbidden,
+        "forbidden",
+        "Only the helper can confirm cash, because they then owe its commission and tax. Ask them, or waive the bill."
     )
 }

@@ -103,18 +103,15 @@ package struct OrderPayments: Sendable {
         }
     }
 
-    /// Records whether cash was received. For the associate, or a manager who is not the requester. The user who
-    /// confirms owes the commission and tax. A first denial disputes the cash. Then only a manager can confirm it. A
-    /// manager who is not a party to the order can also deny it again, which leaves the order to be paid anew.
-    ///
-    /// With a trusted seller (the site's own charity), the associate always owes them, and may withdraw their denial by
-    /// confirming.
+    /// Records whether cash was received. For the associate, or a manager who is not the requester. A first denial
+    /// disputes the cash. A manager who is not a party to the order can deny it again, which leaves the order to be
+    /// paid anew. The associate can confirm the cash even after a denial, and a manager can confirm it only for a trusted
+    /// seller (the site's own charity).
     ///
     /// - Parameters:
     ///   - tip: Nil for the tip that the requester has announced, if any.
     ///   - seen: The total without a tip that the user has seen, or nil to accept any.
-    /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `illegal-transition`, `cash-disputed`,
-    ///   `bill-changed`.
+    /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, `illegal-transition`, `bill-changed`.
     /// - Throws: ``DomainError`` `not-found`, `forbidden`, `invalid`; or a store error.
     package func confirmCash(
         _ id: OrderID,
@@ -225,7 +222,7 @@ extension DomainError {
         "The amount exceeds an account's balance limit."
     )
 
-    static let cashDisputed = DomainError(
+    fileprivate static let cashDisputed = DomainError(
         .conflict,
         "cash-disputed",
         "The cash payment is disputed. A manager decides."

@@ -43,13 +43,13 @@ struct DispatchRequestEditor {
         request.searchFrom = now
     }
 
-    mutating func searchAgain(without user: UserID) throws {
+    mutating func searchAgain(after order: Order) throws {
         try take(.searchAgain)
         request.searchFrom = now
         request.order = nil
         request.asked = []
-        request.excluded = request.excluded.suffix(MatchingLimits.offersPerSearch) + [user]
-        announce(.searchResumed)
+        request.excluded = request.excluded.suffix(MatchingLimits.offersPerSearch) + [order.associate]
+        announce(order.awaitsMinutes ? .searchResumedAfterWork : .searchResumed)
     }
 
     mutating func giveUpIfLate() async throws {
@@ -60,7 +60,7 @@ struct DispatchRequestEditor {
     /// Ends a waiting search if its requester is blocked, its service is hidden, or its organization is suspended.
     mutating func giveUpIfBarred() async throws {
         guard request.isWaiting, try await txn.isBarred(request.terms, for: request.requester) else { return }
-        events.removeAll { $0.kind == .searchResumed }
+        events.removeAll { $0.kind == .searchResumed || $0.kind == .searchResumedAfterWork }
         try await giveUp()
     }
 
@@ -202,15 +202,15 @@ extension Transaction {
 
     /// Begins a new search for a matched request whose associate has cancelled or has lost the order. The request of an
     /// erased requester is cancelled instead.
-    package func searchAgain(_ request: DispatchRequestID, without user: UserID, at now: Instant) async throws {
-        var editor = try await DispatchRequestEditor(request, notBefore: now, in: self)
+    func searchAgain(after order: Order, at now: Instant) async throws {
+        var editor = try await DispatchRequestEditor(order.request, notBefore: now, in: self)
         guard editor.request.status == .matched else { return }
         if editor.request.details.place == nil {
             try await editor.cancel()
             // The order has left the promo code reserved for a search that will not happen.
-            try await returnPromo(editor.request.billing.promo, of: request.rawValue)
+            try await returnPromo(editor.request.billing.promo, of: order.request.rawValue)
         } else {
-            try editor.searchAgain(without: user)
+            try editor.searchAgain(after: order)
             try await editor.giveUpIfBarred()
         }
         try await editor.save()

@@ -17,6 +17,8 @@ struct DispatchEvent: Job {
         case unserved = 4
         case reopened = 5
         case requestCancelled = 6
+        /// Like `searchResumed`, but a manager may still bill the work of the last associate.
+        case searchResumedAfterWork = 7
 
         case assignmentOffered = 16
         /// Only if the order does not begin in the same commit.

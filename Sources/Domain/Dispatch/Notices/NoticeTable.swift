@@ -27,6 +27,7 @@ enum NoticeTable {
             ]
         case .offered: [Row(.associate, MatchingNotices.offer, .omitsMail, if: context.openOffer != nil)]
         case .searchResumed: [Row(.requester, MatchingNotices.searching)]
+        case .searchResumedAfterWork: [Row(.requester, MatchingNotices.searching, variant: "worked")]
         case .reopened: [Row(.requester, MatchingNotices.searching, variant: "reopened")]
         case .unserved:
             [Row(.requester, MatchingNotices.unserved), Row(.managers, ManagerNotices.unserved, if: needsManagers)]
@@ -100,6 +101,7 @@ enum NoticeTable {
         case .stopped, .finished, .noShow, .corrected, .billed: bills
         // The requester gets the request's event, `searchResumed` or `unserved`.
         case .cancelled, .expired, .reassigned: [Row(.associate, OrderNotices.cancelled)]
+        case .replaced: [Row(.associate, OrderNotices.cancelled, variant: "interrupted")]
         case .requestCancelled:
             [
                 Row(.associate, OrderNotices.cancelled),

@@ -81,6 +81,8 @@ extension Order {
         case interrupted = 25
         /// A manager set the bill of an order that awaited its minutes.
         case billed = 26
+        /// Like ``reassigned``, but the associate may have worked, so the order ``Order/awaitsMinutes``.
+        case replaced = 27
 
         /// The name used in the API, such as `no-show`.
         package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
@@ -100,6 +102,7 @@ extension Order {
         .init(.accepted, .requestCancelledWithFee, .unpaid), .init(.arrived, .requestCancelledWithFee, .unpaid),
         .init(.arrived, .noShow, .unpaid),
         .init(.accepted, .interrupted, .unpaid), .init(.arrived, .interrupted, .unpaid),
+        .init(.accepted, .replaced, .unpaid), .init(.arrived, .replaced, .unpaid), .init(.started, .replaced, .unpaid),
         .init(.unpaid, .billed, .unpaid),
         .init(.accepted, .finished, .unpaid), .init(.arrived, .finished, .unpaid), .init(.started, .finished, .unpaid),
         .init(.unpaid, .paid, .closed), .init(.unpaid, .waived, .closed), .init(.unpaid, .paymentBegan, .processing),

@@ -62,7 +62,8 @@ package struct OrderEditor {
             order.outcome = .completed
             order.endedAt = now
             order.minutes = order.terms.prices.billedMinutes(from: order.startedAt ?? now, to: now)
-        case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow, .interrupted:
+        case .cancelled, .expired, .reassigned, .requestCancelled, .requestCancelledWithFee, .noShow, .interrupted,
+            .replaced:
             order.outcome = event == .noShow ? .noShow : .cancelled
             order.endedAt = now
             order.releasedAt = now
@@ -107,9 +108,7 @@ package struct OrderEditor {
         if stored?.releasedAt == nil, order.releasedAt != nil {
             try await txn.releaseAssociate(order.associate, from: order.id, at: now)
         }
-        if unsaved.contains(where: \.event.searchesAgain) {
-            try await txn.searchAgain(order.request, without: order.associate, at: now)
-        }
+        if unsaved.contains(where: \.event.searchesAgain) { try await txn.searchAgain(after: order, at: now) }
         stored = order
         unsaved = []
     }
@@ -197,7 +196,7 @@ extension Order {
 
 extension Order.Event {
     /// Whether the order ends while its request goes on with another associate.
-    var searchesAgain: Bool { self == .cancelled || self == .expired || self == .reassigned }
+    var searchesAgain: Bool { self == .cancelled || self == .expired || self == .reassigned || self == .replaced }
 
     /// Whether the event gets an ``OrderFact`` even without an ``OrderReversal``.
     fileprivate var isAnnounced: Bool {

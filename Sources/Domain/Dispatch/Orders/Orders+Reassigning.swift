@@ -25,10 +25,34 @@ extension Orders {
     }
 }
 
+extension FeatureLevel {
+    /// The level from which an order can end with ``Order/Event/replaced``.
+    fileprivate static let replacedOrders: FeatureLevel = 9
+}
+
 extension OrderEditor {
+    /// Takes an ongoing order from its associate, and lets its request search again. If the associate may have worked,
+    /// the order waits for a manager to bill or waive that work.
+    mutating func reassign(by manager: UserID) async throws {
+        guard try await mayHaveBillableWork() else { return try await end(with: .reassigned, by: manager) }
+        guard txn.level >= .replacedOrders else { throw DomainError.upgradeNotFinished }
+        try await replaceAssociate(by: manager)
+    }
+
+    private func mayHaveBillableWork() async throws -> Bool {
+        guard order.status == .started else { return try await txn.mayHideWork(order, worthMoreThan: 0, at: now) }
+        return order.terms.prices.bill(minutes: order.terms.rules.maximumMinutes).gross > 0
+    }
+
+    private mutating func replaceAssociate(by actor: UserID?) async throws {
+        // A request has only one reservation of its promo code, and keeps it for the next associate.
+        order.billing.promo = nil
+        try await end(with: .replaced, by: actor)
+    }
+
     /// Ends an ongoing order that its associate may no longer work on. Work that has started is stopped and billed. If
-    /// the associate has arrived and an overdue start may hide work, the request is cancelled and a manager must state
-    /// the minutes. Otherwise the request searches again.
+    /// an overdue step may hide work, a manager must state the minutes. The request is cancelled if the associate has
+    /// arrived and may have done the work. Otherwise it searches again.
     static func withdraw(
         _ order: Order,
         by actor: UserID?,
@@ -38,7 +62,9 @@ extension OrderEditor {
         guard order.endedAt == nil else { return }
         let release: Order.Event = actor == order.associate ? .cancelled : .reassigned
         var editor = try await OrderEditor(order, context, in: txn)
-        if order.status == .arrived, try await editor.interrupt(fee: nil, by: actor) {
+        if order.status == .accepted, txn.level >= .replacedOrders, try await editor.mayHaveBillableWork() {
+            try await editor.replaceAssociate(by: actor)
+        } else if try await editor.interrupt(fee: nil, by: actor) {
             try await editor.cancelRequest(by: actor)
         } else {
             try await editor.end(with: order.status == .started ? .stopped : release, by: actor)

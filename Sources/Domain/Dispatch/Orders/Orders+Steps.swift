@@ -11,7 +11,7 @@ extension Orders {
     /// - Parameter tappedAt: The time of a stop according to the actor's device, which can only lower the bill. A
     ///   requester's is ignored, because they could shorten their own bill with it.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `wrong-code`, `too-far`,
-    ///   `too-early`, `associate-unavailable`), ``TooManyOrderCodes``, or a store error.
+    ///   `too-early`, `associate-unavailable`, `upgrade-not-finished`), ``TooManyOrderCodes``, or a store error.
     package func take(
         _ step: OrderStep,
         on id: OrderID,
@@ -109,6 +109,7 @@ extension Orders {
         if step == .noShow, order.lastEvent == .requestCancelled, wasLate || order.unansweredDoor != nil {
             return false
         }
+        if step.kind == .reassign, order.lastEvent == .replaced { return false }
         if order.lastEvent == step.kind.event { return false }
         throw order.illegalTransition(for: role, isManager: isManager)
     }
@@ -126,7 +127,8 @@ extension Orders {
         case .arrive, .start: try editor.take(step.kind.event, by: user)
         case .stop: try await editor.stop(at: reportedEnd, by: user)
         case .noShow: try await editor.endWaiting(by: user, positions)
-        case .cancel, .reassign: try await editor.end(with: step.kind.event, by: user)
+        case .cancel: try await editor.end(with: .cancelled, by: user)
+        case .reassign: try await editor.reassign(by: user)
         case .correct(let correction): try await editor.correct(correction, by: user)
         case .waive(let reason):
             try await editor.settleWaiver(reason: reason, by: user)

@@ -60,7 +60,9 @@ package struct DispatchPromo: Record, Hashable {
     package internal(set) var reserved: Int64 = 0
     /// The discounts of closed orders. A refund does not lower it.
     package internal(set) var used: Int64 = 0
-    /// The only organization whose services take the code, or nil for all.
+    /// The only organization whose services take the code. Anybody can found an organization and order from it, so a
+    /// code for all of them would let two accounts turn its budget into earnings. A code that was stored without one
+    /// is valid for the site's charity and for approved organizers.
     package internal(set) var organization: OrganizationID?
     package var unknownFields = UnknownFields()
 

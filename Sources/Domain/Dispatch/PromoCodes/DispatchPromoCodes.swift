@@ -7,6 +7,8 @@ package struct DispatchPromoDraft: Hashable, Sendable {
     package static let codeCharacters = 1...40
 
     package var code: String
+    /// See ``DispatchPromo/organization``.
+    package var organization: OrganizationID
     package var currency: Currency
     package var reduction: PromoTerms.Reduction
     /// Nil is allowed for a fixed amount, and then means that amount.
@@ -14,11 +16,10 @@ package struct DispatchPromoDraft: Hashable, Sendable {
     package var budget: Int64
     package var startsAt: Instant?
     package var endsAt: Instant?
-    /// See ``DispatchPromo/organization``.
-    package var organization: OrganizationID?
 
     package init(
         code: String,
+        organization: OrganizationID,
         currency: Currency,
         _ reduction: PromoTerms.Reduction,
         maxDiscount: Int64?,
@@ -27,6 +28,7 @@ package struct DispatchPromoDraft: Hashable, Sendable {
         endsAt: Instant? = nil
     ) {
         self.code = code
+        self.organization = organization
         self.currency = currency
         self.reduction = reduction
         self.maxDiscount = maxDiscount
@@ -78,6 +80,9 @@ package struct DispatchPromoCodes: Sendable {
         let terms = try admit(draft, by: actor)
         let id: DispatchPromoID = try await services.ids.mint()
         return try await Requests(services).run(key, .init(.dispatchPromo, id)) { txn in
+            guard try await txn.displayName(of: draft.organization) != nil else {
+                throw DomainError.invalid("/organizationId", "unknown", "must be the id of an organization")
+            }
             guard try await txn.dispatchPromo(terms.code) == nil else {
                 throw DomainError(.conflict, "promo-code-taken", "This promo code exists already.")
             }

@@ -1,4 +1,6 @@
+import DomainAccounts
 package import DomainCore
+import DomainEvents
 package import KVStore
 
 /// Moves amounts in and out of a promo code's budget.
@@ -18,7 +20,7 @@ extension Transaction {
         under terms: RequestTerms,
         at now: Instant
     ) async throws -> PromoTerms {
-        var promo = try Self.usable(try await dispatchPromo(code), under: terms, at: now)
+        var promo = try Self.usable(try await dispatchPromo(code, for: terms.organization), under: terms, at: now)
         promo.reserved += promo.terms.maxDiscount
         put(promo, at: BillingKeys.promo(promo.terms.code))
         let use = PromoUse(code: promo.terms.code, request: request, amount: promo.terms.maxDiscount)
@@ -66,15 +68,21 @@ extension Transaction {
         return reserved + added
     }
 
+    /// Returns nil also if the seller's services do not take the code. See ``DispatchPromo/organization``.
+    private func dispatchPromo(_ code: String, for seller: OrganizationID) async throws -> DispatchPromo? {
+        guard let promo = try await dispatchPromo(code) else { return nil }
+        if let organization = promo.organization { return organization == seller ? promo : nil }
+        if try await siteCharity() == seller { return promo }
+        return try await isApproved(seller) ? promo : nil
+    }
+
     @inline(never)
     private static func usable(
         _ promo: DispatchPromo?,
         under terms: RequestTerms,
         at now: Instant
     ) throws -> DispatchPromo {
-        guard let promo, promo.currency == terms.currency, promo.isValid(at: now),
-            promo.organization ?? terms.organization == terms.organization
-        else {
+        guard let promo, promo.currency == terms.currency, promo.isValid(at: now) else {
             let detail = "must be a promo code that is valid now and for this service"
             throw DomainError(
                 .invalid,

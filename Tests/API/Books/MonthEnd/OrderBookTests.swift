@@ -54,7 +54,10 @@ import Testing
     @Test func tipsDiscountsRefundsAndChargebacksAreBooked() async throws {
         try await SellerScene.run { scene in
             try await scene.treasurer.ownSite()
-            let code = #"{"code": "TEN", "currency": "USD", "amountOff": 1000, "budget": 1000}"#
+            let code = """
+                {"code": "TEN", "organizationId": "\(scene.treasurer.organization)", "currency": "USD", \
+                "amountOff": 1000, "budget": 1000}
+                """
             try await scene.administer("/v1/dispatch/promo-codes", code)
             let tipped = #"{"source": {"type": "card", "token": "tok_ok"}, "tip": 1200}"#
             try await scene.refund(6_000, of: scene.sell(tipped, #", "promoCode": "TEN""#))

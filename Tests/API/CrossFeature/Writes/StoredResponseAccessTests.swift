@@ -103,7 +103,9 @@ import Testing
             let question = try await Self.post("/v1/support/calls", ownCall, as: ada, client)
             let ownCase = try "/v1/support/cases/" + question.response.requiredID()
             let call = #"{"requester": "zebra@example.org", "subject": "ZEBRA", "text": "B"}"#
-            let code = #"{"code": "ZEBRA", "currency": "USD", "percentOff": 10, "maxDiscount": 100, "budget": 500}"#
+            let code = """
+                {"code": "ZEBRA", "organizationId": "\(ada.id)", "currency": "USD", "amountOff": 100, "budget": 500}
+                """
             let promo = try await Self.post("/v1/dispatch/promo-codes", code, as: ada, client)
             let restricted = [
                 promo, try await Self.post("/v1/support/calls", call, as: ada, client),

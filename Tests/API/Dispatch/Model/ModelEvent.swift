@@ -11,7 +11,7 @@ enum ModelEvent: CaseIterable {
     // Bills
     case billed, corrected, discount, freeVisit, waiver, reminded, callerOverdue, closed
     case walletPayment, cardPayment, lateCardPayment, cardDeclined
-    case cashOffered, cashDenied, cashRejected, denialWithdrawn, cashGuaranteed, cashDecidedByCharity
+    case cashOffered, cashDenied, cashRejected, denialWithdrawn, cashRefusedToManager, cashDecidedByCharity
     // Reversals
     case refunded, cardRefund, walletRefund, cashRefund, dashboardRefund, refundFailed, refundRefused, refundIntoDebt
     case chargedBack, disputeWon, disputeLost, reversalAfterLeaving

@@ -94,8 +94,6 @@ final class ModelOrder {
     var creditNotes: [ModelBill] = []
     var chargeback = ModelBill()
     var dispute: Dispute?
-    /// Owes the commission and tax of a cash payment.
-    var cashHolder: ModelPerson?
     /// How many write-offs the debtor had before this order took money from them, for cash or by a chargeback.
     var earlierWriteOffs = 0
     /// The gateway's id of a card payment.
@@ -130,7 +128,7 @@ final class ModelOrder {
 
     /// Returns by how much a part of the bill raises a person's balance. Cash changes hands outside the site.
     func share(of person: ModelPerson, in part: ModelBill) -> Int {
-        guard let cashHolder else { return person === associate ? part.earnings : 0 }
-        return (person === associate ? part.discount : 0) - (person === cashHolder ? part.tax + part.commission : 0)
+        guard person === associate else { return 0 }
+        return source == .cash ? part.discount - part.tax - part.commission : part.earnings
     }
 }

@@ -112,7 +112,7 @@ extension ModelRun {
     private func compareMoney(of person: ModelPerson) async throws {
         let wallet = try await send(.get, "/v1/wallet", as: person)["balances"][0]
         compare("the wallet of \(person.name)", wallet["amount"].int ?? 0, person.wallet)
-        guard site.orders.contains(where: { $0.associate === person || $0.cashHolder === person }) else { return }
+        guard site.orders.contains(where: { $0.associate === person }) else { return }
         // A manager who has only guaranteed cash is no associate.
         if site.orders.contains(where: { $0.associate === person }) {
             let balance = try await send(.get, "/v1/associates/me", as: person)["balances"][0]

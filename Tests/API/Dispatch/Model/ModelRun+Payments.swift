@@ -72,9 +72,7 @@ extension ModelRun {
         let manager = pick(order.seller.managers)
         site.announce(.cashDenied, order.request)
         try await post(path, #"{"received": false}"#, as: order.associate)
-        if !site.isTrusted(order.seller) {
-            try await send(.post, path, #"{"received": true}"#, as: order.associate, refusedWith: ["cash-disputed"])
-        } else if dice.oneIn(2) {
+        if site.isTrusted(order.seller), dice.oneIn(2) {
             site.events.insert(.denialWithdrawn)
             return try await confirmCash(order, tip: tip, by: order.associate)
         }
@@ -84,8 +82,14 @@ extension ModelRun {
     }
 
     private func confirmCash(_ order: ModelOrder, tip: Int, by person: ModelPerson) async throws {
+        let body = #"{"received": true, "tip": \#(tip)}"#
+        guard person === order.associate || site.isTrusted(order.seller) else {
+            site.events.insert(.cashRefusedToManager)
+            try await send(.post, order.path + "/cash", body, as: person, refusedWith: ["forbidden"])
+            return try await confirmCash(order, tip: tip, by: order.associate)
+        }
         site.confirmCash(order, tip: tip, by: person)
-        try await post(order.path + "/cash", #"{"received": true, "tip": \#(tip)}"#, as: person)
+        try await post(order.path + "/cash", body, as: person)
     }
 
     // MARK: Lower bills

@@ -84,7 +84,7 @@ extension ModelRun {
             members.append(#""callerName": "A caller""#)
             site.events.insert(.caller)
         }
-        if hasPromo { members.append(#""promoCode": "SPRING""#) }
+        if hasPromo { members.append(#""promoCode": "SPRING\#(seller.id)""#) }
         if let seconds { members.append(#""startsAt": "\#(now.advanced(by: .seconds(seconds)))""#) }
         let path = "/v1/dispatch/requests"
         let body = "{\(members.joined(separator: ", "))}"

@@ -10,11 +10,6 @@ extension ModelRun {
         let commission = pick([1_500, 1_500, 3_333, 0])
         try await api.client.configure("dispatch.commissionBasisPoints", "\(commission)")
         try await api.client.configure("dispatch.debtLimit", "1000000")
-        let promo = """
-            {"code": "SPRING", "currency": "USD", "percentOff": \(ModelPrices.percentOff), \
-            "maxDiscount": \(ModelPrices.maxDiscount), "budget": 1000000}
-            """
-        try await send(.post, "/v1/dispatch/promo-codes", promo)
 
         let mia = ModelPerson(api.mia)
         let rita = ModelPerson(api.rita)
@@ -58,6 +53,11 @@ extension ModelRun {
             "taxBasisPoints": \(prices.taxBasisPoints)}
             """
         let service = try await create("/v1/organizations/\(id)/services", body, as: owner)
+        let promo = """
+            {"code": "SPRING\(id)", "organizationId": "\(id)", "currency": "USD", \
+            "percentOff": \(ModelPrices.percentOff), "maxDiscount": \(ModelPrices.maxDiscount), "budget": 1000000}
+            """
+        try await send(.post, "/v1/dispatch/promo-codes", promo)
         let seller = ModelSeller(id: id, service: service, prices: prices, owner: owner)
         site.sellers.append(seller)
         return seller

@@ -1,16 +1,8 @@
 extension ModelSite {
     /// Notifies the parties of a request or its order, except the one who caused the event.
-    ///
-    /// - Parameter guarantor: Gets the associate's notice too.
-    func announce(
-        _ event: ModelEvent,
-        _ request: ModelRequest,
-        guarantor: ModelPerson? = nil,
-        by actor: ModelPerson? = nil,
-        amount: Int? = nil
-    ) {
+    func announce(_ event: ModelEvent, _ request: ModelRequest, by actor: ModelPerson? = nil, amount: Int? = nil) {
         let parties: [(ModelEvent.Role, ModelPerson?)] = [
-            (.requester, request.requester), (.associate, request.associate), (.associate, guarantor),
+            (.requester, request.requester), (.associate, request.associate),
         ]
         notify(event, parties, managers: request.seller.managers, by: actor, amount: amount)
     }

@@ -49,11 +49,8 @@ final class ModelSite {
     }
 
     func confirmCash(_ order: ModelOrder, tip: Int, by person: ModelPerson) {
-        order.cashHolder = isTrusted(order.seller) ? order.associate : person
-        order.earlierWriteOffs = order.cashHolder?.writeOffs.count ?? 0
-        if person !== order.associate {
-            events.insert(isTrusted(order.seller) ? .cashDecidedByCharity : .cashGuaranteed)
-        }
+        order.earlierWriteOffs = order.associate.writeOffs.count
+        if person !== order.associate { events.insert(.cashDecidedByCharity) }
         pay(order, from: .cash, tip: tip)
     }
 
@@ -99,14 +96,14 @@ final class ModelSite {
     /// - Parameter manager: Nil for a refund in the gateway's dashboard.
     func refund(_ amount: Int, of order: ModelOrder, by manager: ModelPerson?) {
         let part = reverse(amount, of: order)
-        if let holder = order.cashHolder {
-            reverseWriteOffs(of: holder, upTo: -order.share(of: holder, in: part), for: order)
+        if order.source == .cash {
+            reverseWriteOffs(of: order.associate, upTo: -order.share(of: order.associate, in: part), for: order)
         } else if isTrusted(order.seller) {
             voidUncoveredPayouts(of: order.associate)
         }
         order.creditNotes.append(part)
         order.seller.documents.append(("credit-note", order.id, part))
-        announce(.refunded, order.request, guarantor: order.cashHolder, by: manager, amount: amount)
+        announce(.refunded, order.request, by: manager, amount: amount)
         switch order.source {
         case .card where order.refundsFail:
             order.requester?.wallet += amount

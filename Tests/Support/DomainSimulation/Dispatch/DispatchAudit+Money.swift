@@ -24,8 +24,7 @@ extension DispatchAudit {
             discount = -transfers.net(.promo)
             tax = transfers.net(.tax)
             commission = transfers.net(.commission)
-            let accounts = [order.associate, order.billing.cashGuarantor].compactMap { $0.map(LedgerAccount.associate) }
-            total = transfers.net(accounts.contains) + cash + tax + commission - discount
+            total = transfers.net { $0 == .associate(order.associate) } + cash + tax + commission - discount
         }
 
         var parts: [Int64] { [total, discount, tax, commission] }
@@ -38,12 +37,16 @@ extension DispatchAudit {
         var bill = Amounts()
         var gross: Int64 = 0
         let limit = history.contains { $0.event == .corrected } ? order.billing.correctedPrice ?? 0 : .max
-        if history.contains(where: { $0.event == .stopped }), let start = order.startedAt, let end = order.endedAt {
+        let isBilled = history.contains { $0.event == .billed }
+        if isBilled || history.contains(where: { $0.event == .stopped }), let end = order.endedAt {
+            // The managers of this workload bill the minimum for work of unknown length.
+            let start = isBilled ? end : order.startedAt ?? end
             let worked = (max(0, Int64(end.milliseconds) - Int64(start.milliseconds)) + 59_999) / 60_000
             let minutes = min(max(worked, Int64(rules.minimumMinutes)), Int64(rules.maximumMinutes))
             gross = rules.baseFee + rules.minuteFee * minutes + order.terms.surcharge
             gross = min(gross, limit)
-            if let promo = plan.providers.first(where: { $0.promo.code == order.details.promoCode })?.promo {
+            let code = wasReplaced(order) ? nil : order.details.promoCode
+            if let promo = plan.providers.first(where: { $0.promo.code == code })?.promo {
                 switch promo.reduction {
                 case .percent(let percent): bill.discount = gross * percent / 100
                 case .amount(let amount): bill.discount = amount
@@ -89,7 +92,8 @@ extension DispatchAudit {
         try require(moved == bill, "\(name) bills \(bill), and has booked \(moved)")
         if method == .cash, let confirmer = history.first(where: { $0.event == .paid })?.actor {
             let charged = booked.filter { $0.label != .orderDiscount }.map(\.debit)
-            try require(charged.allSatisfy { $0 == .associate(confirmer) }, "\(name) charges for unconfirmed cash")
+            try require(confirmer == order.associate, "\(name) charges for cash that its holder has not confirmed")
+            try require(charged.allSatisfy { $0 == .associate(order.associate) }, "\(name) charges another user")
         }
         let fromWallet = -booked.net { $0 == .wallet(order.requester) }
         try require(
@@ -178,8 +182,10 @@ extension DispatchAudit {
         var reserved = Int64(0)
         var used = Int64(0)
         for request in records.requests where request.details.promoCode == promo.terms.code {
-            if request.status == .cancelled || request.status == .noAssociate { continue }
-            guard let order = request.order.flatMap(records.order), order.endedAt != nil else {
+            let found = request.order.flatMap(records.order)
+            // An interrupted order can be billed although its request is cancelled.
+            if request.status == .noAssociate || request.status == .cancelled && found == nil { continue }
+            guard let order = found, order.endedAt != nil, !order.awaitsMinutes else {
                 reserved += promo.terms.maxDiscount
                 continue
             }

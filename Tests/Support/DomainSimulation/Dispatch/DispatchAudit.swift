@@ -80,7 +80,7 @@ struct DispatchAudit {
         let name = "request \(request.id)"
         let offers = records.offers { $0.request == request.id }
         let orders = records.orders.filter { $0.request == request.id }
-        let live = orders.filter { $0.outcome != .cancelled }
+        let live = orders.filter { $0.outcome != .cancelled && !wasCutShort($0) }
         let open = offers.filter { $0.status == .open }
         try require(records.requests.count { $0.details.note == request.details.note } == 1, "\(name) was made twice")
         try require(open.count <= (request.status == .searching ? 1 : 0), "\(name) has \(open.count) open offers")
@@ -138,6 +138,14 @@ struct DispatchAudit {
 
     // MARK: Orders
 
+    /// Returns whether the order's request went on without it, although it can be billed.
+    func wasReplaced(_ order: Order) -> Bool { records.history(of: order.id).contains { $0.event == .replaced } }
+
+    /// Returns whether the order ended without a bill. A manager's bill then changes its outcome to `completed`.
+    private func wasCutShort(_ order: Order) -> Bool {
+        records.history(of: order.id).contains { $0.event == .replaced || $0.event == .interrupted }
+    }
+
     private func checkHistory(of order: Order) throws {
         let history = records.history(of: order.id)
         try require(
@@ -155,6 +163,10 @@ struct DispatchAudit {
         for event in once {
             try require(history.count { $0.event == event } <= 1, "order \(order.id) has \(event.name) twice")
         }
+        let rules = order.terms.rules
+        if order.startedAt != nil, rules.baseFee + rules.minuteFee + order.terms.surcharge > 0 {
+            try require(!history.contains { $0.event == .reassigned }, "the work of order \(order.id) cannot be billed")
+        }
         if let noShow = history.first(where: { $0.event == .noShow }), let arrival = order.arrivedAt {
             let waited = noShow.at.duration(since: max(arrival, order.details.startsAt ?? arrival))
             try require(waited >= .seconds(order.terms.rules.noShowSeconds), "order \(order.id) is a no-show too early")
@@ -164,6 +176,7 @@ struct DispatchAudit {
     private func checkRelease(of order: Order) throws {
         let name = "order \(order.id)"
         guard let end = order.endedAt else { return try require(order.releasedAt == nil, "\(name) is released early") }
+        if wasCutShort(order) { return try require(order.releasedAt == end, "\(name) still holds its associate") }
         let latest = order.outcome == .completed ? end.advanced(by: .seconds(order.terms.rules.paymentSeconds)) : end
         guard let released = order.releasedAt else {
             return try require(order.outcome == .completed && order.status != .closed, "\(name) is not released")

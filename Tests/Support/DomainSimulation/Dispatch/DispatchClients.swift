@@ -214,6 +214,9 @@ struct DispatchManagerClient: Sendable {
         case .closed: try await refund(order, name)
         case .unpaid where order.billing.payment?.status == .disputed:
             try await world.confirmCash(order, by: user, name)
+        case .unpaid where order.awaitsMinutes && !world.oneIn(4):
+            let correction = BillCorrection(minutes: order.terms.rules.minimumMinutes, reason: name)
+            try await world.take(.correct(correction), on: order, by: user, name)
         case .unpaid where order.bill.gross > 0 && world.oneIn(2):
             let correction = BillCorrection(price: Int64(cluster.draw(Int(order.bill.gross))), reason: name)
             try await world.take(.correct(correction), on: order, by: user, name)

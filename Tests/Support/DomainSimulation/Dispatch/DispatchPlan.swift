@@ -81,10 +81,18 @@ struct DispatchPlan: Sendable {
             ]
             let reduction: PromoTerms.Reduction = pick(.percent(33), .percent(100), .amount(30))
             let limit: Int64 = pick(20, 200)
+            let manager = UserID(31 + UInt64(index))
             return Provider(
-                manager: UserID(31 + UInt64(index)),
+                manager: manager,
                 details: .init(name: "Help", zones: zones, skills: ["lift"], terms: terms),
-                promo: .init(code: "HELP\(index)", currency: currency, reduction, maxDiscount: limit, budget: 3 * limit)
+                promo: .init(
+                    code: "HELP\(index)",
+                    organization: .personal(manager),
+                    currency: currency,
+                    reduction,
+                    maxDiscount: limit,
+                    budget: 3 * limit
+                )
             )
         }
     }

@@ -168,11 +168,13 @@ final class DispatchWorld: Sendable {
             case .reassign: .reassigned
             case .correct: .corrected
             }
+        // The same step is recorded differently for an order that awaits its minutes.
+        let events = [event] + (event == .reassigned ? [.replaced] : event == .corrected ? [.billed] : [])
         expect("\(event.name) of order \(id)") { records in
             // A no-show that earns no fee cancels the request, and is recorded as an unanswered door.
             let isUnansweredDoor = event == .noShow && records.order(id)?.unansweredDoor != nil
             return records.history(of: id).contains {
-                $0.event == event || isUnansweredDoor && $0.event == .requestCancelled
+                events.contains($0.event) || isUnansweredDoor && $0.event == .requestCancelled
             }
         }
     }
@@ -183,8 +185,10 @@ final class DispatchWorld: Sendable {
         let tip = oneIn(2) ? nil : Int64(cluster.draw(20))
         let kind = received ? "cash received" : "cash denied"
         let done = try await client.send(kind, name, as: user) { node, key, respond in
-            try await node.registry[OrderPayments.self]
-                .confirmCash(id, received: received, tip: tip, by: user.actor, once: key) { _ in respond(0) }
+            try await Self.refusing(received && user != order.associate ? "forbidden" : "") {
+                try await node.registry[OrderPayments.self]
+                    .confirmCash(id, received: received, tip: tip, by: user.actor, once: key) { _ in respond(0) }
+            }
         }
         if done != nil, received { expectPaid(id, by: .cash, tip: tip) }
     }

@@ -110,22 +110,22 @@ enum ManagerNotices {
         [
             .english: .linked(
                 "How long did the work take? {service}",
-                "The order has ended, but a step was late or missing. Please enter the real length on its page, "
+                "The order has ended, but it has no bill yet. Please enter the real length on its page, "
                     + "or waive the bill."
             ),
             .german: .linked(
                 "Wie lange hat die Arbeit gedauert? {service}",
-                "Der Auftrag ist beendet, aber ein Schritt kam zu spät oder fehlt. Bitte tragen Sie auf seiner "
+                "Der Auftrag ist beendet, aber noch nicht abgerechnet. Bitte tragen Sie auf seiner "
                     + "Seite die echte Dauer ein, oder erlassen Sie die Rechnung."
             ),
             .spanish: .linked(
                 "¿Cuánto duró el trabajo? {service}",
-                "El pedido ha terminado, pero un paso llegó tarde o falta. Indique la duración real en su página "
+                "El pedido ha terminado, pero aún no se ha facturado. Indique la duración real en su página "
                     + "o condone la cuenta."
             ),
             .french: .linked(
                 "Combien de temps le travail a-t-il duré ? {service}",
-                "La commande est terminée, mais une étape manque ou est arrivée en retard. Indiquez la durée "
+                "La commande est terminée, mais n'est pas encore facturée. Indiquez la durée "
                     + "réelle sur sa page, ou renoncez à la facture."
             ),
         ]

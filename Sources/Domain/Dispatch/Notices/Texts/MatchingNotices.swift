@@ -82,6 +82,27 @@ enum MatchingNotices {
     )
     .exempt(.recipient)
     .adding(
+        variant: "worked",
+        [
+            .english: .linked(
+                "We are looking for another helper for {service}",
+                "Your helper cannot continue. A manager will check whether any work is to be billed."
+            ),
+            .german: .linked(
+                "Wir suchen eine andere Hilfe für {service}",
+                "Ihre Hilfe kann nicht weitermachen. Die Einsatzleitung prüft, ob Arbeit abzurechnen ist."
+            ),
+            .spanish: .linked(
+                "Estamos buscando a otra persona para {service}",
+                "La persona asignada no puede continuar. Un responsable comprobará si hay trabajo que facturar."
+            ),
+            .french: .linked(
+                "Nous cherchons une autre personne pour {service}",
+                "La personne prévue ne peut pas continuer. Un responsable vérifiera s'il y a du travail à facturer."
+            ),
+        ]
+    )
+    .adding(
         variant: "reopened",
         [
             .english: .linked(
