@@ -1,5 +1,6 @@
 import DomainAccounts
 package import DomainCore
+import DomainDonations
 import DomainEvents
 import DomainNotifications
 import DomainTickets
@@ -116,7 +117,7 @@ struct CommitmentMail: Job {
 
 extension Snapshot {
     fileprivate func mayAskForPayment(to event: Event, from user: UserID) async throws -> Bool {
-        guard event.acceptsDonations, try await !isSuspended(event.organizationID) else { return false }
+        guard event.acceptsPromisedGifts, try await !isSuspended(event.organizationID) else { return false }
         return try await !unblocked([user]).isEmpty
     }
 }

@@ -102,6 +102,9 @@ extension Commitments {
         var order = try await donations.order(gift, by: source)
         order.order.promises = (known?.open ?? []).map { ChargeMemo.Promise($0.id, amount: $0.amount) }
         return try await donations.pay(order, once: key) { txn in
+            guard try await txn.requiredEvent(event.id).acceptsPromisedGifts else {
+                throw DomainError(.conflict, "event-closed", "The event is cancelled or hidden, and takes no payments.")
+            }
             let old = try await txn.commitments(of: promiser.id, at: event.id)
             guard old?.pending == nil else {
                 throw DomainError(

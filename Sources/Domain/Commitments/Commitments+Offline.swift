@@ -15,7 +15,7 @@ extension Commitments {
         /// The amount in minor units, or nil for the amount due.
         package var amount: Int64?
         /// Whether the rest of the commitments is written off. Otherwise it stays due.
-        package var settles = true
+        package var settles = false
         package var reference: String?
         /// The payer's name, or nil for the name of the person who promised.
         package var name: String?
@@ -110,7 +110,7 @@ extension Commitments {
     }
 
     /// Returns whether the payment probably repeats an earlier offline payment. Money for a remainder that was written
-    /// off is not a repetition, unless it would settle the commitment again.
+    /// off is not a repetition, unless it would settle the commitment again or states no amount.
     private func isRepeated(
         _ payment: OfflinePayment,
         for chosen: [Commitment],
@@ -118,7 +118,7 @@ extension Commitments {
         at event: Event
     ) async throws -> Bool {
         let closed = chosen.filter { $0.uncovered == 0 && $0.gifts.contains(where: \.isOffline) }
-        if payment.settles || closed.isEmpty { return !closed.isEmpty }
+        if payment.settles || payment.amount == nil || closed.isEmpty { return !closed.isEmpty }
         let nets = try await services.database.snapshot().nets(of: [own], at: event)[0]
         return zip(own.commitments, own.balances(nets: nets).commitments)
             .allSatisfy { !chosen.contains($0) || $1.paid == $0.amount }

@@ -108,10 +108,10 @@ struct CommitmentPages: PageGroup {
             writtenOff: sum(\.writtenOff),
             parties: all.map(Row.init),
             sign: MoneyText.sign(event.currency),
-            hasUnsent: event.acceptsDonations && all.contains(where: \.awaitsLink),
+            hasUnsent: event.acceptsPromisedGifts && all.contains(where: \.awaitsLink),
             isSent: call.request.isRead && call.query["sent"] != nil,
             isSaved: call.request.isRead && call.query["saved"] != nil,
-            isClosed: !event.acceptsDonations && all.contains { !$0.own.open.isEmpty }
+            isClosed: !event.acceptsPromisedGifts && all.contains { !$0.own.open.isEmpty }
         )
         return .page("commitments", view, title: "Paddle raise: " + event.details.name, form: form)
     }

@@ -218,9 +218,9 @@ package enum CommitmentSchemas {
         payment.promiser = body.alternative("promiserId", .id(), "Selects this person's open commitments.")
         payment.settles = !body.optional(
             "keepRestDue",
-            .rareFlag,
-            or: false,
-            "True for an instalment. Otherwise the rest is written off. Omitting it for a part payment is deprecated."
+            .flag,
+            or: true,
+            "False writes off the rest of the chosen commitments, or of all open ones if none is chosen."
         )
         payment.reference = body.optional("reference", OfflineGiftSchemas.reference, "Such as the cheque's number.")
         payment.name = body.alternative("name", OfflineGiftSchemas.name, "The donor. Defaults to the guest's name.")

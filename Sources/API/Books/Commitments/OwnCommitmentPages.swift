@@ -126,7 +126,7 @@ struct OwnCommitmentPages: SimplePageGroup {
     ) async throws {
         view.due = MoneyText.short(own.due)
         view.minorUnits = own.due.amount
-        view.takesCards = event.acceptsDonations && platform.acceptsCards && platform.cardFault(in: own.due) == nil
+        view.takesCards = event.acceptsPromisedGifts && platform.acceptsCards && platform.cardFault(in: own.due) == nil
         view.card = call.form.notice == nil ? call.form.text("card") : nil
         if view.card == nil {
             view.cardPage = call.cardPage(

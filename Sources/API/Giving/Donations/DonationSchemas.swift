@@ -54,6 +54,7 @@ package enum DonationSchemas {
             .flag("allowContact") { $0.allowsContact },
             .integer("coveredFee", "The part of the amount that covers the card fee.") { $0.coveredFee },
             .flag("fulfillsPledge") { $0.fulfillsPledge },
+            .id("pledgeId", .orAbsent) { $0.pledge },
             .member("taxReceipt", TaxDetails.schema, .orAbsent) { $0.taxDetails },
             .member("giftAid", GiftAidChoice.schema, .orAbsent) { $0.taxDetails?.giftAid },
         ]
@@ -256,6 +257,12 @@ package struct GiftRequest: Sendable {
             or: false,
             "True if a sponsor pays a matching pledge. The donation is not matched."
         )
+        request.options.pledge = body.alternative(
+            "pledgeId",
+            .id(PledgeID.self),
+            "The pledge that is paid, which implies `fulfillsPledge`. Required if several pledges can be paid."
+        )
+        if request.options.pledge != nil { request.options.fulfillsPledge = true }
         request.options.taxDetails = TaxDetails.read(
             ofPayment: &body,
             "The donor's name and home address, for a tax receipt. The donation cannot be anonymous."

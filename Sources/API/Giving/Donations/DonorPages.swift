@@ -138,11 +138,12 @@ struct DonorPages: PlatformPageGroup {
         let amount = MoneyText.plain(Money(donation.total.amount - options.coveredFee, donation.currency))
         let ticks = [
             ("anonymous", donation.isAnonymous), ("fee", options.coveredFee > 0), ("public", options.showsName),
-            ("contact", options.allowsContact), ("pledge", options.fulfillsPledge),
+            ("contact", options.allowsContact),
         ]
         let ticked = ticks.filter(\.1).map { "&\($0.0)=on" }.joined()
+        let pledge = options.fulfillsPledge ? "&pledge=" + (options.pledge?.description ?? "on") : ""
         let tribute = options.tribute.map { "&tribute=" + URLText.encoded($0) } ?? ""
-        return "/causes/\(cause)?amount=\(URLText.encoded(amount))\(interval)\(ticked)\(tribute)#give"
+        return "/causes/\(cause)?amount=\(URLText.encoded(amount))\(interval)\(ticked)\(pledge)\(tribute)#give"
     }
 
     /// Finds a gift by its form's attempt id, which is all that a donor returning from the bank has.

@@ -8,7 +8,7 @@ struct PledgeRoutes: SimpleRouteGroup {
     static let title = "Matching pledges"
     static let about = """
         A sponsor's pledge doubles donations up to a limit. It moves no money: the sponsor pays it by a donation with \
-        `fulfillsPledge`. A donation is matched shortly after it has settled. Refunds and lost disputes give its share \
+        its `pledgeId`. A donation is matched shortly after it has settled. Refunds and lost disputes give its share \
         back to the pledge.
         """
     static let problems = [ProblemKind.tooManyPledges]
@@ -76,7 +76,7 @@ struct PledgeRoutes: SimpleRouteGroup {
             Route(
                 .put("/v1/events/{event}/pledges/{pledge}/marked-paid"),
                 "Sets what the sponsor has paid in another way, such as by cheque. For the event's organizers.",
-                details: "It records no gift. Donations with `fulfillsPledge` are counted automatically.",
+                details: "It records no gift. Donations with its `pledgeId` are counted automatically.",
                 for: .users(foreign: 403),
                 body: PledgeSchemas.readMarkedPaid,
                 reply: .value(PledgeSchemas.pledge)

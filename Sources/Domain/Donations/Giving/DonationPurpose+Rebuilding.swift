@@ -30,6 +30,7 @@ extension DonationPurpose: RebuildablePurpose, AssignablePurpose {
         guard (try? gift.validate()) != nil, gift.total == lost.money else { throw RebuildObstacle.damagedMemo }
         for event in gift.allocations.map(\.event) {
             if try await snapshot.isOpenCause(event, in: gift.currency) { continue }
+            if gift.options.party != nil, try await snapshot.event(event)?.acceptsPromisedGifts == true { continue }
             let state = try await snapshot.event(event) == nil ? "is missing" : "accepts no gifts"
             throw RebuildObstacle("It was a gift to event \(event), which \(state).", event: event)
         }
@@ -65,12 +66,20 @@ extension DonationPurpose: RebuildablePurpose, AssignablePurpose {
         return purchase(try await Donations(services).place(gift, in: .none))
     }
 
+    /// Checks the event of a gift that has paid a promise. If its promiser is lost, the gift is an ordinary one.
+    private static func requireAcceptance(of donation: Donation, in txn: Transaction) async throws {
+        let event = try await txn.requiredEvent(donation.legs[0].event)
+        if donation.options.party == nil ? event.acceptsDonations : event.acceptsPromisedGifts { return }
+        throw RebuildObstacle("It was a gift to event \(event.id), which accepts no gifts.", event: event.id)
+    }
+
     private func purchase(_ planned: Donation, of lost: (Gift, ChargeMemo)? = nil) -> RebuiltPurchase {
         RebuiltPurchase(.init(.donation, planned.id)) { payment, txn in
             var donation = planned
             if let (gift, memo) = lost {
                 for observer in observers { try await observer.donationRebuilt(&donation, of: gift, memo, in: txn) }
             }
+            if planned.options.party != nil { try await Self.requireAcceptance(of: donation, in: txn) }
             try Donations(services).hold(donation, paidBy: payment, in: txn)
         }
     }

@@ -5,7 +5,7 @@ public import DomainPayments
 public import KVStore
 
 /// Card donations. Each cause's share is held until the gateway has taken the money. A donation that began before its
-/// event closed still counts.
+/// event closed still counts, and the payment of a promise can even begin afterwards.
 extension Donations {
     /// Donates by card, atomically for all causes.
     ///
@@ -33,7 +33,12 @@ extension Donations {
         answer: @Sendable (Donation) -> RecordedResponse
     ) async throws -> IdempotentResult {
         let order = try await order(gift, by: source)
-        return try await pay(order, once: key) { donation, _ in answer(donation) }
+        let refusal = try await pledgeRefusal(of: gift)
+        return try await pay(order, once: key) { _ in
+            if let refusal { throw refusal }
+        } answer: { donation, _ in
+            answer(donation)
+        }
     }
 
     /// Validates a card donation and mints its ids.
@@ -53,7 +58,8 @@ extension Donations {
             try payments.check(money, by: source, source: "/source/type", amount: "/allocations", &faults)
         }
         try faults.finish()
-        let donation = try await place(gift)
+        // A closed event cannot be opened in further homes, so the payment of a promise goes to the event's own.
+        let donation = try await gift.options.party == nil ? place(gift) : place(gift, in: .none)
         var name: String?
         let item = try await payments.text(for: gift.donor, by: source) { snapshot in
             // An unknown event is refused by the first commit.
@@ -100,7 +106,8 @@ extension Donations {
         }
     }
 
-    /// Writes a processing donation and holds its transfers.
+    /// Writes a processing donation and holds its transfers. For the payment of a promise, the caller must check
+    /// `Event.acceptsPromisedGifts` in the same transaction.
     package func hold(_ gift: Donation, paidBy payment: Payment, in txn: Transaction) throws(TransactionError) {
         var donation = gift
         donation.status = .processing
@@ -117,7 +124,7 @@ extension Donations {
                 isAnonymous: donation.isAnonymous
             )
             share.giver = donation.donor
-            account.checkOpen(in: txn)
+            if donation.options.party == nil { account.checkOpen(in: txn) }
             try Ledger.hold(share, since: payment.begun, in: txn)
         }
         try txn.insert(donation, at: DonationKeys.donation(donation.id, of: donation.donor))

@@ -42,10 +42,12 @@ extension Donations {
 
     /// Prepares a donation without suspending.
     ///
-    /// - Returns: Nil if no ids are available yet, a cause may have to be opened first, or the donation is invalid.
-    ///   Fall back to ``give(_:once:answer:)``, which reports any error.
+    /// - Returns: Nil if no ids are available yet, a cause may have to be opened first, or the donation is invalid or
+    ///   pays a pledge. Fall back to ``give(_:once:answer:)``, which reports any error.
     public func begin(_ gift: Gift, once key: RequestKey, answer: (Donation) -> RecordedResponse) -> Begun? {
-        guard (try? validate(gift)) != nil, let donation = placeNow(gift) else { return nil }
+        guard !gift.options.fulfillsPledge, (try? validate(gift)) != nil, let donation = placeNow(gift) else {
+            return nil
+        }
         let answer = answer(donation)
         let once = IdempotentRequest(database: services.database, key: key)
         let transaction = try? once.prepare(.init(.donation, donation.id), .concluded(.answered(answer))) {

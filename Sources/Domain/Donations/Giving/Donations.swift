@@ -56,7 +56,7 @@ public struct Donations: Sendable {
     ) async throws -> IdempotentResult {
         try validate(gift)
         let donation = try await place(gift)
-        return try await give(donation, of: gift, once: key, answer(donation))
+        return try await give(donation, of: gift, once: key, answer(donation), refusal: pledgeRefusal(of: gift))
     }
 
     /// Validates a donation and its options.
@@ -67,6 +67,7 @@ public struct Donations: Sendable {
 
     /// - Parameters:
     ///   - first: The error from an earlier attempt to commit this donation, if any.
+    ///   - refusal: The error to report, unless the request repeats one that has succeeded.
     ///   - more: Additional writes for the commit.
     package func give(
         _ donation: Donation,
@@ -74,12 +75,14 @@ public struct Donations: Sendable {
         once key: RequestKey,
         _ answer: RecordedResponse,
         after first: TransactionError? = nil,
+        refusal: DomainError? = nil,
         and more: ((Transaction) async throws(TransactionError) -> Void)? = nil
     ) async throws -> IdempotentResult {
         precondition(key.caller == gift.donor, "the caller must be the donor")
         if gift.donor.isGuest { throw DomainError.guestHasNoWallet() }
         let once = IdempotentRequest(database: services.database, key: key)
         let runResult = try await once.run(.init(.donation, donation.id), after: first) { txn in
+            if let refusal { throw refusal }
             try write(donation, in: txn)
             try await more?(txn)
             return .concluded(.answered(answer))
@@ -137,7 +140,8 @@ public struct Donations: Sendable {
                     "currency-mismatch",
                     "must be \(event.currency), the currency of event \(event.id)"
                 )
-            } else if event.status != .open, closed == nil {
+            } else if !(gift.options.party == nil ? event.acceptsDonations : event.acceptsPromisedGifts), closed == nil
+            {
                 closed = (event.id, event.status)
             }
         }

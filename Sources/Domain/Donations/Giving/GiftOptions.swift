@@ -15,6 +15,8 @@ package struct GiftOptions: Record, Hashable {
     package var coveredFee: Int64 = 0
     /// Whether the donor states that this gift pays a matching pledge. It then counts as paid and is not matched.
     package var fulfillsPledge = false
+    /// The pledge that the gift pays. It may be nil if the cause has only one pledge that can be paid.
+    package var pledge: PledgeID?
     /// The id of the promiser whose commitments the gift pays.
     package var party: UInt64?
     /// The storage of ``taxDetails``, with at most one element. An inline value would enlarge every copy of a donation.
@@ -69,6 +71,7 @@ package struct GiftOptions: Record, Hashable {
         fulfillsPledge = try reader.flag(ifPresent: 6) ?? false
         taxDetails = try reader.record(ifPresent: 7)
         party = try reader.number(ifPresent: 8)
+        pledge = try reader.id(ifPresent: 9)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -79,5 +82,6 @@ package struct GiftOptions: Record, Hashable {
         writer.flag(6, fulfillsPledge ? true : nil)
         writer.record(7, taxDetails)
         writer.number(8, party)
+        writer.id(9, pledge)
     }
 }

@@ -65,7 +65,8 @@ struct GiftMatching: Job {
         let key = PledgeKeys.gift(transfer, to: event)
         func claim(_ amount: Int64) -> [MatchedGift.Share] {
             let givenAt = stored.record.made ?? stored.version.instant
-            return stored.record.options.fulfillsPledge ? pledges.pay(amount) : pledges.take(amount, at: givenAt)
+            let options = stored.record.options
+            return options.fulfillsPledge ? pledges.pay(amount, of: options.pledge) : pledges.take(amount, at: givenAt)
         }
         if revision == 0 {
             let shares = claim(leg.matchable)

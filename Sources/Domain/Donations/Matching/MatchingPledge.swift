@@ -8,7 +8,7 @@ package struct PledgeID: HomedIdentifier {
 }
 
 /// A sponsor's offer to double the gifts to a cause, up to a limit. It moves no money. Offline gifts are not matched.
-/// Any donation with `fulfillsPledge` counts as a payment by the sponsor, whoever makes it.
+/// Any donation that names the pledge counts as a payment by the sponsor, whoever makes it.
 package struct MatchingPledge: Record, Hashable {
     package let id: PledgeID
     /// The sponsor's public name.
@@ -32,6 +32,9 @@ package struct MatchingPledge: Record, Hashable {
 
     /// What the sponsor has matched and not paid yet.
     package var due: Int64 { max(0, matched - paid) }
+
+    /// The most that the sponsor can still pay: the amount due or, until the pledge ends, the rest of its limit.
+    var unpaid: Int64 { ended == nil ? limit.amount - paid : due }
 
     /// Whether a gift that is made now is matched, at least in part.
     package var isAvailable: Bool { ended == nil && remaining > 0 }
@@ -95,24 +98,19 @@ struct CausePledges: Record, Hashable {
         return shares
     }
 
-    /// Divides a sponsor's payment, which names no pledge. It goes to the pledge with exactly that amount due, or else
-    /// to the amounts due, oldest first. The rest pays open pledges in advance.
-    mutating func pay(_ amount: Int64) -> [MatchedGift.Share] {
-        let claims: [(MatchingPledge) -> Int64] = [
-            { $0.due == amount ? amount : 0 }, { $0.due }, { $0.ended == nil ? $0.limit.amount - $0.paid : 0 },
-        ]
-        var shares = [MatchedGift.Share]()
-        var left = amount
-        for claim in claims {
-            for index in all.indices {
-                let share = min(left, claim(all[index]))
-                guard share > 0 else { continue }
-                all[index].paidOnline += share
-                left -= share
-                shares.append(MatchedGift.Share(all[index].id, share))
-            }
-        }
-        return shares
+    /// The pledges that a payment can be for.
+    var payable: [MatchingPledge] { all.filter { $0.unpaid > 0 } }
+
+    /// Applies a sponsor's payment to its pledge. What exceeds the amount due pays an open pledge in advance.
+    ///
+    /// - Parameter id: The pledge. A payment that names none pays the only pledge that can be paid, or else nothing.
+    mutating func pay(_ amount: Int64, of id: PledgeID?) -> [MatchedGift.Share] {
+        let chosen = id ?? (payable.count == 1 ? payable[0].id : nil)
+        guard let index = all.firstIndex(where: { $0.id == chosen }) else { return [] }
+        let share = min(amount, all[index].unpaid)
+        guard share > 0 else { return [] }
+        all[index].paidOnline += share
+        return [MatchedGift.Share(all[index].id, share)]
     }
 
     /// Gives back what a gift has used beyond `amount`, newest pledge first.

@@ -93,7 +93,6 @@ extension Clerk {
             return Entry(id: try await send(.post, "/offline-gifts", body)["id"].plain, payment: payment)
         case .promise(let index):
             body["promiserId"] = dinner.promises[index].promiser
-            body["keepRestDue"] = true
             let gift = try await send(.post, dinner.path + "/commitment-payments", body)
             return Entry(id: gift["id"].plain, payment: payment)
         case .order(let index):

@@ -71,7 +71,8 @@ extension CheckoutScene {
             let older = try await scene.pledge(3_000)
             let newer = try await scene.pledge(50_000)
             try await scene.donate(10_000, key: "a")
-            let payment = try await scene.donate(7_000, #", "fulfillsPledge": true"#, key: "sponsor")
+            let id = try require(try await scene.get(newer)["id"].string)
+            let payment = try await scene.donate(7_000, #", "pledgeId": "\#(id)""#, key: "sponsor")
             try await expectEqual([scene.get(older)["due"].int, scene.get(newer)["due"].int], [3_000, 0])
 
             let browser = try await scene.browser(scene.organizer)
@@ -100,6 +101,33 @@ extension CheckoutScene {
                 )
             }
             try await expectEqual(scene.get(older)["due"].int, 3_000)
+        }
+    }
+
+    @Test func aSponsorsPaymentGoesOnlyToThePledgeThatItNames() async throws {
+        try await CheckoutScene.run { scene in
+            let older = try await scene.pledge(2_000)
+            let newer = try await scene.pledge(2_000)
+            try await scene.donate(4_000, key: "a")
+            for (key, more) in [("none", #", "fulfillsPledge": true"#), ("unknown", #", "pledgeId": "5""#)] {
+                let share = #""allocations": [{"eventId": "\#(scene.event)", "amount": 2000}], "currency": "USD""#
+                let body = #"{\#(share), "source": \#(CheckoutScene.card("tok_ok"))\#(more)}"#
+                let refused = try await scene.post("/v1/donations", body, key: key)
+                expectEqual(refused.status, 422, "\(refused.text)")
+                expectContains(refused.text, "/pledgeId")
+            }
+            let id = try require(try await scene.get(newer)["id"].string)
+            let browser = try await scene.browser(scene.organizer)
+            try await expectContains(browser.open("/organize/\(scene.event)/matching").html, "pledge=\(id)#give")
+            let form = try await browser.open("/causes/\(scene.event)?amount=5&pledge=\(id)").form()
+            expectEqual(form.fields["pledge"], id)
+            let old = try await browser.open("/causes/\(scene.event)?amount=5&pledge=on").form()
+            try await expectContains(browser.send(old, ["source": "card"]).text, "does not name your pledge")
+
+            for (amount, due) in [(500, 1_500), (3_000, 0)] {
+                try await scene.donate(amount, #", "pledgeId": "\#(id)""#, key: "sponsor-\(amount)")
+                try await expectEqual([scene.get(older)["due"].int, scene.get(newer)["due"].int], [2_000, due])
+            }
         }
     }
 

@@ -65,6 +65,33 @@ extension DinnerScene {
     }
 }
 
+@Suite struct UnpaidPromiseTests {
+    @Test func theRestOfAPromiseStaysDueAndPayableUntilTheEventIsCancelled() async throws {
+        try await DinnerScene.run { scene in
+            let (_, token) = try await scene.seatVera()
+            let promiser = try require(try await scene.promise(500_000)["promiserId"].string)
+            let cheque = #"{"promiserId": "\#(promiser)", "amount": 100000, "method": "cheque", "date": "2020-01-01"}"#
+            try await scene.make(scene.event + "/commitment-payments", cheque)
+            try await expectEqual(scene.balances(), [[100_000, 400_000, 0]])
+
+            try await scene.must(.post, scene.event + "/close", "{}")
+            try await scene.sendLinks()
+            try await expectEqual(scene.requests().count, 1)
+            func pay(_ part: Int, of due: Int) async throws -> APIResponse {
+                let body = #"{"amount": \#(due), "part": \#(part), "source": \#(GuestScene.card)}"#
+                return try await scene.send(.post, "/v1/promisers/\(promiser)/commitments/payment", body, as: token)
+            }
+            try await expectEqual(pay(150_000, of: 400_000).status, 201)
+            try await expectEqual(scene.balances(), [[250_000, 250_000, 0]])
+            let gift = scene.base.gift().replacing(scene.base.event, with: scene.id)
+            try await expectEqual(scene.send(.post, "/v1/donations", gift, as: token).code, "event-closed")
+
+            try await scene.must(.post, scene.event + "/cancel", "{}")
+            try await expectEqual(pay(250_000, of: 250_000).code, "event-closed")
+        }
+    }
+}
+
 @Suite struct GuestPaddleTests {
     @Test func eachGuestAtATableIsAskedForTheirOwnPromise() async throws {
         try await DinnerScene.run { scene in

@@ -6,9 +6,10 @@ import PaymentSandbox
 import Simulation
 
 /// Guests promise with their own and shared paddles, and pay in parts. Meanwhile they pass their tickets on and are erased,
-/// and staff void, refund, attach, write off and merge donors.
+/// and staff void, refund, attach, write off, merge donors and close the event.
 ///
-/// In every snapshot, what was promised is what is applied, due and written off, and all money is accounted for.
+/// In every snapshot, what was promised is what is applied, due and written off, and all money is accounted for. Only a
+/// person's decision, a refund or a chargeback writes anything off.
 struct BalanceScenario: Scenario {
     private static let host = UserID(94)
     private static let organization = OrganizationID(host.rawValue)
@@ -22,6 +23,8 @@ struct BalanceScenario: Scenario {
         var paddles: [Int64] = []
         var owners: [CommitmentID: PromiserID] = [:]
         var erased: Set<UserID> = []
+        /// The promisers of whose promises staff may have written something off.
+        var forgiven: Set<PromiserID> = []
     }
 
     private let journal = NIOLockedValueBox(Journal())
@@ -44,7 +47,7 @@ struct BalanceScenario: Scenario {
             (500, dinner.enter), (500, dinner.enter), (900, dinner.payByCard), (900, dinner.recordCheque),
             (900, dinner.recordCheque), (1_500, dinner.attach), (1_500, dinner.takeBack), (2_500, dinner.writeOff),
             (1_200, dinner.transfer), (1_200, dinner.setPaddle), (1_500, dinner.merge), (4_000, dinner.erase),
-            (400, dinner.check),
+            (10_000, dinner.close), (400, dinner.check),
         ]
     }
 
@@ -115,6 +118,16 @@ struct BalanceScenario: Scenario {
 
         private func amount() -> Int64 { Int64(60 + 20 * world.cluster.draw(12)) }
 
+        private func forgive(_ promiser: PromiserID) { journal.withLockedValue { _ = $0.forgiven.insert(promiser) } }
+
+        /// Closes the event in some runs. Promises stay payable.
+        @Sendable func close(_ name: String) async throws {
+            guard world.cluster.draw(3) == 0 else { return }
+            try await act("closed dinners", name) { node, key in
+                try await node.events.bring(event, to: .closed, by: host, once: key, answer: Self.ok)
+            }
+        }
+
         @Sendable func enter(_ name: String) async throws {
             guard let paddle = client.pick(journal.withLockedValue { $0.paddles }) else { return }
             let level = amount()
@@ -155,7 +168,10 @@ struct BalanceScenario: Scenario {
             var payment = Commitments.OfflinePayment(for: chosen, method: .cheque, date: day)
             payment.promiser = found.own.id
             payment.amount = amount() / 2
-            payment.settles = world.cluster.draw(5) == 0
+            if world.cluster.draw(8) == 0 {
+                forgive(found.own.id)
+                payment.settles = true
+            }
             payment.name = found.person.name ?? "A guest"
             try await act("parts paid by cheque", name) { [payment] node, key in
                 try await node.commitments.record(payment, at: event, once: key, answer: Self.ok)
@@ -215,7 +231,8 @@ struct BalanceScenario: Scenario {
         }
 
         @Sendable func writeOff(_ name: String) async throws {
-            guard let id = client.pick(try await somebody()?.own.open ?? [])?.id else { return }
+            guard let own = try await somebody()?.own, let id = client.pick(own.open)?.id else { return }
+            forgive(own.id)
             let isMistake = world.cluster.draw(2) == 0
             try await act(isMistake ? "undone promises" : "written-off promises", name) { node, key in
                 if isMistake {
@@ -274,6 +291,19 @@ struct BalanceScenario: Scenario {
             if found != nil { world.cluster.count("balanced snapshots") }
         }
 
+        private func unexplainedWriteOff(of found: CommitmentStatement, _ snapshot: Snapshot) async throws -> String? {
+            let writtenOff = found.sum(\.writtenOff).amount
+            guard writtenOff > 0, !journal.withLockedValue({ $0.forgiven.contains(found.own.id) }) else { return nil }
+            var returned: Int64 = 0
+            for gift in found.gifts where !gift.reference.isOffline {
+                guard let payer = found.person.promiser.user,
+                    let donation = try await snapshot.donation(DonationID(gift.reference.id), of: payer)?.record
+                else { continue }
+                returned += donation.total.amount - gift.net
+            }
+            return writtenOff <= returned ? nil : "nobody has written off \(writtenOff) of promiser \(found.own.id)"
+        }
+
         /// Compares the balances of one snapshot with the event's own counters.
         func imbalance(_ node: PaymentNode) async throws -> String? {
             let snapshot = try await node.database.snapshot()
@@ -286,6 +316,7 @@ struct BalanceScenario: Scenario {
                     let owner = journal.withLockedValue { $0.owners.updateValue(found.own.id, forKey: commitment.id) }
                     if owner ?? found.own.id != found.own.id { return "commitment \(commitment.id) has changed hands" }
                 }
+                if let violation = try await unexplainedWriteOff(of: found, snapshot) { return violation }
                 let applied = found.gifts.reduce(0) { $0 + $1.applied }
                 if applied != found.sum(\.paid).amount {
                     return "promiser \(found.own.id) has \(applied) applied, and another sum paid"

@@ -71,6 +71,7 @@ struct CausePages: PlatformPageGroup {
         let oldSince: Moment?
         /// The URL of the event's page; nil if the cause has no date.
         let happening: String?
+        let takesPromises: Bool
         let hasPromises: Bool
         let promise: PromiseOffer?
     }
@@ -148,6 +149,7 @@ struct CausePages: PlatformPageGroup {
             gifts: cause.giftRows,
             oldSince: isOld ? Moment(cause.totals.at.instant, now: platform.services.now) : nil,
             happening: event.details.starts == nil ? nil : "/events/\(id)",
+            takesPromises: event.acceptsPromisedGifts,
             hasPromises: cause.hasPromises,
             promise: promise
         )

@@ -39,7 +39,7 @@ struct MatchingPages: OrganizerPageGroup {
         let rows = try await platform.pledges.pledges(of: event.id).reversed().map { pledge in
             let matched = Money(pledge.matched, event.currency)
             let due = Money(pledge.due, event.currency)
-            let form = "/causes/\(event.id)?amount=\(MoneyText.plain(due))&pledge=on#give"
+            let form = "/causes/\(event.id)?amount=\(MoneyText.plain(due))&pledge=\(pledge.id)#give"
             return Row(
                 id: "\(pledge.id)",
                 sponsor: pledge.sponsor,

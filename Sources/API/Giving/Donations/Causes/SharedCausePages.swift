@@ -123,8 +123,9 @@ struct SharedCausePages: PlatformPageGroup {
         let matching: MatchingView
         let count: String
         let gifts: String
-        /// The QR code as SVG markup; nil if the cause is closed or cancelled.
+        /// The QR code as SVG markup; nil unless the cause accepts gifts.
         let code: String?
+        let isDraft: Bool
         let link: String
         let withoutScript: ScriptlessReload
     }
@@ -144,7 +145,8 @@ struct SharedCausePages: PlatformPageGroup {
             matching: cause.matching,
             count: cause.count,
             gifts: state.rows,
-            code: event.status == .open ? QRCode(url).svg(label: "QR") : nil,
+            code: event.acceptsDonations ? QRCode(url).svg(label: "QR") : nil,
+            isDraft: event.isDraft,
             link: url.replacing("https://", with: ""),
             withoutScript: ScriptlessReload(address: "/causes/\(event.id)/screen", seconds: 10)
         )

@@ -70,6 +70,7 @@ struct GiftForm: Sendable {
         options.showsName = form.isTicked("public")
         options.allowsContact = form.isTicked("contact")
         options.fulfillsPledge = form.isTicked("pledge")
+        options.pledge = form.text("pledge").flatMap { PledgeID($0) }
         options.taxDetails = TaxFields.read(from: &form, for: event.id, in: event.currency)
         if form.isTicked("anonymous"), options.showsName || options.allowsContact {
             let detail = tr("If you hide your name, we cannot show it or write to you. Please untick one or the other.")
@@ -150,6 +151,7 @@ struct GiftForm: Sendable {
             let parts = [("eventId", choice.event.description), ("covers", choice.scope.name)]
             members.append(.init(name: "giftAid", value: .object(parts.map { .init(name: $0, value: .string($1)) })))
         }
+        if let pledge = options.pledge { members.append(.init(name: "pledgeId", value: .string(pledge.description))) }
         let flags = [
             ("showName", options.showsName), ("allowContact", options.allowsContact),
             ("fulfillsPledge", options.fulfillsPledge), ("coverFee", fee != nil),

@@ -135,6 +135,8 @@ struct GiftSubmission: Sendable {
                     ? tr("Your earlier, unpaid gift has been cancelled. To give \(gift.words), send the form again")
                     : tr("You have given with this form already. To give \(gift.words) as well, send it again")
             )
+        case _ where error.faults.contains(where: { $0.pointer == "/pledgeId" }):
+            form = form.withNotice(tr("This link does not name your pledge. Please ask the organizer for a new link"))
         default: throw error
         }
         return FormRejection(form: form, status: Problem(error).status.code)
