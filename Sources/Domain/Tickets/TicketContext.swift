@@ -111,6 +111,40 @@ public struct VisibleTicket: Hashable, Sendable {
     /// The signed code, or nil if the user is not the holder. Organizers count as the holder of a ticket that their
     /// organization keeps.
     public let code: String?
+    /// The ticket's part of its sale's price. The record of a ticket that is priced offline lacks it.
+    package private(set) var price: Money
+
+    init(ticket: Ticket, code: String?) {
+        self.ticket = ticket
+        self.code = code
+        price = ticket.price
+    }
+
+    /// Returns the ticket with its part of the price of `sale`.
+    fileprivate func priced(by sale: Reservation) -> VisibleTicket {
+        var priced = self
+        if sale.isPricedOffline { priced.price = sale.share(of: sale.price, for: ticket.id) }
+        return priced
+    }
+}
+
+extension Snapshot {
+    /// Returns tickets with their ``VisibleTicket/price``. It reads the sales of those without a price of their own.
+    func priced(_ tickets: [VisibleTicket]) async throws(TransactionError) -> [VisibleTicket] {
+        let unpriced = tickets.map(\.ticket).filter { $0.price.amount == 0 }
+        guard !unpriced.isEmpty else { return tickets }
+        let sales = Dictionary(uniqueKeysWithValues: try await reservations(of: unpriced).map { ($0.id, $0) })
+        return tickets.map { shown in sales[shown.ticket.reservation].map(shown.priced) ?? shown }
+    }
+}
+
+extension Transaction {
+    /// Returns a ticket that its caller has given away, with its ``VisibleTicket/price`` and without its code.
+    func givenAway(_ ticket: Ticket) async throws(TransactionError) -> VisibleTicket {
+        let shown = VisibleTicket(ticket: ticket, code: nil)
+        guard ticket.price.amount == 0 else { return shown }
+        return try await reservation(ticket.reservation, of: ticket.buyer).map(shown.priced) ?? shown
+    }
 }
 
 /// A reservation as visible to one user.
@@ -122,6 +156,9 @@ public struct VisibleReservation: Hashable, Sendable {
     public let tickets: [VisibleTicket]?
     /// The card payment, redacted for organizers. Nil if there is none, and in lists.
     public var payment: Payment?
+
+    /// The ``tickets`` with their parts of the price.
+    package var pricedTickets: [VisibleTicket]? { tickets?.map { $0.priced(by: reservation) } }
 }
 
 extension VisibleReservation {

@@ -95,7 +95,7 @@ extension TicketsCapability: PersonalDataProvider {
         let items = reservation.items.map { item -> ExportValue in
             [
                 "ticketTypeId": .init(item.type), "quantity": .integer(item.quantity), "price": .integer(item.price),
-                "discount": .integer(item.discount),
+                "discount": .integer(reservation.discount(on: item)),
             ]
         }
         let refunds = reservation.refunds.map { refund -> ExportValue in
@@ -103,10 +103,10 @@ extension TicketsCapability: PersonalDataProvider {
         }
         return [
             "id": .init(reservation.id), "eventId": .init(reservation.event), "status": .text(reservation.status.name),
-            "items": .list(items), "total": .init(reservation.total), "promoCode": .init(reservation.promoCode),
+            "items": .list(items), "total": .init(reservation.price), "promoCode": .init(reservation.promoCode),
             "ticketIds": .list(reservation.tickets.map { .init($0) }), "refunds": .list(refunds),
             "attendees": .list(reservation.attendees.map(exported)),
-            "paidOffline": .init(reservation.staffOrder?.paidOffline), "createdAt": .init(reservation.made),
+            "paidOffline": .init(reservation.paidOffline?.amount), "createdAt": .init(reservation.made),
             "company": .init(reservation.company), "billingAddress": .init(reservation.billing?.address),
             "buyerReference": .init(reservation.billing?.reference),
             "giftTaxReceipt": reservation.taxDetailsOfGift?.exported ?? .null,

@@ -91,6 +91,21 @@ import Testing
         case waiting, takingAnOffer, leavingAnOffer
     }
 
+    @Test func holdingThePlacesAgainKeepsThePromoCode() async throws {
+        try await GuestScene.run { scene in
+            let concert = try await Concert(scene, .account)
+            let code = #"{"code": "A&B", "percentOff": 25}"#
+            _ = try await scene.send(.post, "/v1\(concert.path)/promo-codes", scene.organizer.accessToken, code)
+            let ann = try await concert.person("ann")
+            let held = try await ann.send(ann.browser.open(concert.path), ["places1": "1", "code": "A&B"])
+            try await scene.runJobs(after: .seconds(3_600))
+            let expired = try await ann.browser.open(held.address)
+            let link = try require(expired.html.firstMatch(of: #/href="([^"]+)#tickets"/#)?.1, "\(expired.text)")
+            let again = try await ann.send(ann.browser.open(link.replacing("&amp;", with: "&").description), [:])
+            expectContains(again.text, "$9")
+        }
+    }
+
     @Test(arguments: Case.allCases, Identity.allCases)
     func accountsAndGuestsCanDoTheSame(_ tested: Case, _ identity: Identity) async throws {
         try await GuestScene.run { scene in

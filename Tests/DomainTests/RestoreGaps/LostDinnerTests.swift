@@ -61,6 +61,22 @@ import Testing
         try await expectNil(new.reserve(table, at: event, by: host))
     }
 
+    @Test func aLostCardPaymentPaysTheRestOfItsOrderAgain() async throws {
+        let cheque = OfflineSale.Entry(amount: 20_000, method: .cheque, date: .init(daysSince1970: 0), reference: nil)
+        let item = ReservationDraft.Item(type: table, quantity: 1)
+        let draft = StaffOrders.Draft(item, name: "Acme", email: "acme@example.org", .offline(cheque))
+        let made = try await old.node.registry[StaffOrders.self].add(draft, to: event, once: old.key(host)) {
+            PaymentFixture.answer($0.reservation.id)
+        }
+        let id = ReservationID(made.ids[0])
+        let backup = try await old.backUp()
+        try await old.pay(id, by: old.node.registry[StaffOrders.self].sale(id, for: host).reservation.holder)
+        let new = try await old.restore(backup)
+        try await expectEqual(new.reconcile(), [])
+        let sale = try await new.node.registry[StaffOrders.self].sale(id, for: host)
+        expectEqual([sale.paid.amount, sale.due.amount], [50_000, 0])
+    }
+
     /// - Parameter steps: How many the backup has, of the paddle and the two commitments.
     @Test(arguments: 0...3) func aLostPaymentSettlesItsCommitments(steps: Int) async throws {
         let party = try await buyTable()

@@ -39,6 +39,22 @@ import Testing
         return (event, type, ReservationID(held.ids[0]))
     }
 
+    @Test func aHiddenEventOffersNothingUntilItIsShownAgain() async throws {
+        let (event, type, held) = try await soldOut()
+        let waiting = UserID(11)
+        let admin = Actor(user: UserID(99), roles: .admin)
+        try await expectEqual(join(event, type, 2, by: waiting).status, 201)
+        _ = try await platform.events.setHidden(true, event, admin)
+        try await platform.tickets.reservations.release(held, by: buyer)
+        try await platform.runJobs()
+        try await expectEqual(statuses(waiting), [.waiting])
+        try await expectEqual(platform.breaches(), [])
+        _ = try await platform.events.setHidden(false, event, admin)
+        try await expectEqual(platform.reserve([(type, 1)], at: event, key: "b").refusal, "sold-out")
+        try await platform.runJobs()
+        try await expectEqual(statuses(waiting), [.offered])
+    }
+
     @Test func releasedPlacesAreOfferedInWaitlistOrder() async throws {
         let (event, type, held) = try await soldOut()
         let first = UserID(11)

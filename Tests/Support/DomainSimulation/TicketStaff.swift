@@ -4,7 +4,8 @@ import KVStore
 import PaymentSandbox
 import Simulation
 
-/// An organizer who adds unpaid orders. They are paid by card or in parts, cheques bounce, and most are cancelled.
+/// An organizer who adds orders that are unpaid or paid in part. Cheques arrive and bounce, cards pay what is due, and
+/// most orders are cancelled.
 struct TicketStaff: Sendable {
     /// An order, and the offline money that this client knows to have been recorded and not voided.
     struct Order: Sendable {
@@ -27,7 +28,7 @@ struct TicketStaff: Sendable {
             try await cluster.sleep(.milliseconds(Int64(50 + cluster.draw(600))))
             number += 1
             guard var order = try await add("order-\(number)") else { continue }
-            for step in 0..<cluster.draw(5) { try await change(&order, "order-\(number)-\(step)") }
+            for step in 0..<cluster.draw(7) { try await change(&order, "order-\(number)-\(step)") }
             // The buyers need the places too.
             if orders.count > 0 || cluster.draw(2) == 0 { try await cancel(order, "order-\(number)") }
             orders.append(order)
@@ -37,7 +38,9 @@ struct TicketStaff: Sendable {
 
     private func add(_ name: String) async throws -> Order? {
         let item = ReservationDraft.Item(type: sale.types[0], quantity: 1)
-        let draft = StaffOrders.Draft(item, name: name, email: "sponsor@example.org", .invoice(payBy: nil))
+        let part = cluster.draw(2) == 0 ? 0 : Int64(1 + cluster.draw(Int(TicketWorkload.price) / 2))
+        let settlement: StaffOrders.Draft.Settlement = part == 0 ? .invoice(payBy: nil) : .offline(Self.cheque(part))
+        let draft = StaffOrders.Draft(item, name: name, email: "sponsor@example.org", settlement)
         let event = sale.event
         let added = try await send(name, "unpaid orders", by: organizer) { node, key in
             try await node.registry[StaffOrders.self].add(draft, to: event, once: key) { shown in
@@ -48,7 +51,7 @@ struct TicketStaff: Sendable {
             }
         }
         guard let ids = added?.split(separator: " ").compactMap({ UInt64($0) }) else { return nil }
-        return Order(id: ReservationID(ids[0]), holder: UserID(ids[1]))
+        return Order(id: ReservationID(ids[0]), holder: UserID(ids[1]), received: part)
     }
 
     private func change(_ order: inout Order, _ name: String) async throws {
@@ -56,16 +59,19 @@ struct TicketStaff: Sendable {
         let event = sale.event
         let organizer = organizer
         guard let seen = try await read(id) else { return }
-        switch cluster.draw(4) {
-        case 0 where seen.reservation.acceptsCard:
+        check(seen, order)
+        switch cluster.draw(5) {
+        case 0 where seen.reservation.acceptsCard, 4 where seen.reservation.acceptsCard:
             let cards = SandboxCard.allCases.filter { $0 != .wrongMode && $0 != .authenticationRequired }
             let card = cards[cluster.draw(cards.count)].rawValue
-            _ = try await send(name, "card payments for unpaid orders", by: order.holder) { node, key in
+            let paid = try await send(name, "card payments for unpaid orders", by: order.holder) { node, key in
                 try await node.tickets.reservations.pay(id, fromCard: card, returnURL: "https://example.org", once: key)
                 {
                     _ in Self.done
                 }
             }
+            if paid != nil, order.received > 0 { cluster.count("cards after a part payment") }
+            if paid != nil, seen.offlinePayments.contains(where: \.isVoid) { cluster.count("cards after a bounce") }
         case 1:
             guard let cheque = seen.offlinePayments.first(where: \.isKept) else { return }
             _ = try await client.call("\(name) bounces") { node in
@@ -82,8 +88,7 @@ struct TicketStaff: Sendable {
         default:
             guard seen.due.amount > 0 else { return }
             let amount = Int64(1 + cluster.draw(Int(seen.due.amount)))
-            let day = CalendarDate(daysSince1970: 0)
-            let entry = OfflineSale.Entry(amount: amount, method: .cheque, date: day, reference: nil)
+            let entry = Self.cheque(amount)
             let paid = try await send(name, "part payments", by: organizer) { node, key in
                 try await node.registry[StaffOrders.self].recordPayment(entry, of: id, once: key) { _ in Self.done }
             }
@@ -118,13 +123,7 @@ struct TicketStaff: Sendable {
         for order in orders {
             guard let found = try await read(order.id) else { return }
             due += found.due.amount
-            let isSettled =
-                found.reservation.status != .paid || found.price.amount == found.paid.amount + found.due.amount
-            if !isSettled || found.paid.amount != order.received + found.reservation.total.amount {
-                cluster.fail(
-                    "order \(order.id) has received \(order.received), shows \(found.paid) and owes \(found.due)"
-                )
-            }
+            check(found, order)
         }
         let id = sale.event
         let sums = try await client.call("the sums of offline sales") { node in
@@ -136,6 +135,20 @@ struct TicketStaff: Sendable {
         }
         let expected = [orders.reduce(0) { $0 + $1.received }, due]
         if let sums, sums != expected { cluster.fail("offline money and amount due are \(sums), not \(expected)") }
+    }
+
+    /// Nobody agrees on another price, so what is due must be the ticket's price less what has arrived.
+    private func check(_ sale: Sale, _ order: Order) {
+        let arrived = order.received + sale.reservation.total.amount
+        let due = sale.reservation.status == .paid ? TicketWorkload.price - arrived : 0
+        if [sale.price.amount, sale.paid.amount, sale.due.amount] == [TicketWorkload.price, arrived, due] { return }
+        cluster.fail(
+            "order \(order.id) of \(sale.price) has received \(arrived), shows \(sale.paid) and owes \(sale.due)"
+        )
+    }
+
+    private static func cheque(_ amount: Int64) -> OfflineSale.Entry {
+        OfflineSale.Entry(amount: amount, method: .cheque, date: CalendarDate(daysSince1970: 0), reference: nil)
     }
 
     private static let done = RecordedResponse(status: 200, content: [])

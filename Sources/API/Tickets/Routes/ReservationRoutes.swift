@@ -74,7 +74,7 @@ package struct ReservationRoutes: PlatformRouteGroup {
     private var pay: Route {
         Route(
             .payReservation,
-            "Pays for places that the caller holds, or for an unpaid order by card.",
+            "Pays for places that the caller holds, or by card for what an unpaid order owes.",
             details: """
                 If the card is declined or the wallet has insufficient funds, the places stay held: retry with a new \
                 key. Returns 202 while a card payment is pending. The hold is then extended, and the reservation \

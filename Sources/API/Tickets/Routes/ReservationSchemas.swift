@@ -13,22 +13,23 @@ package enum ReservationSchemas {
             .choice("status", Reservation.Status.allCases.map(\.name)) { $0.status.name },
             .time("expiresAt", "When the hold expires, unless a payment is processing.") { $0.reservation.expires },
             .member("items", .list(of: item)) { response in
-                response.reservation.items.map { Item(item: $0, currency: response.reservation.currency) }
+                response.reservation.items.map { Item(item: $0, reservation: response.reservation) }
             },
-            .member("total", .money, "The price after discounts; 0 if the order is invoiced or paid offline.") {
-                $0.reservation.total
+            .member("total", .money, "The price after discounts, or as agreed, however it is paid.") {
+                $0.reservation.price
             },
-            .money("refunded", .orAbsent, "The refunded part of the total.") {
-                $0.reservation.refunds.isEmpty ? nil : $0.reservation.refunded
+            .money("refunded", .orAbsent, "What was refunded, including offline money that staff have returned.") {
+                let refunded = $0.reservation.refundedByAnyMethod
+                return $0.reservation.refunds.isEmpty && refunded.amount == 0 ? nil : refunded
             },
             .integer("gift", .orAbsent, "The donation that the buyer adds to the total.") { $0.reservation.addedGift },
             .id("giftDonationId", .orAbsent, "That donation, once it has begun.") { $0.reservation.addedDonation },
             .id("userId", "The holder.") { $0.reservation.holder },
             .time("createdAt") { $0.reservation.made },
-            .member("complimentary", .flag, .orAbsent, "Present if given away, invoiced or paid offline.") {
-                $0.reservation.isComplimentary ? true : nil
+            .member("complimentary", .flag, .orAbsent, "Present if an organizer has given the places away.") {
+                $0.reservation.isComplimentary && !$0.reservation.isPricedOffline ? true : nil
             },
-            .money("paidOffline", .orAbsent, "Offline payments, even void or returned ones. `total` omits them.") {
+            .money("paidOffline", .orAbsent, "The offline money that has arrived, without void payments.") {
                 $0.reservation.paidOffline
             },
             .money("due", .orAbsent, "What an order still owes although it has its tickets, and so the status `paid`.")
@@ -42,14 +43,14 @@ package enum ReservationSchemas {
                 $0.payment?.nextAction
             },
             .member("tickets", .list(of: TicketSchemas.ticket), .orAbsent, "None before it is paid; not in lists.") {
-                $0.tickets
+                $0.pricedTickets
             },
         ]
     )
 
     private struct Item {
         let item: Reservation.Item
-        let currency: Currency
+        let reservation: Reservation
     }
 
     private static let item = ResponseSchema<Item>(
@@ -57,8 +58,10 @@ package enum ReservationSchemas {
         [
             .id("ticketTypeId") { $0.item.type },
             .integer("quantity") { $0.item.quantity },
-            .member("price", .money, "Per place, before the discount.") { Money($0.item.price, $0.currency) },
-            .integer("discount", "The discount per place, in minor units.") { $0.item.discount },
+            .member("price", .money, "Per place, before the discount.") {
+                Money($0.item.price, $0.reservation.currency)
+            },
+            .integer("discount", "The discount per place, in minor units.") { $0.reservation.discount(on: $0.item) },
             .integer("admits", .orAbsent, "For tables: their places. The other members are then per table.") {
                 $0.item.admits > 1 ? $0.item.admits : nil
             },

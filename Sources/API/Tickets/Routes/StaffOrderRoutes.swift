@@ -48,7 +48,7 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
             Route(
                 .payStaffOrderOffline,
                 "Records an offline payment of an unpaid or held staff order. For organizers of the event.",
-                details: "Any amount settles a held order, and issues its tickets. An unpaid one can be paid in parts. "
+                details: "A part payment leaves the rest due. Any payment of a held order issues its tickets. "
                     + "Money for a cancelled event issues none, and is due back.",
                 for: .users(foreign: 404),
                 key: .required,
@@ -113,6 +113,8 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
     private static let amount = IntegerRule(range: OfflineSale.Entry.amounts, unit: "minor units")
     private static let reference = TextRule.text(OfflineSale.Entry.referenceCharacters)
     private static let aboutPostmark = "When it was mailed, for its receipt. Give it in the United States and Canada."
+    private static let aboutFinal = "Settles the order at any amount. Its price becomes what was paid."
+    private static let aboutExcess = "Staff must return the excess."
 
     @Sendable private static func draft(_ body: inout Body) -> StaffOrders.Draft {
         let type = body.required("ticketTypeId", .id(TicketTypeID.self))
@@ -122,16 +124,23 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
         let name = body.required("name", .text(1...TicketAttendee.nameLimit), "The guest, or the host of a table.")
         let email = body.optional("email", EmailRule.email, "Gets the tickets. Without it, the organizers keep them.")
         let method = body.required("payment", .choice(Method.self))
-        let amount = body.alternative("amount", amount, "What was paid offline. If given, it replaces the price.")
+        let amount = body.alternative(
+            "amount",
+            amount,
+            "What was paid offline. Defaults to the price. Any rest stays due."
+        )
         let date = body.alternative("date", .date, "When it was paid offline.")
         let reference = body.alternative("reference", reference, "Such as the cheque's number.")
         let postmark = body.alternative("postmarkedOn", .date, aboutPostmark)
+        let isFinal = body.alternative("final", .rareFlag, aboutFinal) ?? false
+        let allowsExcess =
+            body.alternative("allowExcess", .rareFlag, "Accepts more than the price. " + aboutExcess) ?? false
         let payBy = body.alternative(
             "payBy",
             .time,
             "For an invoice or a link. By default two weeks; for a link, until the event if sooner, but at least a day."
         )
-        let hasDetails = amount != nil || date != nil || reference != nil || postmark != nil
+        let hasDetails = amount != nil || date != nil || reference != nil || postmark != nil || isFinal || allowsExcess
         body.check(
             method.offline != nil || !hasDetails,
             at: "payment",
@@ -151,6 +160,8 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
         if let offline = method.offline, let date {
             var entry = OfflineSale.Entry(amount: amount, method: offline, date: date, reference: reference)
             entry.postmarkedOn = postmark
+            entry.isFinal = isFinal
+            entry.allowsExcess = allowsExcess
             settlement = .offline(entry)
         }
         var draft = StaffOrders.Draft(item, name: name, email: email, settlement)
@@ -167,11 +178,10 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
             reference: body.optional("reference", reference, "Such as the cheque's number.")
         )
         entry.postmarkedOn = body.alternative("postmarkedOn", .date, aboutPostmark)
-        let about = "Settles an unpaid order at any amount. Its price becomes what was paid."
-        entry.isFinal = body.optional("final", .rareFlag, or: false, about)
+        entry.isFinal = body.optional("final", .rareFlag, or: false, aboutFinal)
         let excess =
-            "Accepts more than is due, also for an expired order or a sale that is paid in any way. Staff must return the excess."
-        entry.allowsExcess = body.optional("allowExcess", .rareFlag, or: false, excess)
+            "Accepts more than is due, also for an expired order or a sale that is paid in any way. "
+        entry.allowsExcess = body.optional("allowExcess", .rareFlag, or: false, excess + aboutExcess)
         return entry
     }
 

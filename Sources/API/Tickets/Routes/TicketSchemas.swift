@@ -11,7 +11,7 @@ package enum TicketSchemas {
             .id("ticketTypeId") { $0.ticket.type },
             .id("reservationId") { $0.ticket.reservation },
             .choice("status", Ticket.Status.allCases.map(\.name)) { $0.ticket.status.name },
-            .member("price", .money, "The price paid by card or wallet; 0 if paid offline.") { $0.ticket.price },
+            .member("price", .money, "Its part of its reservation's `total`.") { $0.price },
             .text("code", .orAbsent, "The admission code. Visible to the holder only.") { $0.code },
             .text("shortCode", .orAbsent, "The code for typing. Visible to the holder only.") {
                 $0.shortCode?.description

@@ -43,16 +43,18 @@ struct LateCredit {
     }
 
     static func candidates(among sales: [Reservation]) -> [Self] {
-        sales.compactMap { sale in
-            guard let time = sale.charged, let id = sale.sale else { return nil }
-            return Self(
-                kind: .tickets,
-                transfer: id,
-                subject: sale.id.rawValue,
-                event: sale.event,
-                money: sale.total,
-                chargedAt: time
-            )
+        sales.flatMap { sale in
+            sale.onlinePayments.compactMap { paid -> Self? in
+                guard let time = paid.charged else { return nil }
+                return Self(
+                    kind: .tickets,
+                    transfer: paid.transfer,
+                    subject: sale.id.rawValue,
+                    event: sale.event,
+                    money: Money(paid.amount, sale.currency),
+                    chargedAt: time
+                )
+            }
         }
     }
 

@@ -76,11 +76,14 @@ extension Snapshot {
         var charged: [(index: Int, id: PaymentID, payer: UserID)] = []
         for (index, (reservation, donation)) in try await records(of: purchases).enumerated() {
             let origin = origins[index]
-            let credits = (reservation?.credits ?? []) + (donation?.credits ?? [])
+            let paid = reservation?.onlinePayments.first {
+                $0.transfer == origin.id || $0.payment == purchases[index]?.payment
+            }
+            let credits = [paid.flatMap { reservation?.credit(of: $0) }].compactMap(\.self) + (donation?.credits ?? [])
             let credit = credits.first { $0.event == origin.account.event && $0.fund == origin.fund }
-            let payment = credit.flatMap { $0.fund == .sales ? reservation?.payment : donation?.payment }
+            let payment = credit.flatMap { $0.fund == .sales ? paid?.payment : donation?.payment }
             if let credit {
-                let method = credit.fund == .sales ? reservation?.gatewayMethod : donation?.gatewayMethod
+                let method = credit.fund == .sales ? paid?.gatewayMethod : donation?.gatewayMethod
                 found[index].subject = credit.subject
                 found[index].method = payment == nil ? "wallet" : method?.name ?? "card"
             }

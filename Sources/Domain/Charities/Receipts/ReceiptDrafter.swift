@@ -143,15 +143,15 @@ struct ReceiptDrafter {
         if paidAt == nil, let transfer = reservation.sale {
             paidAt = try await snapshot.transfer(transfer, in: nil)?.version.instant
         }
-        let days = sale.offlinePayments.filter { !$0.isVoid }.map(\.payment.taxDay)
-        guard let date = paidAt.map(zone.date(at:)) ?? days.max() else { return withdrawal }
+        let parts = sale.parts(in: zone)
+        guard let date = paidAt.map(zone.date(at:)) ?? parts.last?.date else { return withdrawal }
         let facts = sale.taxFacts(
             buyer: try await snapshot.buyerName(of: reservation),
             typeNames: try await snapshot.ticketTypes(sale.valuedPlaces.map(\.type), of: event.id)
                 .map(\.details.name),
             paidOn: date
         )
-        let line = ReceiptLine(
+        var line = ReceiptLine(
             gift: reservation.receiptID,
             event: event.id,
             cause: event.details.name,
@@ -160,6 +160,9 @@ struct ReceiptDrafter {
             returned: sale.returned.amount,
             facts: facts
         )
+        if parts.count > 1 {
+            line.installments = parts.map { .init(date: $0.date, amount: $0.amount, method: $0.method) }
+        }
         var draft = draft(.tickets, reservation.id.rawValue, to: ReceiptRecipient(of: facts), [line], isOld: false)
         draft.isChargedBack = sale.returns.chargedBack > 0
         draft.paidAt = paidAt

@@ -56,19 +56,10 @@ extension Snapshot {
             _ = try await entries(at: keys)
             let drafter = try await ReceiptDrafter(of: id, self)
             for sale in try await self.sales(own, of: event) {
-                var target = try await drafter.target(of: sale, event)
-                if sale.installments.count > 1 { target.draft?.lines[0].installments = sale.installments }
-                found[id, default: []].append(target)
+                found[id, default: []].append(try await drafter.target(of: sale, event))
             }
         }
         return found.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
-    }
-}
-
-extension Sale {
-    fileprivate var installments: [ReceiptLine.Installment] {
-        offlinePayments.filter { !$0.isVoid }.map(\.payment).sorted { $0.taxDay < $1.taxDay }
-            .map { .init(date: $0.taxDay, amount: $0.money.amount, method: $0.method.name) }
     }
 }
 

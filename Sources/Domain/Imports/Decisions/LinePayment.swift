@@ -69,7 +69,7 @@ struct LinePayment {
         var payment = OfflineSale.Entry(amount: paid, method: method, date: entry.date, reference: reference)
         payment.allowsExcess = returnsExcess
         if order.status == .held {
-            try await context.orders.payInFull(order, with: payment, by: user, in: txn)
+            try await context.orders.payHold(order, with: payment, by: user, in: txn)
             return order.id
         }
         let id = ReservationID(try await context.services.ids.mint(at: [Home(of: event)])[0])

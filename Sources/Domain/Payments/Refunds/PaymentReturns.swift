@@ -16,6 +16,8 @@ package struct PaymentReturns: Hashable, Sendable {
     /// ``KVStore/Snapshot/isOwed(_:)``.
     package private(set) var owed: Int64 = 0
 
+    package init() {}
+
     /// Reads the returns of a donation or reservation.
     ///
     /// - Parameters:
@@ -38,6 +40,16 @@ package struct PaymentReturns: Hashable, Sendable {
             add(refund)
             if !refund.isResend, try await snapshot.isOwed(refund) { owed += refund.money.amount }
         }
+    }
+
+    /// Adds the returns of another payment for the same purpose.
+    package mutating func add(_ other: PaymentReturns) {
+        onWayToCard += other.onWayToCard
+        toCard += other.toCard
+        toWallet += other.toWallet
+        chargedBack += other.chargedBack
+        reclaimed += other.reclaimed
+        owed += other.owed
     }
 
     private mutating func add(_ refund: Refund) {

@@ -33,8 +33,20 @@ extension OfflineSale {
 }
 
 extension Sale {
-    /// Oldest first.
-    var offlineIncome: [OfflineIncome] { offlinePayments.flatMap(\.income).sorted { $0.date < $1.date } }
+    /// Returns the income of an order that is paid offline or in parts, oldest first. Any chargebacks are shown with
+    /// the latest card payment.
+    func income(in zone: NamedTimeZone) -> [OfflineIncome] {
+        let cards = reservation.cardParts.map { part in
+            let chargedBack = part == reservation.cardParts.last ? returns.chargedBack : 0
+            return OfflineIncome(
+                date: zone.date(at: part.charged ?? reservation.made),
+                paid: Money(part.amount, reservation.currency),
+                paidBack: Money(part.refunded + chargedBack, reservation.currency),
+                recordedAt: part.charged.map(QueryValue.time) ?? .null
+            )
+        }
+        return (offlinePayments.flatMap(\.income) + cards).sorted { $0.date < $1.date }
+    }
 }
 
 /// Rows for offline payments. A movement has only a date. Its time is the start of that day in the query's zone, so

@@ -17,7 +17,11 @@ extension RowBuilder {
         let hasReturns = (needs(.returned) || needs(.paidBack)) && (event.hasRefunds || event.hasChargebacks)
         var reservations: [Reservation] = []
         let needsPayments = table == .allSales || [.at, .paid, .paidBack].contains(where: needs)
-        if needsPayments || hasReturns || [.holder, .paidOffline, .price, .due].contains(where: needs) {
+        // A card may have paid a part of an order, whose tickets have no price of their own.
+        let needsCardParts = needs(.amount) && tickets.contains { $0.price.amount == 0 }
+        if needsPayments || hasReturns || needsCardParts
+            || [.holder, .paidOffline, .price, .due].contains(where: needs)
+        {
             reservations = try await snapshot.reservations(of: tickets)
         }
         var times = needs(.at) ? try await saleTimes(of: reservations) : [:]
@@ -34,7 +38,7 @@ extension RowBuilder {
         }
         let named = tickets.map { ticket in sales[ticket.reservation].map { ticket.namedHolder(soldBy: $0) } }
         let holders = needs(.holder) ? try await names(of: named) : []
-        let incomes = table == .allSales ? orders.mapValues(\.offlineIncome) : [:]
+        let incomes = table == .allSales ? orders.mapValues { $0.income(in: zone) } : [:]
         let items = tickets.indices.flatMap { index -> [(index: Int, income: OfflineIncome?, isFirst: Bool)] in
             let own = incomes[tickets[index].reservation] ?? []
             return own.isEmpty ? [(index, nil, true)] : own.indices.map { (index, own[$0], $0 == 0) }
@@ -57,7 +61,7 @@ extension RowBuilder {
                 (income.map { zone.startOfDay($0.date) } ?? times[ticket.reservation]).map(QueryValue.time) ?? .null
             case .recordedAt: income?.recordedAt ?? .null
             case .currency: .text(ticket.price.currency.code)
-            case .amount: .money(ticket.price)
+            case .amount: .money(share(order?.isPricedOffline == true ? order?.total : nil) ?? ticket.price)
             case .returned: .money(returnedOnline)
             case .type: QueryValue(text: types[ticket.type])
             case .status: .text(ticket.status.name)
@@ -100,12 +104,13 @@ extension RowBuilder {
     ) async throws(TransactionError) -> [TicketID: Int64] {
         var payments: [(id: PaymentID, payer: UserID)] = []
         if event.hasChargebacks {
-            payments = reservations.compactMap { reservation in reservation.payment.map { ($0, reservation.holder) } }
+            payments = reservations.flatMap { reservation in reservation.cardPaymentIDs.map { ($0, reservation.holder) }
+            }
         }
         let chargebacks = try await snapshot.chargebacks(of: payments, borneBy: event.id, from: .sales)
         var amounts: [TicketID: Int64] = [:]
         for reservation in reservations {
-            let chargedBack = reservation.payment.flatMap { chargebacks[$0] } ?? 0
+            let chargedBack = reservation.cardPaymentIDs.reduce(0) { $0 + (chargebacks[$1] ?? 0) }
             guard chargedBack > 0 || !reservation.refunds.isEmpty else { continue }
             for (ticket, amount) in zip(reservation.tickets, reservation.returnedAmounts(chargedBack: chargedBack)) {
                 amounts[ticket] = amount
@@ -121,7 +126,8 @@ extension Reservation {
     /// A refund first covers the prices of the tickets that it ended. All other money covers the remaining prices in
     /// order. The last ticket takes any excess, which exists while an overlap with a chargeback awaits its correction.
     fileprivate func returnedAmounts(chargedBack: Int64) -> [Int64] {
-        let prices = items.flatMap(\.pricesOfPlaces)
+        let prices =
+            isPricedOffline ? tickets.map { share(of: total, for: $0).amount } : items.flatMap(\.pricesOfPlaces)
         var amounts = prices.map { _ in Int64(0) }
         func cover(_ indices: [Int], with money: Int64) -> Int64 {
             indices.reduce(money) { left, index in

@@ -11,7 +11,8 @@ package struct EventCopies: Sendable {
     private var services: Services { context.services }
 
     /// Creates a draft in the same organization, with an event's details, story, ticket types, questions and tables.
-    /// Nothing else is copied, such as the picture, promo codes or sales.
+    /// Nothing else is copied, such as the picture, promo codes or sales. Blocked places that staff have given out are
+    /// blocked again.
     ///
     /// - Parameter starts: The new start. The end, and the dates of the ticket types, move with it by the rules of
     ///   ``EventShift``. If either event has no start, the copy has none of these dates.
@@ -55,8 +56,17 @@ package struct EventCopies: Sendable {
             if !plan.tables.isEmpty { txn.put(plan, at: SeatingPlan.key(of: id)) }
             guard let offer else { return answer(event) }
             let now = try await txn.now()
+            var unblocked = offer.types.reduce(event.details.capacity ?? .max) { $0 - $1.details.blockedPlaces }
             let types = zip(offer.types, ids.dropFirst()).map { old, typeID in
                 var details = old.details
+                // The quantity or the capacity may have been lowered after such a ticket was cancelled.
+                let again = min(
+                    old.usedBlocked,
+                    (details.quantity ?? .max) - details.blocked,
+                    unblocked / details.admits
+                )
+                details.blocked += again
+                unblocked -= again * details.admits
                 details.saleEnds = moved(old.details.saleEnds)
                 details.saleStarts = moved(old.details.saleStarts).map { min($0, details.saleEnds ?? .latest) }
                 details.refundableUntil = moved(old.details.refundableUntil)

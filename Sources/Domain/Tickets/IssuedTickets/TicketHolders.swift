@@ -84,7 +84,7 @@ public struct TicketHolders: Sendable {
                 throw DomainError(.absent, "unknown-user", "There is no such user.")
             }
             let ticket = try await give(stored.record, to: receiver, by: user, in: txn)
-            return answer(VisibleTicket(ticket: ticket, code: nil), stored.record.isKeptByOrganization)
+            return answer(try await txn.givenAway(ticket), stored.record.isKeptByOrganization)
         }
     }
 
@@ -118,7 +118,7 @@ public struct TicketHolders: Sendable {
             try await requireHolder(user, of: stored.record, in: txn)
             let receiver = try await txn.guestUser(for: address, context.secrets).id
             var ticket = try await transferred(stored.record, to: receiver, in: txn)
-            let response = answer(VisibleTicket(ticket: ticket, code: nil), stored.record.isKeptByOrganization)
+            let response = answer(try await txn.givenAway(ticket), stored.record.isKeptByOrganization)
             ticket.attendee = name.map { TicketAttendee(name: $0) }
             ticket.isPassedByMail = true
             // Keep the answers that a table's host has given for the guest whom they name.

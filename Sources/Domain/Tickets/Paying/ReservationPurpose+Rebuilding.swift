@@ -6,9 +6,14 @@ package import KVStore
 
 extension Reservation {
     /// Returns the memo that the gateway stores with a payment, as ``CardOrder/details``. It has the places and their
-    /// prices, without names or answers.
+    /// prices, without names or answers. The memo of a part payment has no prices, but the amount that was due.
     func memoDetails(including donation: Donation?) -> [UInt8] {
-        var plain = Reservation(id: id, of: holder, to: event, items, currency, made: made, expires: expires)
+        let priced = isWhollyUnpaid ? atFullPrice.items : items
+        var plain = Reservation(id: id, of: holder, to: event, priced, currency, made: made, expires: expires)
+        if isUnpaid, !isWhollyUnpaid {
+            plain.staffOrder = StaffOrder(name: nil)
+            plain.staffOrder?.price = due.amount
+        }
         plain.promoCode = promoCode
         plain.setIncludedGift(donation)
         return plain.encoded
@@ -25,9 +30,12 @@ extension Reservation {
     /// Whether a decoded memo is within the limits of a reservation.
     fileprivate var isPlausible: Bool {
         (1...ReservationDraft.itemsLimit).contains(items.count) && placesByType.count == items.count
-            && places <= ReservationDraft.placesLimit && total.amount > 0
+            && places <= ReservationDraft.placesLimit && price.amount > 0
             && (1...Money.greatestAmount).contains(includedGift ?? 1)
     }
+
+    /// The amount that was charged, according to a decoded memo.
+    fileprivate var chargeInMemo: Money { staffOrder == nil ? charge : price }
 }
 
 /// Rebuilds a purchase that the gateway has charged but the store has lost. The purchase is treated like one whose
@@ -36,7 +44,7 @@ extension Reservation {
 extension ReservationPurpose: RebuildablePurpose {
     package func rebuild(_ lost: LostCharge, _ snapshot: Snapshot) async throws -> RebuiltPurchase {
         let sold = try lost.details(Reservation.self)
-        guard sold.isPlausible, sold.charge == lost.money else { throw RebuildObstacle.damagedMemo }
+        guard sold.isPlausible, sold.chargeInMemo == lost.money else { throw RebuildObstacle.damagedMemo }
         let key = TicketKeys.reservation(sold.id, of: lost.payer)
         let stored = try await snapshot.record(Reservation.self, at: key)
         let base = try await payable(sold, stored?.record, of: lost.payer, snapshot)
@@ -56,7 +64,7 @@ extension ReservationPurpose: RebuildablePurpose {
             reservation.setIncludedGift(donation)
             if let donation { try Donations(services).hold(donation, paidBy: payment, in: txn) }
             try await txn.save(reservation, replacing: stored?.record)
-            try base.holdTransfer(sale, of: payment, in: txn)
+            try base.holdTransfer(sale, of: base.total, paidBy: payment, in: txn)
         }
     }
 
@@ -74,13 +82,16 @@ extension ReservationPurpose: RebuildablePurpose {
         guard offer.sales.status != .cancelled else { throw sold.obstacle("the event is cancelled") }
         let reservation: Reservation
         if let stored { reservation = stored } else { reservation = try await sold.expired(for: holder, snapshot) }
-        if reservation.acceptsCard, reservation.atFullPrice.items == sold.items {
+        if reservation.acceptsCard, reservation.atFullPrice.items == sold.atFullPrice.items,
+            sold.chargeInMemo.amount <= reservation.due.amount
+        {
             try reservation.requireNoPendingPayment()
             return reservation
         }
         // This check must precede the comparison of the items, because an order that staff have recorded as paid
         // offline has other prices.
         if reservation.isSold { throw sold.obstacle("they were paid for again") }
+        guard sold.staffOrder == nil else { throw sold.obstacle("the order's earlier payments are missing") }
         guard reservation.items == sold.items, reservation.event == sold.event else {
             throw RebuildObstacle.damagedMemo
         }

@@ -86,13 +86,12 @@ public struct ReservationPurpose: PaymentPurpose {
         }
     }
 
-    /// Returns the event's share: the total minus earlier refunds. A payment that has bought no places has no
+    /// Returns the event's share: the payment minus earlier refunds. A payment that has bought no places has no
     /// recipient.
     public func recipients(of payment: Payment) async throws -> [RefundOrder.Share] {
         let reservation = try await Self.reservation(of: payment, in: services.database.snapshot()).record
-        guard reservation.payment == payment.id, reservation.isSold else { return [] }
-        let left = reservation.total.amount - reservation.refunded.amount
-        return [RefundOrder.Share(reservation.event, .sales, amount: left)]
+        guard let paid = reservation.onlinePayment(payment.id) else { return [] }
+        return [RefundOrder.Share(reservation.event, .sales, amount: paid.amount - paid.refunded)]
     }
 
     static func reservation(
@@ -121,6 +120,6 @@ public struct ReservationPurpose: PaymentPurpose {
 extension ReservationPurpose: CreditingPurpose {
     package func credits(of payment: Payment, in view: some RecordView) async throws -> [PaymentCredit] {
         let reservation = try await Self.reservation(of: payment, in: view).record
-        return reservation.payment == payment.id ? reservation.credits : []
+        return reservation.onlinePayment(payment.id).map { [reservation.credit(of: $0)] } ?? []
     }
 }

@@ -30,7 +30,7 @@ extension Reservations {
     }
 
     /// Pays for held places with a card's token or on the gateway's hosted page. That page is closed when the extended
-    /// hold ends. The method also pays an unpaid staff order that already has its tickets (see
+    /// hold ends. The method also pays what is due for a staff order that already has its tickets (see
     /// ``Reservation/acceptsCard``). Free places are issued without a charge.
     package func pay(
         _ id: ReservationID,
@@ -41,17 +41,16 @@ extension Reservations {
     ) async throws -> IdempotentResult {
         let user = key.caller
         let reservationKey = TicketKeys.reservation(id, of: user)
-        guard let stored = try await services.database.snapshot().record(Reservation.self, at: reservationKey)?.record
+        guard let found = try await services.database.snapshot().record(Reservation.self, at: reservationKey)?.record
         else {
             throw DomainError.notFound
         }
-        let found = stored.acceptsCard ? stored.atFullPrice : stored
-        guard found.total.amount > 0 else {
+        guard found.acceptsCard || found.total.amount > 0 else {
             return try await pay(id, fromWallet: true, as: guest, once: key, answer: answer)
         }
         var faults = ValidationErrorCollector()
         try context.payments.check(
-            found.charge,
+            found.amountToCharge,
             by: source,
             source: "/source/type",
             amount: "/source/type",
@@ -63,13 +62,13 @@ extension Reservations {
         var offer = try await offer(of: found)
         var order = CardOrder(
             payer: user,
-            money: found.charge,
+            money: found.amountToCharge,
             source: source,
             item: try await context.payments.text(for: user, by: source) { try await item(of: found, $0) },
             for: .init(.reservation, id)
         )
         order.guest = guest
-        if !stored.acceptsCard {
+        if !found.acceptsCard {
             order.deadline = found.expires.advanced(by: .seconds(context.settings.paymentSeconds))
         }
         order.keepsCard = found.addedGift != nil && !found.includesGift
@@ -81,13 +80,12 @@ extension Reservations {
                 throw DomainError.notFound
             }
             if !held.acceptsCard { try held.requireHold(at: try await txn.now()) }
-            guard offer.sales.status != .cancelled else { throw DomainError.salesClosed(.cancelled) }
+            try await offer.requirePayable(in: txn)
+            // The gift or the amount due has changed since the card order was prepared. Nothing is recorded, so a retry
+            // charges the new amount.
+            guard held.amountToCharge == found.amountToCharge else { throw TransactionError.overloaded }
             if held.acceptsCard { return try await held.beginPaymentOfUnpaid(payment, as: sale, in: txn) }
             try held.requireAnswers(for: offer.sales)
-            offer.check(in: txn)
-            // The gift has changed since the card order was prepared. Nothing is recorded, so a retry charges the new
-            // total.
-            guard held.includedGift == found.includedGift else { throw TransactionError.overloaded }
             try await hold(held, with: donation, paidBy: payment, as: sale, in: txn)
         } explaining: { reason, refused in
             if refused == TicketKeys.sales(of: found.event).bytes {
@@ -151,18 +149,18 @@ extension Reservations {
         reservation.paymentEnds = held.expires.advanced(by: .seconds(context.settings.paymentSeconds))
         if let donation { try await include(donation, in: &reservation, paidBy: payment, in: txn) }
         try await txn.save(reservation, replacing: held)
-        try held.holdTransfer(sale, of: payment, in: txn)
+        try held.holdTransfer(sale, of: held.total, paidBy: payment, in: txn)
     }
 }
 
 extension Reservation {
-    /// Holds the total in the ledger until a card payment is decided.
-    func holdTransfer(_ sale: TransferID, of payment: Payment, in txn: Transaction) throws {
+    /// Holds the money for the places in the ledger until a card payment is decided.
+    func holdTransfer(_ sale: TransferID, of money: Money, paidBy payment: Payment, in txn: Transaction) throws {
         var transfer = Transfer(
             id: sale,
             from: .platform(.gatewayClearing, Home(namedBy: sale)),
             to: .eventSales(event),
-            total,
+            money,
             .ticketSale,
             reference: id.rawValue
         )

@@ -10,8 +10,8 @@ extension Reservations {
     ///   - hasSource: Whether the request names the wallet as its source. Free places need no source.
     ///   - answer: Builds the response.
     /// - Returns: The outcome. Refusals: `insufficient-funds`, `already-paid`, `payment-in-progress`,
-    ///   `attendees-missing`, `balance-limit`, or `event-closed` if the event was cancelled. A hold can still be paid
-    ///   after the event was closed or hidden, unless the same payment includes a gift.
+    ///   `attendees-missing`, `balance-limit`, or `event-closed` if the event was cancelled or an admin has hidden it.
+    ///   A hold can still be paid after the event was closed, unless the same payment includes a gift.
     /// - Throws: ``DomainError``: `not-found`, also for another user's reservation; `hold-expired`; `invalid` if the
     ///   source is missing; or ``TransactionError``.
     public func pay(
@@ -122,9 +122,8 @@ extension Reservations {
         in txn: Transaction
     ) async throws -> (Reservation, [Ticket]) {
         try held.requireHold(at: now)
-        guard offer.sales.status != .cancelled else { throw DomainError.salesClosed(.cancelled) }
+        try await offer.requirePayable(in: txn)
         try held.requireAnswers(for: offer.sales)
-        offer.check(in: txn)
         var reservation = held
         reservation.payment = nil
         reservation.guest?.isConfirmed = true
@@ -163,6 +162,18 @@ extension Reservation {
         case .expired, .released: throw DomainError(.gone, "hold-expired", "The places are not held any more.")
         case .cancelled: throw .salesClosed(.cancelled)
         }
+    }
+}
+
+extension Offer {
+    /// Throws unless a payment for the event's places may begin. The commit fails if the offer is stale.
+    func requirePayable(in txn: Transaction) async throws {
+        guard sales.status != .cancelled else { throw DomainError.salesClosed(.cancelled) }
+        // A draft is hidden too, but its staff orders can be paid.
+        if sales.isHidden, try await txn.requiredEvent(sales.event).isHiddenByAdmin {
+            throw DomainError(.conflict, "event-closed", "The event takes no payments at present.")
+        }
+        check(in: txn)
     }
 }
 

@@ -52,7 +52,7 @@ struct TicketsBought: Job {
             // An order that was issued unpaid is reported when it is paid.
             let paid = purchases.filter { $0.reservation.staffOrder?.price == nil }
             let sales = paid.map {
-                ($0.event.organizationID, OrganizerNews.Sum(sale: $0.reservation.total, of: $0.event.id))
+                ($0.event.organizationID, OrganizerNews.Sum(sale: $0.reservation.price, of: $0.event.id))
             }
             snapshot.expect(sales.map { OrganizerNews.Subscription.key($0.0) })
             let documents = try await observers.salesChanged(purchases.map(\.reservation), snapshot, group)

@@ -14,7 +14,13 @@ struct RefundPlan: Sendable {
     private let tickets: [Stored<Ticket>]
     /// The amount to refund, in minor units.
     let amount: Int64
+    /// The card payment that is refunded, or nil if there is none.
+    private(set) var payment: PaymentID?
+    /// Whether the refund returns all that is left of its payment.
+    private var returnsRest = false
     private let reason: String?
+    /// The user who has asked for the refund, or nil if nobody has.
+    var author: UserID?
     /// Whether the plan records a final chargeback.
     private let isByBank: Bool
     /// Whether the gateway has already made the refund.
@@ -38,7 +44,10 @@ struct RefundPlan: Sendable {
         reason: String? = nil
     ) throws(DomainError) {
         let left = balance.left
-        let amount = amount ?? balance.defaultRefund(forPrice: tickets.reduce(0) { $0 + $1.record.price.amount })
+        let price =
+            reservation.record.isPricedOffline
+            ? reservation.record.priceOfEnding(tickets.count) : tickets.reduce(0) { $0 + $1.record.price.amount }
+        let amount = amount ?? balance.defaultRefund(forPrice: price)
         guard amount <= left else {
             throw DomainError(
                 .conflict,
@@ -52,6 +61,8 @@ struct RefundPlan: Sendable {
         self.reason = reason
         isByBank = false
         chargeback = balance.chargeback
+        payment = balance.payment
+        returnsRest = amount > 0 && amount == left
     }
 
     /// Plans the invalidation of tickets after a final chargeback.
@@ -64,10 +75,11 @@ struct RefundPlan: Sendable {
     }
 
     /// Plans the recording of a refund that the gateway has already made.
-    init(refundedExternally reservation: Stored<Reservation>, ending tickets: [Stored<Ticket>], amount: Int64) {
+    init(refundedExternally reservation: Stored<Reservation>, ending tickets: [Stored<Ticket>], _ order: RefundOrder) {
         self.reservation = reservation
         self.tickets = tickets
-        self.amount = amount
+        amount = order.total.amount
+        payment = order.payment
         reason = nil
         isByBank = false
         isExternal = true
@@ -102,16 +114,16 @@ struct RefundPlan: Sendable {
             let noLongerDue = reservation.record.outstanding - after.outstanding
             after.staffOrder?.cancelledUnpaid += max(0, noLongerDue)
         }
+        after.refundCardPart(payment, by: amount)
         // Final refunds are exempt from the limit, so that a cancelled event can always refund everyone.
         let endsLastTickets = after.status == .refunded && reservation.record.status != .refunded
-        let returnsRest = amount > 0 && after.refunded.amount + chargeback.amount >= after.total.amount
         guard endsLastTickets || returnsRest || isExternal || after.refunds.count <= Reservation.refundsLimit else {
             throw DomainError.notRefundable("The reservation has too many partial refunds.")
         }
         try await txn.save(after, replacing: reservation.record)
         try await end(to: try await txn.ticketSales(of: after.event), because: id, at: now, in: txn)
         try txn.schedule(TicketsRefunded(after, refund), at: Home(of: after.holder), due: now)
-        try after.scheduleReceipt(at: now, in: txn)
+        try after.reportChange(since: reservation.record, by: author ?? after.holder, at: now, in: txn)
         return refund
     }
 

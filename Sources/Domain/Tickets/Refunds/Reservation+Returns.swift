@@ -6,13 +6,18 @@ package import KVStore
 extension Snapshot {
     /// Returns the money that has gone back to the buyer of a reservation.
     package func returns(of reservation: Reservation) async throws(TransactionError) -> PaymentReturns {
-        try await PaymentReturns(
-            of: .init(.reservation, reservation.id),
-            paidBy: reservation.payment,
-            payer: reservation.holder,
-            refunded: reservation.refunded.amount,
-            in: self
-        )
+        var sum = PaymentReturns()
+        for paid in reservation.onlinePayments {
+            let returns = try await PaymentReturns(
+                of: .init(.reservation, reservation.id),
+                paidBy: paid.payment,
+                payer: reservation.holder,
+                refunded: paid.refunded,
+                in: self
+            )
+            sum.add(returns)
+        }
+        return sum
     }
 
     /// Returns the refund records of the given reservations, in order. A refund that moved no money has no such record.
@@ -37,15 +42,15 @@ extension Snapshot {
         of reservations: [Reservation],
         at event: EventID
     ) async throws(TransactionError) -> [ReservationID: ReturnedShare] {
-        let payments = reservations.filter(\.isSold).compactMap { reservation in
-            reservation.payment.map { (id: $0, payer: reservation.holder) }
+        let payments = reservations.flatMap { reservation in
+            reservation.cardPaymentIDs.map { (id: $0, payer: reservation.holder) }
         }
         let chargebacks = try await chargebacks(of: payments, borneBy: event, from: .sales)
         var shares: [ReservationID: ReturnedShare] = [:]
         for reservation in reservations {
             shares[reservation.id] = ReturnedShare(
                 refunded: reservation.refunded.amount,
-                chargedBack: reservation.payment.flatMap { chargebacks[$0] } ?? 0
+                chargedBack: reservation.cardPaymentIDs.reduce(0) { $0 + (chargebacks[$1] ?? 0) }
             )
         }
         return shares
@@ -53,14 +58,6 @@ extension Snapshot {
 }
 
 extension Reservation {
-    /// The money that the sale has credited to its event. Empty unless a card or wallet has paid.
-    package var credits: [PaymentCredit] {
-        guard isSold, let sale else { return [] }
-        var credit = PaymentCredit(event, .sales, amount: total.amount, transfer: sale, subject: id)
-        credit.refunded = refunded.amount
-        return [credit]
-    }
-
     /// The places that were not refunded or cancelled.
     package var remainingPlaces: Int64 { places - refunds.reduce(0) { $0 + Int64($1.tickets.count) } }
 }

@@ -23,7 +23,7 @@ extension ReservationPurpose: OwingPurpose {
     /// - Parameter update: What that transaction does to a dispute, or nil if it only changes amounts.
     func followChargebacks(of payment: Payment, after update: DisputeUpdate?) async throws -> JobChanges {
         let known = try await Self.reservation(of: payment, in: services.database.snapshot()).record
-        guard known.payment == payment.id, known.isSold else { return { _ in } }
+        guard known.onlinePayment(payment.id) != nil else { return { _ in } }
         let id = RefundID(try await services.ids.mint(at: [Home(of: known.event)])[0])
         let now = services.now
         return { txn in
@@ -42,7 +42,7 @@ extension ReservationPurpose: OwingPurpose {
                 if changed != reservation { try await txn.save(changed, replacing: reservation) }
                 try reservation.scheduleReceipt(at: now, in: txn)
                 let isDecided = update == .lost || !isOpen && wereSuspended
-                if isDecided, balance.chargeback.amount > 0, !balance.isChargedBack {
+                if isDecided, balance.chargedBack > 0, !balance.isChargedBack {
                     try await txn.reportAdvance(balance.advance, of: reservation, revision: id, at: now)
                 }
             }
@@ -71,8 +71,8 @@ extension Transaction {
 }
 
 extension Reservation {
-    /// If the event was cancelled, schedules the refund of the money that a dispute has left or given back.
-    fileprivate func resumeCancellation(at now: Instant, in txn: Transaction) async throws(TransactionError) {
+    /// If the event was cancelled, schedules the refund of the money that is left, as after a dispute.
+    func resumeCancellation(at now: Instant, in txn: Transaction) async throws(TransactionError) {
         guard try await txn.ticketSales(of: event).status == .cancelled else { return }
         let job = ReservationCancelled(ReservationHolder(self), at: event)
         // The same job may be waiting already.

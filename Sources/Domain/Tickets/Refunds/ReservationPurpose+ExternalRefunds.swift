@@ -15,18 +15,19 @@ extension ReservationPurpose: RefundablePurpose {
             throw TransactionError.unreadable("a reservation was paid and has no record")
         }
         let reservation = stored.record
-        let isFull = reservation.refunded.amount + order.total.amount >= reservation.total.amount
+        let keptOffline = reservation.staffOrder.map { $0.received - $0.returnedOffline } ?? 0
+        let isFull = reservation.refunded.amount + order.total.amount >= reservation.total.amount + keptOffline
         let tickets: [Stored<Ticket>] = try await snapshot.records(
             at: isFull ? reservation.tickets.map { TicketKeys.ticket($0, of: reservation.event) } : []
         )
         let ending = tickets.filter { [.valid, .used, .suspended].contains($0.record.status) }
-        let plan = RefundPlan(refundedExternally: stored, ending: ending, amount: order.total.amount)
+        let plan = RefundPlan(refundedExternally: stored, ending: ending, order)
         let now = services.now
-        let balance = try await snapshot.saleBalance(of: reservation).refunding(order.total.amount)
+        let advance = try await snapshot.saleBalance(of: reservation).advance(afterRefunding: order.total.amount)
         return { refund, txn in
             _ = try await plan.write(as: refund.id, at: now, in: txn)
-            guard balance.left > 0 else { return }
-            try await txn.reportAdvance(balance.advance, of: reservation, revision: refund.id, at: now)
+            guard let advance else { return }
+            try await txn.reportAdvance(advance, of: reservation, revision: refund.id, at: now)
         }
     }
 }

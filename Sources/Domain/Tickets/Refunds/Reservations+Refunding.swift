@@ -69,7 +69,7 @@ extension Reservations {
     ///
     /// Buyers may return tickets that were neither used nor transferred, until the deadline of their terms. A free
     /// ticket has no deadline. Buyers cannot return paid tickets if it is unclear what an earlier refund was for. Only
-    /// organizers may state an amount, or end tickets that are priced offline, whose money this method does not return.
+    /// organizers may state an amount, or end tickets that are priced offline. This method returns no offline money.
     /// Organizers have no deadline, and may end used and transferred tickets. For everybody, the tickets of a table end
     /// together, and no money is refunded while a dispute is open. After a final chargeback, the remaining money goes
     /// to the wallet, because the card accepts no refund.
@@ -129,9 +129,10 @@ extension Reservations {
             }
         }
         let amount = plan.amount
+        let payment = plan.payment
         if amount == 0 { return try await endFree(known, plan, draft, once: key, answer) }
         var isFirst = true
-        var funded = order([RefundOrder.Share(known.event, .sales, amount: amount)], paidBy: known.payment)
+        var funded = order([RefundOrder.Share(known.event, .sales, amount: amount)], paidBy: payment)
         funded.isOwed = plan.isOwed
         funded.follow(plan.chargeback)
         return try await context.refunds.give(funded, once: key) { refund, txn in
@@ -139,7 +140,7 @@ extension Reservations {
             // changed it.
             if !isFirst { plan = try await self.plan(draft, known.id, for: key.caller).get() }
             isFirst = false
-            guard plan.amount == amount else { throw RefundPlan.Outdated() }
+            guard plan.amount == amount, plan.payment == payment else { throw RefundPlan.Outdated() }
             _ = try await plan.write(as: refund.id, at: services.now, in: txn)
         } answer: { refund, txn in
             answer(try await TicketRefund(refund, in: txn))
@@ -214,12 +215,14 @@ extension Reservations {
             }
             if !isOrganizer { try Self.check(ending.map(\.record), of: held.holder, offer, at: now) }
             // Until the bank decides a dispute, no money can be refunded, and the amount due for a ticket is unknown.
-            let isFree = draft.amount.map { $0 == 0 } ?? ending.allSatisfy { $0.record.price.amount == 0 }
+            let areTicketsFree = held.cardParts.isEmpty && ending.allSatisfy { $0.record.price.amount == 0 }
+            let isFree = draft.amount.map { $0 == 0 } ?? areTicketsFree
             if balance.chargeback.isOpen, !isFree { throw .disputed }
             if !isOrganizer, !isFree, balance.isAdvanceAmbiguous {
                 throw .notRefundable("A part of this purchase has already been refunded. Contact the organizer.")
             }
             var plan = try RefundPlan(reservation, balance, ending: ending, amount: draft.amount, reason: draft.reason)
+            plan.author = user
             // A refund is owed even after a payout only under the terms of the original sale. Otherwise an organizer
             // could extend the deadline after a payout, and both the organizer and the buyer would have the money.
             plan.isOwed =

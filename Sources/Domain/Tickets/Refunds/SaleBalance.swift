@@ -12,46 +12,74 @@ package import KVStore
 /// - A refund of money only, a refund in the gateway's dashboard and a chargeback name no ticket. That money is an
 ///   ``advance`` on the tickets that end next, so that their price is not returned twice.
 ///
-/// A refund in the gateway's dashboard and a chargeback end the tickets only if ``left`` is 0. Otherwise the organizers
-/// decide. While the dispute is open, such a chargeback only suspends the tickets.
+/// A refund in the gateway's dashboard and a chargeback end the tickets only if they leave no money at all. Otherwise
+/// the organizers decide. While the dispute is open, such a chargeback only suspends the tickets.
+///
+/// A refund goes to one payment. Of an order with several ``Reservation/cardParts``, the latest is refunded first, and
+/// none while one is disputed.
 package struct SaleBalance: Sendable {
+    /// The card payment to which the next refund goes, or nil if no card has paid.
+    let payment: PaymentID?
+    /// The chargebacks of ``payment``.
     package let chargeback: SaleChargeback
-    private let total: Int64
-    private var returned: Int64
-    private let priceOfEndedTickets: Int64
+    /// The amount that can still be refunded to ``payment``.
+    package let left: Int64
+    /// The amount that banks have taken back from all of the sale's payments.
+    let chargedBack: Int64
+    /// The money that has not gone back to the buyer, including the offline money of an order that is paid in parts.
+    private let remaining: Int64
+    /// The ``advance``, or a negative amount if more was paid than the valid tickets cost.
+    private let shortfall: Int64
+    private let due: Int64
     /// The part of the ended tickets' price that the organizers have kept.
     private let kept: Int64
 
+    /// Creates the balance of a sale without ``Reservation/cardParts``.
     init(_ reservation: Reservation, _ chargeback: SaleChargeback) {
+        let returned = min(reservation.total.amount, reservation.refunded.amount + chargeback.amount)
+        payment = reservation.payment
         self.chargeback = chargeback
-        total = reservation.total.amount
-        returned = min(total, reservation.refunded.amount + chargeback.amount)
-        priceOfEndedTickets = reservation.onlinePrice(of: reservation.refunds.flatMap(\.tickets))
+        left = reservation.total.amount - returned
+        chargedBack = chargeback.amount
+        remaining = left
         kept = reservation.keptPrices(chargedBack: chargeback.amount).values.reduce(0, +)
+        shortfall = returned - (reservation.onlinePrice(of: reservation.refunds.flatMap(\.tickets)) - kept)
+        due = 0
     }
 
-    /// The amount that can still be refunded.
-    package var left: Int64 { total - returned }
+    /// - Parameter chargebacks: Those of each of the order's ``Reservation/cardParts``, of which it has at least one.
+    fileprivate init(inParts order: Reservation, _ terms: StaffOrder, _ chargebacks: [SaleChargeback]) {
+        let parts = zip(terms.cardParts, chargebacks).map { part, chargeback in
+            (id: part.payment, chargeback: chargeback, left: max(0, part.amount - part.refunded - chargeback.amount))
+        }
+        let next =
+            parts.last { $0.chargeback.isOpen } ?? parts.last { $0.left > 0 }
+            ?? parts.last { $0.chargeback.amount > 0 } ?? parts[0]
+        payment = next.id
+        chargeback = next.chargeback
+        left = next.left
+        chargedBack = chargebacks.reduce(0) { $0 + $1.amount }
+        remaining = parts.reduce(max(0, terms.received - terms.returnedOffline)) { $0 + $1.left }
+        kept = 0
+        due = order.outstanding
+        shortfall = order.priceOfRemainingPlaces - due - remaining
+    }
 
     /// The money that has gone back to the buyer, and was not for a ticket that has ended.
-    package var advance: Int64 { max(0, returned - (priceOfEndedTickets - kept)) }
+    package var advance: Int64 { max(0, shortfall) }
 
     /// Whether the advance may have been meant to repay a price that the organizers kept earlier. Only an organizer can
     /// decide that.
     var isAdvanceAmbiguous: Bool { advance > 0 && kept > 0 }
 
-    /// Returns the refund for tickets that end without a stated amount.
-    package func defaultRefund(forPrice price: Int64) -> Int64 { max(0, price - advance) }
+    /// Returns the refund for tickets that end without a stated amount. Their price first lowers any amount due.
+    package func defaultRefund(forPrice price: Int64) -> Int64 { min(left, max(0, price - max(0, due + shortfall))) }
 
-    /// Returns the balance after a refund that ends no ticket.
-    func refunding(_ amount: Int64) -> SaleBalance {
-        var balance = self
-        balance.returned += min(amount, left)
-        return balance
-    }
+    /// Returns the ``advance`` after a refund that ends no ticket, or nil if that refund leaves no money.
+    func advance(afterRefunding amount: Int64) -> Int64? { amount < remaining ? max(0, shortfall + amount) : nil }
 
     /// Whether the bank has taken all that was left of the price.
-    var isChargedBack: Bool { left == 0 && chargeback.amount > 0 }
+    var isChargedBack: Bool { remaining == 0 && chargeback.amount > 0 }
 }
 
 extension Reservation {
@@ -92,6 +120,16 @@ extension Reservation {
 
 extension RecordView {
     package func saleBalance(of reservation: Reservation) async throws(TransactionError) -> SaleBalance {
-        SaleBalance(reservation, try await saleChargeback(of: reservation.payment, payer: reservation.holder))
+        guard let terms = reservation.staffOrder, !terms.cardParts.isEmpty else {
+            return SaleBalance(
+                reservation,
+                try await saleChargeback(of: reservation.payment, payer: reservation.holder)
+            )
+        }
+        var chargebacks: [SaleChargeback] = []
+        for part in terms.cardParts {
+            chargebacks.append(try await saleChargeback(of: part.payment, payer: reservation.holder))
+        }
+        return SaleBalance(inParts: reservation, terms, chargebacks)
     }
 }

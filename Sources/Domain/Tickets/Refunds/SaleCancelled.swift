@@ -86,7 +86,7 @@ extension TicketContext {
         var order = RefundOrder(
             to: reservation.holder,
             of: .init(.reservation, reservation.id),
-            paidBy: reservation.payment,
+            paidBy: plan.payment,
             reservation.currency,
             [.init(reservation.event, .sales, amount: left)]
         )
@@ -95,6 +95,9 @@ extension TicketContext {
         order.follow(balance.chargeback)
         return try await refunds.give(order) { refund, txn in
             _ = try await plan.write(as: refund.id, at: run.now, in: txn)
+            // Each run of this job refunds one payment.
+            guard reservation.cardParts.count > 1 else { return }
+            try await reservation.resumeCancellation(at: run.now.advanced(by: .milliseconds(1)), in: txn)
         }
     }
 }

@@ -54,7 +54,8 @@ struct TicketsRefunded: Job {
             let isCancelled = event.status == .cancelled && !tickets.contains { $0.record.status == .refunded }
             let variant = try await Notice.variant(for: refund, of: reservation, in: run.snapshot)
             let hasPaidOffline = (reservation.staffOrder?.received ?? 0) > 0 && !reservation.isKeptByStaff
-            let buyerVariant: [NoticeArgument] = hasPaidOffline ? [.variant(Notice.paidOffline)] : variant
+            let buyerVariant: [NoticeArgument] =
+                hasPaidOffline && refund.amount == 0 ? [.variant(Notice.paidOffline)] : variant
             let cancellation = MailCause.cancellation(by: event.owner, for: event.organizationID)
             var notices: [JobChanges] = []
             // If a refund ended no ticket and could not go to a guest's card, this job does not notify the guest.

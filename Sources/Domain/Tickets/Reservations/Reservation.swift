@@ -59,8 +59,8 @@ public struct Reservation: DatedRecord, Hashable {
     /// The promo code applied, case-folded.
     public internal(set) var promoCode: String?
     /// Whether an organizer issued the tickets without a payment through Gala: free of charge, or for a ``StaffOrder``
-    /// that is free, unpaid or paid offline. The items are then fully discounted, and the places do not count towards
-    /// the per-user limit.
+    /// that is free, unpaid, or paid offline or in parts. The items are then fully discounted, and the places do not
+    /// count towards the per-user limit.
     public internal(set) var isComplimentary = false
     /// The guest's visit and name. It is set if the holder is a guest user (a buyer without an account), until that
     /// user is erased.
@@ -202,8 +202,12 @@ public struct Reservation: DatedRecord, Hashable {
     /// Whether the places count towards the holder's limit per user.
     var countsForHolder: Bool { !isComplimentary && staffOrder == nil }
 
-    /// The total price after discounts. It is 0 for an order that is unpaid or was paid offline: see ``price``.
-    public var total: Money { Money(items.reduce(0) { $0 + $1.quantity * $1.toPay }, currency) }
+    /// The amount that is paid, or is to be paid, through the ledger: the price after discounts, or the sum of the
+    /// ``cardParts``. It omits what a staff order owes or has paid offline: see ``price``.
+    public var total: Money { Money(cardParts.reduce(priceOfItems) { $0 + $1.amount }, currency) }
+
+    /// The price of the items after discounts, in minor units.
+    var priceOfItems: Int64 { items.reduce(0) { $0 + $1.quantity * $1.toPay } }
 
     /// The sum of all refunds of the places. It includes neither chargebacks nor offline money that staff have
     /// returned.

@@ -13,14 +13,15 @@ extension Reservations {
         var snapshot = try await services.database.snapshot()
         var found = try await find(id, for: user, in: snapshot).record
         var payment: Payment?
-        if let id = found.payment ?? found.staffOrder?.pendingPayment, found.holder == user {
+        let latest = found.payment ?? found.cardParts.last?.payment
+        if let id = found.staffOrder?.pendingPayment ?? latest, found.holder == user {
             payment = try await context.payments.payment(id, for: user)
             if found.sale != nil && !found.isSold || found.hasPendingPayment, payment?.status != .processing {
                 // The payment was settled after the snapshot, possibly by the query above.
                 snapshot = try await services.database.snapshot()
                 found = try await find(found.id, for: user, in: snapshot).record
             }
-        } else if let id = found.payment {
+        } else if let id = latest {
             payment = try await snapshot.payment(id, of: found.holder)?.record.withoutSecrets
         }
         return VisibleReservation(
@@ -91,9 +92,10 @@ extension TicketContext {
             guard let user, let event = try await snapshot.event(id) else { continue }
             if try await organizers.mayOrganize(user, event, in: snapshot) { organized.insert(id) }
         }
-        return found.map(\.record).compactMap { ticket in
+        let visible = found.map(\.record).compactMap { ticket -> VisibleTicket? in
             let viewer = ticket.isKeptByOrganization && organized.contains(ticket.event) ? nil : user
             return salesOfEvents[ticket.event].map { shown(ticket, to: viewer ?? ticket.holder, $0) }
         }
+        return try await snapshot.priced(visible)
     }
 }

@@ -1,3 +1,4 @@
+package import DomainCalendar
 package import DomainCore
 package import DomainEvents
 package import DomainPayments
@@ -7,7 +8,7 @@ package import KVStore
 /// figures from here.
 ///
 /// A reservation is *sold* once its tickets are issued, even if they are unpaid or have ended since. Its `total` is the
-/// price to pay by card or wallet.
+/// part of the price that a card or wallet pays.
 package struct Sale: Sendable {
     package let reservation: Reservation
     /// The offline payments, oldest first, including void and returned ones.
@@ -86,10 +87,22 @@ package struct Sale: Sendable {
     /// The method of the latest payment: `wallet`, the gateway's method or an offline method. It is nil if no money has
     /// arrived.
     package var method: String? {
-        guard reservation.isSold, reservation.sale != nil else {
-            return offlinePayments.last { !$0.isVoid }?.method.name
+        let offline = offlinePayments.last { !$0.isVoid }
+        guard let online = reservation.onlinePayments.last else { return offline?.method.name }
+        guard let offline, let charged = online.charged, charged.utcDay < offline.date else { return online.method }
+        return offline.method.name
+    }
+
+    /// Returns the payments that have arrived for an order that is paid offline or in parts, oldest first, each with
+    /// the day that counts for tax.
+    package func parts(in zone: NamedTimeZone) -> [(date: CalendarDate, amount: Int64, method: String)] {
+        let offline = offlinePayments.filter { !$0.isVoid }.map {
+            (date: $0.payment.taxDay, amount: $0.money.amount, method: $0.method.name)
         }
-        return reservation.payment == nil ? "wallet" : reservation.gatewayMethod?.name ?? "card"
+        let cards = reservation.cardParts.map {
+            (date: zone.date(at: $0.charged ?? reservation.made), amount: $0.amount, method: $0.method)
+        }
+        return (offline + cards).sorted { $0.date < $1.date }
     }
 }
 
@@ -103,8 +116,9 @@ extension Reservation {
 
     package var isUnpaid: Bool { due.amount > 0 }
 
-    /// Whether the reservation's money is paid, or is expected to be paid, outside the ledger.
-    package var isPricedOffline: Bool { total.amount == 0 && price.amount > 0 }
+    /// Whether the reservation is a staff order that is unpaid, or is paid offline or in parts. Its price is then in
+    /// its ``StaffOrder``, and its items and tickets have none.
+    package var isPricedOffline: Bool { priceOfItems == 0 && price.amount > 0 }
 
     /// Returns whether a cancellation entitles the buyer to all money that has not been returned yet. Such money may
     /// still be outstanding, because staff return offline money by hand, and a card refund waits for the end of a
@@ -120,6 +134,9 @@ extension Reservation {
 
     /// The price of the items before any discount, in minor units.
     package var listPrice: Int64 { items.reduce(0) { $0 + $1.quantity * $1.price } }
+
+    /// Returns the discount that the buyer has got on each place or table of an item. An agreed price is no discount.
+    package func discount(on item: Item) -> Int64 { isPricedOffline ? 0 : item.discount }
 
     /// Each ticket's part of ``price``, in minor units.
     package var pricesOfTickets: [TicketID: Int64] {
@@ -165,7 +182,7 @@ extension Snapshot {
     /// Returns the sales with ``ReturnedShare/owed`` filled in.
     package func addingOwedRefunds(to sales: [Sale]) async throws(TransactionError) -> [Sale] {
         var owed: [UInt64: Int64] = [:]
-        for refund in try await refunds(of: sales.map(\.reservation).filter { $0.payment != nil })
+        for refund in try await refunds(of: sales.map(\.reservation).filter { !$0.cardPaymentIDs.isEmpty })
         where try await isOwed(refund) {
             owed[refund.purpose.id, default: 0] += refund.money.amount
         }

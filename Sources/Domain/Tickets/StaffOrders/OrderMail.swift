@@ -68,8 +68,10 @@ struct OrderMail: Job {
 
     private static func report(_ order: Reservation, of event: Event, _ run: JobRun) async throws -> [JobChanges] {
         let organization = event.organizationID
-        let sum = OrganizerNews.Sum(sale: order.total, of: event.id)
-        let news = try await OrganizerNews.report([(organization, sum)], run.group)
+        // The managers' digest counts an order once, even if a bounce makes its buyer pay again.
+        let sum = OrganizerNews.Sum(sale: order.netPrice, of: event.id)
+        let sums = order.staffOrder?.wasSettled == true ? [] : [(organization, sum)]
+        let news = try await OrganizerNews.report(sums, run.group)
         guard try await run.snapshot.hasWebhook(organization, for: .reservationPaid) else { return [news] }
         let payload = ReservationPayload(order)
         return [news, { try await $0.notifyWebhooks(.reservationPaid, payload, of: organization, at: run.now) }]
@@ -90,7 +92,7 @@ struct OrderMail: Job {
         }
         var facts = [
             NoticeArgument("event", .text(event.details.name)),
-            NoticeArgument("total", .money(order.isUnpaid ? order.due : order.price)),
+            NoticeArgument("total", .money(order.isUnpaid ? order.due : order.netPrice)),
         ]
         if reason == .request {
             facts.append(NoticeArgument("until", .instant(order.staffOrder?.payBy ?? order.expires)))
@@ -111,6 +113,23 @@ struct OrderMail: Job {
             facts: facts,
             cause: isByBuyer && reason == .paid ? .cardPayment : .account(author, for: event.organizationID)
         )
+    }
+}
+
+extension Reservation {
+    /// Schedules what follows every change of a sale's money or tickets: the update of its documents and, if the change
+    /// has left nothing due for tickets that stay valid, the report that the order is paid.
+    func reportChange(
+        since old: Reservation,
+        by user: UserID,
+        at now: Instant,
+        in txn: Transaction
+    )
+        throws(TransactionError)
+    {
+        try scheduleReceipt(at: now, in: txn)
+        guard old.isUnpaid, !isUnpaid, status == .paid else { return }
+        try txn.schedule(OrderMail(.paid, self, by: user), at: now)
     }
 }
 

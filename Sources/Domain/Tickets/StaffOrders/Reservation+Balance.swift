@@ -1,6 +1,6 @@
 package import DomainCore
 
-/// The balance of an order whose money is outside the ledger. All amounts are in minor units.
+/// The balance of an order that is unpaid, or is paid offline or in parts. All amounts are in minor units.
 ///
 /// A refund that lowers the price first covers any excess and what was paid for cancelled places. The balance therefore
 /// does not depend on whether staff cancel a place before or after they record its refund. An excess that arrives after
@@ -30,12 +30,28 @@ extension Reservation {
     /// The lowest price for the whole order at which the remaining places cost what has been paid for them.
     var settlingPrice: Int64 { wholePrice(withRemainingPart: paidForRemainingPlaces) }
 
+    /// Returns the amount by which the price falls when a number of the remaining tickets end.
+    func priceOfEnding(_ count: Int) -> Int64 {
+        let left = remainingPlaces - Int64(count)
+        return count == 0 ? 0 : priceOfRemainingPlaces - Int64(Int128(price.amount) * Int128(left) / Int128(places))
+    }
+
     /// Returns the price that a final payment sets after its amount has changed by `difference`.
     func agreedPrice(_ agreed: Int64, correctedBy difference: Int64) -> Int64 {
         // A price above the sum of all payments was agreed after places were cancelled, so the money is only for the
         // remaining places.
-        guard difference != 0, agreed > staffOrder?.paidOffline ?? 0 else { return max(1, agreed + difference) }
+        let paid = (staffOrder?.paidOffline ?? 0) + total.amount
+        guard difference != 0, agreed > paid else { return max(1, agreed + difference) }
         return wholePrice(withRemainingPart: remainingPart(of: agreed) + difference)
+    }
+
+    /// Notes a refund of one of the ``cardParts``. The refund first returns any overpayment.
+    mutating func refundCardPart(_ payment: PaymentID?, by amount: Int64) {
+        guard let index = cardParts.firstIndex(where: { $0.payment == payment }) else { return }
+        let old = self
+        staffOrder?.cardParts[index].refunded += amount
+        staffOrder?.cardParts[index].returnedExcess += min(amount, old.overpaid)
+        coverExcess(since: old)
     }
 
     /// Counts the price-lowering refunds that were added since `old` against the order's current excess payment, so

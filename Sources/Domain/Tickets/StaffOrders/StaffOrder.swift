@@ -3,13 +3,13 @@ import KVStore
 
 /// The extra fields of a ``Reservation`` that staff have made for a guest.
 ///
-/// For the ledger, an order that is unpaid or was paid offline is complimentary. Its money is in ``OfflineSale``
-/// records, so no refund or payout by Gala can reach that money.
+/// The items of an order that is unpaid, or is paid offline or in parts, are fully discounted, and the order keeps its
+/// price here. Its offline money is in ``OfflineSale`` records, so no refund or payout by Gala can reach that money.
 package struct StaffOrder: Record, Hashable {
     /// The guest's name, if the guest has no email address and therefore no ``GuestMark``.
     var name: String?
     /// The sum of all offline payments in minor units, including void and returned ones.
-    package internal(set) var paidOffline: Int64?
+    var paidOffline: Int64?
     /// The price in minor units, or nil if the price is the amount of the only payment or the reservation's total.
     var price: Int64?
     /// The due date. It is set once the order has tickets and is unpaid. An order that is held for a payment by link
@@ -26,9 +26,14 @@ package struct StaffOrder: Record, Hashable {
     /// The card payment of an unpaid order and its transfer, until the gateway decides.
     var pendingPayment: PaymentID?
     var pendingSale: TransferID?
-    /// The sum of the refunds that the buyer must pay again. ``waived`` is the sum of the refunds that lower the price.
+    /// The card payments that have each paid what was due at their time, oldest first.
+    var cardParts: [OnlinePayment] = []
+    /// The sum of the offline refunds that the buyer must pay again.
     private var dueAgain: Int64 = 0
-    private(set) var waived: Int64 = 0
+    /// The sum of the offline refunds that lower the price.
+    private(set) var waivedOffline: Int64 = 0
+    /// Whether the order was paid in full before a bounce or a correction made an amount due again.
+    var wasSettled = false
     /// The part of the cancelled places' price that was unpaid when they were cancelled, minus any later excess payment
     /// that the refunds in ``waived`` have returned. It may be negative.
     var cancelledUnpaid: Int64 = 0
@@ -37,8 +42,14 @@ package struct StaffOrder: Record, Hashable {
     /// The offline money that has arrived, in minor units.
     var received: Int64 { (paidOffline ?? 0) - voided }
 
-    /// The part of ``received`` that counts towards the price.
-    var credited: Int64 { received - dueAgain }
+    /// The part of ``received`` that staff have given back.
+    var returnedOffline: Int64 { dueAgain + waivedOffline }
+
+    /// The money that counts towards the price, whether it was paid offline or by card.
+    var credited: Int64 { cardParts.reduce(received - dueAgain) { $0 + $1.amount - $1.returnedExcess } }
+
+    /// The sum of the refunds that lower the price.
+    var waived: Int64 { cardParts.reduce(waivedOffline) { $0 + $1.refunded - $1.returnedExcess } }
 
     init(name: String?) { self.name = name }
 
@@ -48,7 +59,7 @@ package struct StaffOrder: Record, Hashable {
         voided = payments.filter(\.isVoid).reduce(0) { $0 + $1.money.amount }
         let refunds = payments.filter { $0.status != .removed }.flatMap(\.refunds).filter { !$0.isUnclassified }
         dueAgain = refunds.filter(\.isDueAgain).reduce(0) { $0 + $1.amount }
-        waived = refunds.reduce(0) { $0 + $1.amount } - dueAgain
+        waivedOffline = refunds.reduce(0) { $0 + $1.amount } - dueAgain
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -63,8 +74,10 @@ package struct StaffOrder: Record, Hashable {
         pendingPayment = try reader.id(ifPresent: 9)
         pendingSale = try reader.id(ifPresent: 10)
         dueAgain = try reader.signed(ifPresent: 11) ?? 0
-        waived = try reader.signed(ifPresent: 12) ?? 0
+        waivedOffline = try reader.signed(ifPresent: 12) ?? 0
         cancelledUnpaid = try reader.signed(ifPresent: 13) ?? 0
+        cardParts = try reader.records(14)
+        wasSettled = try reader.flag(ifPresent: 15) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -79,8 +92,10 @@ package struct StaffOrder: Record, Hashable {
         writer.id(9, pendingPayment)
         writer.id(10, pendingSale)
         writer.signed(11, dueAgain == 0 ? nil : dueAgain)
-        writer.signed(12, waived == 0 ? nil : waived)
+        writer.signed(12, waivedOffline == 0 ? nil : waivedOffline)
         writer.signed(13, cancelledUnpaid == 0 ? nil : cancelledUnpaid)
+        writer.records(14, cardParts)
+        writer.flag(15, wasSettled ? true : nil)
     }
 }
 
@@ -92,7 +107,14 @@ extension Reservation {
     /// or, in an order stored below level 5, an organizer.
     package var isKeptByStaff: Bool { staffOrder != nil && !holder.isGuest }
 
-    package var paidOffline: Money? { staffOrder?.paidOffline.map { Money($0, currency) } }
+    /// The offline money that has arrived, even if it was returned later. It is nil if no payment was ever recorded.
+    package var paidOffline: Money? {
+        guard let staffOrder, staffOrder.paidOffline != nil else { return nil }
+        return Money(staffOrder.received, currency)
+    }
+
+    /// The sum of the refunds, including the offline money that staff have given back. It omits chargebacks.
+    package var refundedByAnyMethod: Money { Money(refunded.amount + (staffOrder?.returnedOffline ?? 0), currency) }
 
     /// Whether staff held the places for a payment by link, and the hold has ended unpaid. Any money that arrives for
     /// such an order must be given back.
@@ -112,7 +134,7 @@ extension Transaction {
         at now: Instant
     ) async throws(TransactionError) {
         var places = places
-        if let order = ended.staffOrder, order.blocked > 0, order.received == 0, !ended.isSold || ended.sale == nil,
+        if let order = ended.staffOrder, order.blocked > 0, order.received == 0, ended.onlinePayments.isEmpty,
             let item = ended.items.first, var type = try await ticketType(item.type, of: ended.event)
         {
             let refilled = Int64(ended.refunds.flatMap(\.tickets).count) / item.admits

@@ -15,8 +15,6 @@ package struct ListedOfflineSale: Sendable {
 
 /// The offline payments of orders. `addPayment` and `update` check no permission.
 extension StaffOrders {
-    private static let maxPayments = 50
-
     /// Returns a page of an event's offline sales, newest first.
     ///
     /// - Throws: ``DomainError`` `not-found`, also if the user is not an organizer.
@@ -66,9 +64,6 @@ extension StaffOrders {
     /// Records a payment of an order, even if the order was cancelled meanwhile. This method issues no tickets. It
     /// refuses the payment while a card payment for the order is undecided.
     ///
-    /// If the entry is *final*, it settles the order whatever its amount, and the price changes to match. If it *allows
-    /// excess*, staff must give back what exceeds the amount due.
-    ///
     /// - Parameter newID: The id of the payment, unless it is the order's first.
     @discardableResult
     package func addPayment(
@@ -87,33 +82,12 @@ extension StaffOrders {
             entry.isFinal = false
             entry.allowsExcess = true
         }
-        guard var terms = old.staffOrder, let event = try await txn.event(old.event) else { throw DomainError.notFound }
-        let id = terms.paidOffline == nil ? old.id : newID
-        var sale = try await OfflineSale(entry, id: id, for: old, of: event.organizationID, at: txn.now())
-        guard entry.isFinal || entry.allowsExcess || sale.money.amount <= old.outstanding else {
-            let rule = "must be at most what is due: record the rest as a gift, or accept it as too much"
-            throw DomainError.invalid("/amount", "out-of-range", rule)
-        }
-        guard terms.laterPayments.count < Self.maxPayments else {
-            throw DomainError.invalid("/amount", "too-many", "cannot be recorded: the order has too many payments")
-        }
-        terms.price = old.price.amount
-        terms.paidOffline = (terms.paidOffline ?? 0) + sale.money.amount
-        if id != old.id { terms.laterPayments.append(id) }
+        guard let event = try await txn.event(old.event) else { throw DomainError.notFound }
         var order = old
-        order.staffOrder = terms
-        if entry.isFinal, sale.money.amount != old.outstanding {
-            let price = order.settlingPrice
-            order.staffOrder?.price = price
-            sale.agreedPrice = price
-        }
+        let sale = try await order.receive(entry, newID: newID, for: event.organizationID, at: txn.now())
         try await save(sale, replacing: nil, in: txn)
         try await txn.save(order, replacing: old)
-        if old.isUnpaid, !order.isUnpaid {
-            try order.announcePayment(by: user, at: services.now, in: txn)
-        } else if !order.isUnpaid {
-            try order.scheduleReceipt(at: services.now, in: txn)
-        }
+        try order.reportChange(since: old, by: user, at: services.now, in: txn)
         return sale
     }
 
@@ -154,6 +128,7 @@ extension StaffOrders {
             order.staffOrder?.price = price > 0 ? price : nil
         }
         order.coverExcess(since: before)
+        if order.isUnpaid, !before.isUnpaid { order.staffOrder?.wasSettled = true }
         if order.isUnpaid, order.staffOrder?.payBy == nil {
             order.staffOrder?.payBy = try await txn.now().advanced(by: Self.usualTerm)
         }
@@ -161,11 +136,46 @@ extension StaffOrders {
         if payment.differsInReceipt(from: old.payment) { sale.isCorrected = true }
         try await save(sale, replacing: old, in: txn)
         try await txn.save(order, replacing: before)
-        if before.isUnpaid, !order.isUnpaid {
-            try order.announcePayment(by: user, at: services.now, in: txn)
-        } else {
-            try order.scheduleReceipt(at: services.now, in: txn)
+        try order.reportChange(since: before, by: user, at: services.now, in: txn)
+    }
+}
+
+extension Reservation {
+    private static let maxLaterPayments = 50
+
+    /// Applies an offline payment to the order's balance, and returns the payment for the caller to store. Every
+    /// offline payment of an order passes through here.
+    ///
+    /// A part payment leaves the rest due. If the entry is *final*, it settles the order whatever its amount, and the
+    /// price changes to match. If it *allows excess*, staff must give back what exceeds the amount due.
+    ///
+    /// - Parameter newID: The id of the payment, unless it is the order's first.
+    mutating func receive(
+        _ entry: OfflineSale.Entry,
+        newID: ReservationID,
+        for organization: OrganizationID,
+        at now: Instant
+    ) throws(DomainError) -> OfflineSale {
+        guard var terms = staffOrder else { throw .notFound }
+        let due = outstanding
+        let paymentID = terms.paidOffline == nil ? id : newID
+        var sale = try OfflineSale(entry, id: paymentID, for: self, of: organization, at: now)
+        guard entry.isFinal || entry.allowsExcess || sale.money.amount <= due else {
+            let rule = "must be at most what is due: record the rest as a gift, or accept it as too much"
+            throw .invalid("/amount", "out-of-range", rule)
         }
+        guard terms.laterPayments.count < Self.maxLaterPayments else {
+            throw .invalid("/amount", "too-many", "cannot be recorded: the order has too many payments")
+        }
+        terms.price = price.amount
+        terms.paidOffline = (terms.paidOffline ?? 0) + sale.money.amount
+        if paymentID != id { terms.laterPayments.append(paymentID) }
+        staffOrder = terms
+        if entry.isFinal, sale.money.amount != due {
+            sale.agreedPrice = settlingPrice
+            staffOrder?.price = sale.agreedPrice
+        }
+        return sale
     }
 }
 

@@ -15,6 +15,7 @@ package struct StaffOrders: Sendable {
     package struct Draft: Sendable {
         package enum Settlement: Sendable {
             case free
+            /// The tickets are issued with an offline payment. What it leaves unpaid is due in two weeks.
             case offline(OfflineSale.Entry)
             /// The guest is emailed a link to pay. By default, the places are held for two weeks or until the event
             /// begins, whichever is sooner, but for at least one day.
@@ -114,9 +115,9 @@ package struct StaffOrders: Sendable {
     }
 
     /// Records an offline payment of an unpaid order, or records the payment and issues the tickets of an order that
-    /// awaits payment through its link. In the second case, the amount becomes the order's price. After the event's
-    /// cancellation, this method records only the money. With ``OfflineSale/Entry/allowsExcess``, it also records money
-    /// for a sale that is already paid, or for an order whose hold has ended.
+    /// awaits payment through its link. A part payment leaves the rest due. After the event's cancellation, this method
+    /// records only the money. With ``OfflineSale/Entry/allowsExcess``, it also records money for a sale that is
+    /// already paid, or for an order whose hold has ended.
     ///
     /// - Returns: The outcome. Refusals: `already-paid`, `payment-in-progress`, and `event-closed` if the event is
     ///   cancelled.
@@ -149,8 +150,9 @@ package struct StaffOrders: Sendable {
         }
     }
 
-    /// Issues the tickets of an order that awaits payment through its link. The payment gets the order's id.
-    package func payInFull(
+    /// Records an offline payment of an order that awaits payment through its link, and issues its tickets. The payment
+    /// gets the order's id.
+    package func payHold(
         _ held: Reservation,
         with entry: OfflineSale.Entry,
         by user: UserID,
@@ -159,10 +161,6 @@ package struct StaffOrders: Sendable {
         let event = try await context.event(held.event, organizedBy: user, or: .notFound, in: txn)
         try event.requireStaffSales()
         try held.requireHold(at: try await txn.now())
-        guard entry.amount == held.price.amount else {
-            let rule = "must be the order's price. Record any other amount on the order's page first"
-            throw DomainError.invalid("/amount", "out-of-range", rule)
-        }
         let homes = Array(repeating: Home(of: held.event), count: Int(held.places))
         let tickets = try await services.ids.mint(at: homes).sorted().map { TicketID($0) }
         _ = try await issue(held, replacing: held, tickets, entry, of: event, by: user, in: txn)
@@ -224,9 +222,8 @@ package struct StaffOrders: Sendable {
         try await log(.guestAdded, held, of: event, by: user, in: txn)
     }
 
-    /// Turns held places into tickets for which the platform takes no money. `entry` is the offline payment, which sets
-    /// the order's price whatever its amount, or nil for a free or unpaid order. `old` is the stored hold, or nil for a
-    /// new order.
+    /// Turns held places into tickets for which the platform takes no money. `entry` is the first offline payment, or
+    /// nil for a free or unpaid order. `old` is the stored hold, or nil for a new order.
     private func issue(
         _ held: Reservation,
         replacing old: Reservation?,
@@ -238,11 +235,6 @@ package struct StaffOrders: Sendable {
     ) async throws -> VisibleReservation {
         let now = try await txn.now()
         var order = held
-        if let entry {
-            let sale = try OfflineSale(entry, id: held.id, for: held, of: event.organizationID, at: now)
-            try await save(sale, replacing: nil, in: txn)
-            order.staffOrder?.paidOffline = sale.money.amount
-        }
         order.items = held.items.map { $0.discounted(by: $0.price) }
         order.isComplimentary = true
         // Clear what is left of an online payment: the guest may have tried a card, or chosen a gift to pay with it.
@@ -252,6 +244,11 @@ package struct StaffOrders: Sendable {
         var tickets = order.makeTickets(ids)
         if order.isKeptByStaff { for index in tickets.indices { tickets[index].acceptedAt = now } }
         try order.take(.pay)
+        if let entry {
+            order.staffOrder?.price = held.total.amount
+            let payBy = old?.expires ?? now.advanced(by: Self.usualTerm)
+            try await takeFirstPayment(entry, of: &order, restBy: payBy, at: event, by: user, in: txn)
+        }
         if let old { try await txn.save(order, replacing: old) } else { try await txn.insert(order) }
         try await order.sell(tickets, services, issuer: user, in: txn)
         try await issueInvoice(of: order, in: txn)
@@ -259,6 +256,29 @@ package struct StaffOrders: Sendable {
         let sales = try await txn.ticketSales(of: event.id)
         let shown = tickets.map { context.shown($0, to: order.isKeptByStaff ? order.holder : user, sales) }
         return VisibleReservation(reservation: order, status: .paid, tickets: shown)
+    }
+
+    /// Records the offline payment with which an order's tickets are issued, and asks the guest for any rest.
+    private func takeFirstPayment(
+        _ entry: OfflineSale.Entry,
+        of order: inout Reservation,
+        restBy payBy: Instant,
+        at event: Event,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws {
+        let unpaid = order
+        let sale = try await order.receive(entry, newID: order.id, for: event.organizationID, at: txn.now())
+        try await save(sale, replacing: nil, in: txn)
+        if order.isUnpaid {
+            order.staffOrder?.payBy = payBy
+            try txn.schedule(OrderMail(.request, order, by: user), at: services.now)
+        } else if order.price == sale.money {
+            // An order without a price of its own is reported as paid with its tickets. See `TicketsBought`.
+            order.staffOrder?.price = nil
+        } else {
+            try order.reportChange(since: unpaid, by: user, at: services.now, in: txn)
+        }
     }
 
     func log(

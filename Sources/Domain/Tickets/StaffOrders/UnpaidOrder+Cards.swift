@@ -1,22 +1,33 @@
-import DomainCore
+package import DomainCore
 import DomainEvents
 import DomainLedger
 import DomainPayments
 import KVStore
 
+extension FeatureLevel {
+    /// The level from which a card can pay a part of an order's price. See ``Reservation/cardParts``.
+    fileprivate static let cardParts: FeatureLevel = 9
+}
+
 /// Card payments for unpaid orders.
 ///
-/// An *unpaid* order is a staff order whose tickets were issued and whose price is still due. The order keeps its
-/// tickets whatever the gateway decides. A pending payment is therefore noted only in the ``StaffOrder``. Success turns
-/// the order into an ordinary card sale.
+/// An *unpaid* order is a staff order whose tickets were issued and of whose price something is due. A card pays all
+/// that is due. The order keeps its tickets whatever the gateway decides, so a pending payment is noted only in the
+/// ``StaffOrder``. If nothing else has happened to the order, success turns it into an ordinary card sale. Otherwise the
+/// payment becomes one of its ``cardParts``, and an amount can become due again, as when an earlier cheque bounces.
 extension Reservation {
-    /// Whether the order is unpaid and can still be paid by card. A card pays the whole price or nothing, so the order
-    /// must have no offline payment and no cancelled ticket. Its guest must have an email address.
-    package var acceptsCard: Bool { isUnpaid && paidOffline == nil && refunds.isEmpty && holder.isGuest }
+    /// Whether the order is unpaid, and its guest has an email address through which they can pay.
+    package var acceptsCard: Bool { isUnpaid && holder.isGuest }
 
     package var hasPendingPayment: Bool { staffOrder?.pendingPayment != nil }
 
-    /// The order as a card payment charges it: at the full price of its items, and not as complimentary.
+    /// The amount that a card payment charges now.
+    package var amountToCharge: Money { acceptsCard ? due : charge }
+
+    /// Whether the order has no payment and no cancelled ticket, so that a card pays its items' full price.
+    var isWhollyUnpaid: Bool { isUnpaid && paidOffline == nil && cardParts.isEmpty && refunds.isEmpty }
+
+    /// The order as an ordinary sale: at the full price of its items, and not as complimentary.
     var atFullPrice: Reservation {
         var order = self
         order.items = items.map { $0.discounted(by: 0) }
@@ -30,18 +41,19 @@ extension Reservation {
 
     func beginPaymentOfUnpaid(_ payment: Payment, as sale: TransferID, in txn: Transaction) async throws {
         try requireNoPendingPayment()
+        guard isPaidWholly(by: payment) || txn.level >= .cardParts else { throw DomainError.upgradeNotFinished }
         var order = self
         order.staffOrder?.pendingPayment = payment.id
         order.staffOrder?.pendingSale = sale
         try await txn.save(order, replacing: self)
-        try atFullPrice.holdTransfer(sale, of: payment, in: txn)
+        try holdTransfer(sale, of: payment.money, paidBy: payment, in: txn)
     }
 
     /// Concludes the pending payment.
     ///
     /// - Parameter state: The posted state if the payment has succeeded, or else `voided`.
-    /// - Returns: Whether the money has paid for the order. The result is false if the payment failed or if the event
-    ///   or any of the order's tickets was cancelled meanwhile.
+    /// - Returns: Whether the money has paid for the order. The result is false if the payment failed, if the event was
+    ///   cancelled meanwhile, or if less than the payment is due by now.
     func endPaymentOfUnpaid(
         _ payment: Payment,
         _ state: Ledger.Resolution,
@@ -49,33 +61,50 @@ extension Reservation {
         in txn: Transaction
     ) async throws -> Bool {
         guard let sale = staffOrder?.pendingSale else { return false }
-        var isPaid = try await txn.ticketSales(of: event).status != .cancelled && acceptsCard
+        var isPaid = try await txn.ticketSales(of: event).status != .cancelled && payment.money.amount <= due.amount
         if case .voided = state { isPaid = false }
         try await Ledger.resolve(sale, to: isPaid ? state : .voided, in: txn)
-        var order = isPaid ? atFullPrice : self
+        var order = self
         order.staffOrder?.pendingPayment = nil
         order.staffOrder?.pendingSale = nil
-        if isPaid {
-            order.sale = sale
-            order.payment = payment.id
-            order.gatewayMethod = payment.gatewayMethod
-            order.charged = payment.chargeTime(unlessNear: now)
+        if isPaid, isPaidWholly(by: payment) {
+            order = try await order.asOrdinarySale(paidBy: payment, as: sale, at: now, in: txn)
+        } else if isPaid {
+            order.staffOrder?.cardParts.append(
+                OnlinePayment(
+                    transfer: sale,
+                    payment: payment.id,
+                    amount: payment.money.amount,
+                    gatewayMethod: payment.gatewayMethod,
+                    charged: payment.chargeTime(unlessNear: now) ?? now
+                )
+            )
         }
         try await txn.save(order, replacing: self)
-        guard isPaid else { return false }
+        if isPaid { try order.reportChange(since: self, by: holder, at: now, in: txn) }
+        return isPaid
+    }
+
+    private func isPaidWholly(by payment: Payment) -> Bool { isWhollyUnpaid && payment.money.amount == listPrice }
+
+    /// Returns the order as an ordinary card sale, and gives its tickets their prices.
+    private func asOrdinarySale(
+        paidBy payment: Payment,
+        as sale: TransferID,
+        at now: Instant,
+        in txn: Transaction
+    ) async throws -> Reservation {
+        var order = atFullPrice
+        order.sale = sale
+        order.payment = payment.id
+        order.gatewayMethod = payment.gatewayMethod
+        order.charged = payment.chargeTime(unlessNear: now)
         for (id, price) in zip(tickets, order.items.flatMap(\.pricesOfPlaces)) {
             guard let old = try await txn.storedTicket(id, of: event)?.record else { continue }
             var ticket = old
             ticket.price = Money(price, currency)
             try await txn.save(ticket, replacing: old)
         }
-        try order.announcePayment(by: holder, at: now, in: txn)
-        return true
-    }
-
-    /// Schedules the receipt and the email for an order that is no longer unpaid.
-    func announcePayment(by user: UserID, at now: Instant, in txn: Transaction) throws(TransactionError) {
-        try scheduleReceipt(at: now, in: txn)
-        try txn.schedule(OrderMail(.paid, self, by: user), at: now)
+        return order
     }
 }

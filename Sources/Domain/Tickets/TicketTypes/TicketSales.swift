@@ -115,6 +115,7 @@ extension Transaction {
         if event.status == .cancelled, sales.status != .cancelled {
             try schedule(SaleCancelled(event.id), at: Home(of: event.id), due: now)
         }
+        let isShownAgain = sales.isHidden && !event.isHidden
         sales.status = event.status
         sales.isHidden = event.isHidden
         sales.capacity = event.details.capacity
@@ -124,7 +125,7 @@ extension Transaction {
         put(sales, at: key)
         if announcesMove { try await EventMoved.announce(event.id, at: now, in: self) }
         if delta != 0 { try change(places: delta, of: event.id, hasWaitlist: sales.hasWaitlist) }
-        guard sales.hasWaitlist, delta > 0 || isOver else { return }
+        guard sales.hasWaitlist, delta > 0 || isOver || isShownAgain else { return }
         try schedule(PlacesReturned(event.id, cause: 0), at: Home(of: event.id), due: now)
     }
 

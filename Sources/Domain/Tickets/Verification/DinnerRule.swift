@@ -21,9 +21,10 @@ struct DinnerRule: VerificationRule {
                 Expectation("offline-sale", key, "the order of offline sale \(sale.id)") { (order: Reservation) in
                     if order.isPaidOnline { return order.paidOffline == nil }
                     let later = order.staffOrder?.laterPayments ?? []
-                    let isListed =
-                        later.isEmpty ? order.paidOffline == sale.money : ([order.id] + later).contains(sale.id)
-                    return isListed && (!order.isSold || order.total.amount == 0) && order.sale == nil
+                    let isOnlyPayment =
+                        order.staffOrder?.paidOffline.map { Money($0, order.currency) } == sale.money
+                    let isListed = later.isEmpty ? isOnlyPayment : ([order.id] + later).contains(sale.id)
+                    return isListed && (!order.isSold || order.priceOfItems == 0) && order.sale == nil
                 }
             ]
         default: return []

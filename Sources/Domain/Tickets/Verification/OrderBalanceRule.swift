@@ -43,7 +43,8 @@ extension StaffOrder {
         var derived = self
         derived.addUp(payments)
         return paidOffline == derived.paidOffline && (voided == derived.voided || price == nil && voided == 0)
-            && received - credited == derived.received - derived.credited && [0, derived.waived].contains(waived)
+            && received - credited == derived.received - derived.credited
+            && [0, derived.waivedOffline].contains(waivedOffline)
     }
 }
 

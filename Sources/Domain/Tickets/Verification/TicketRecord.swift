@@ -154,21 +154,25 @@ enum TicketRecord {
                     "refund \(refund.id) of reservation \(id)"
                 ) { (found: Refund) in
                     found.money == Money(refund.amount, reservation.currency)
-                        && found.purpose == Payment.Purpose(.reservation, id) && found.payment == reservation.payment
+                        && found.purpose == Payment.Purpose(.reservation, id)
+                        && reservation.onlinePayments.contains { $0.payment == found.payment }
                 }
             )
         }
-        if let sale = reservation.sale {
+        let transfers =
+            reservation.sale.map { [($0, reservation.total.amount)] }
+            ?? reservation.cardParts.map { ($0.transfer, $0.amount) }
+        for (sale, amount) in transfers {
             expected.append(
                 Expectation("ticket-sale", LedgerKeys.transfer(sale), "the money of reservation \(id)") {
                     (transfer: Transfer) in
-                    transfer.money == reservation.total && transfer.reference == id.rawValue
+                    transfer.money == Money(amount, reservation.currency) && transfer.reference == id.rawValue
                         && transfer.credit == .eventSales(reservation.event)
                         && transfer.state == (reservation.isSold ? .posted : .pending)
                 }
             )
         }
-        if let payment = reservation.payment {
+        for payment in reservation.payment.map({ [$0] }) ?? reservation.cardPaymentIDs {
             expected.append(
                 Expectation("payment", payment: payment, of: reservation.holder, "the payment of reservation \(id)") {
                     (payment: Payment) in
@@ -201,7 +205,8 @@ enum TicketRecord {
         return Expectation("ticket-sale", key, "the reservation of transfer \(transfer.id)") {
             (reservation: Reservation) in
             if reservation.staffOrder?.pendingSale == transfer.id { return transfer.state == .pending }
-            let isItsSale = reservation.sale == transfer.id
+            let isItsSale =
+                reservation.sale == transfer.id || reservation.cardParts.contains { $0.transfer == transfer.id }
             return switch transfer.state {
             case .posted: isItsSale && reservation.isSold && !reservation.tickets.isEmpty
             case .pending: isItsSale && !reservation.isSold
@@ -236,6 +241,10 @@ extension Reservation {
     /// or is refunded in full.
     fileprivate func agrees(with payment: Payment) -> Bool {
         if staffOrder?.pendingPayment == payment.id { return payment.status == .processing }
+        if let part = cardParts.first(where: { $0.payment == payment.id }) {
+            return payment.status == .succeeded && part.amount == payment.money.amount
+                && part.refunded == payment.refunded
+        }
         let isItsPayment = self.payment == payment.id && sale != nil
         switch payment.status {
         case .processing: return isItsPayment && !isSold

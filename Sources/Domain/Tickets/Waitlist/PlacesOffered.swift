@@ -33,6 +33,7 @@ struct PlacesOffered: Job {
                 throw RecordError("reservation \(job.reservation) is missing")
             }
             let event = try await run.snapshot.requiredEvent(reservation.event)
+            if event.isHiddenByAdmin { return { _ in } }
             let facts = [
                 NoticeArgument("event", .text(event.details.name)),
                 NoticeArgument("until", .instant(reservation.expires)),

@@ -75,6 +75,8 @@ struct PlacesReturned: Job {
             )
             return { txn in
                 guard let pools = try await PlacePools(of: job.event, txn) else { return }
+                // A hidden event offers nothing. Its places stay set aside, and showing it schedules this job again.
+                if pools.sales.isHidden, pools.sales.status == .open { return }
                 var round = OfferRound(pools, reservationIDs, at: run.now, reservations, txn)
                 guard let next = try await round.run(job, maxDequeued: offersLimit) else { return }
                 try txn.schedule(next, at: run.home, due: run.now.advanced(by: .milliseconds(1)))

@@ -42,6 +42,7 @@ extension Clerk {
         } else {
             body["payment"] = "cheque"
             body["amount"] = price
+            body["final"] = true
             body["date"] = today.description
         }
         let order = try await send(.post, dinner.path + "/staff-orders", body)

@@ -29,7 +29,7 @@ import Testing
 
     @Test func anAgreedPriceSurvivesABounceAndEndsWithARemoval() async throws {
         try await DinnerScene.run { scene in
-            let paid = try await scene.add("Hugh", scene.seat, DinnerScene.cheque + #", "amount": 900"#)
+            let paid = try await scene.add("Hugh", scene.seat, DinnerScene.cheque + #", "amount": 900, "final": true"#)
             let invoiced = try await scene.add("Vera", scene.seat, Self.byInvoice)
             try await scene.receive(900, for: invoiced, isFinal: true)
             let steps: [(verb: String, body: String, figures: [Int])] = [

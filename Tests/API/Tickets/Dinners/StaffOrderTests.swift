@@ -112,6 +112,15 @@ import Testing
         }
     }
 
+    @Test func aTableThatWasSetAsideAndGivenOutIsSetAsideInACopy() async throws {
+        try await DinnerScene.run { scene in
+            let type = #"{"name": "Gold", "price": 250000, "admits": 10, "quantity": 1, "blocked": 1}"#
+            try await scene.add("Priya", scene.make(scene.event + "/ticket-types", type), DinnerScene.cheque)
+            let copy = try await scene.make(scene.event + "/copies", "{}")
+            try await expectEqual(scene.items("/v1/events/\(copy)/ticket-types").map { $0["blocked"].int }, [0, 0, 1])
+        }
+    }
+
     @Test func aChequeClosesACardPageThatWasLeftOpen() async throws {
         try await DinnerScene.run { scene in
             let party = try await scene.add("Vera Verity", scene.seat, Self.byLink)

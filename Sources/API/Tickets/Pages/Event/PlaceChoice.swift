@@ -48,12 +48,13 @@ struct PlaceChoice: Sendable {
         )
     }
 
-    /// Returns the URL of the event's page with the same places preselected.
-    static func address(of event: EventID, _ items: [Reservation.Item], _ types: [TicketType]) -> String {
-        let fields = types.enumerated().compactMap { index, type in
-            items.first { $0.type == type.id }.map { "\(name(at: index))=\($0.quantity)" }
+    /// Returns the URL of the event's page with a hold's places and promo code preselected.
+    static func address(of hold: Reservation, _ types: [TicketType]) -> String {
+        var fields = types.enumerated().compactMap { index, type in
+            hold.items.first { $0.type == type.id }.map { "\(name(at: index))=\($0.quantity)" }
         }
-        return "/events/\(event)?" + fields.joined(separator: "&") + "#tickets"
+        if let code = hold.promoCode { fields.append("code=" + URLText.encoded(code)) }
+        return "/events/\(hold.event)?" + fields.joined(separator: "&") + "#tickets"
     }
 }
 

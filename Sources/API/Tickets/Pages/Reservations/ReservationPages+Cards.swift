@@ -28,8 +28,7 @@ extension ReservationPages {
     /// Sends the buyer to the page on which they enter their card.
     func beginCardPayment(_ call: PageCall, _ id: ReservationID) async throws -> PageReply {
         let order = try await platform.tickets.reservations.reservation(id, for: call.user()).reservation
-        let total = order.isUnpaid ? order.due : order.charge
-        if let fault = platform.cardFault(in: total) {
+        if let fault = platform.cardFault(in: order.amountToCharge) {
             throw FormRejection(form: call.form.withNotice(fault + " " + tr("Please pay from your wallet")))
         }
         if platform.cardPage != nil { return .redirect("/reservations/\(id)/card") }

@@ -142,7 +142,7 @@ struct ReservationPages: SimplePageGroup {
         }
         let what = [event.details.name, when, event.details.location].compactMap(\.self).joined(separator: ", ")
         let types = catalog.types.values.filter { $0.event == event.id }.sorted { $0.id < $1.id }
-        let again = PlaceChoice.address(of: event.id, reservation.items, types)
+        let again = PlaceChoice.address(of: reservation, types)
         let page = ResultView.Link("/events/\(event.id)", tr("Back to the event"), isQuiet: true)
         if shown.status == .processing, let bank = shown.payment?.bankURL {
             return ResultView(

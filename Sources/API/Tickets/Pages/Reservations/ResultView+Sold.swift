@@ -19,7 +19,7 @@ extension ResultView {
         } else if event.status == .cancelled {
             headline = tr("The event has been cancelled")
             let left = Money(reservation.total.amount - reservation.refunded.amount, reservation.currency)
-            if reservation.total.amount == 0 {
+            if reservation.total.amount == 0, reservation.paidOffline?.amount ?? 0 == 0 {
                 lead = tr("You have not been charged.")
             } else if shown.status == .paid, money.returns.chargedBack == 0, left.amount > 0 {
                 lead = tr("Your total refund is \(MoneyText.exact(reservation.total)).")

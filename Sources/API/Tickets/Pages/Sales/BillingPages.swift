@@ -81,11 +81,13 @@ struct UnpaidView: Sendable {
     let reference: String?
 
     init?(_ order: Reservation, _ event: Event, _ platform: Platform) async throws {
-        guard order.isUnpaid, let time = order.staffOrder?.payBy else { return nil }
+        guard order.isUnpaid, !event.isHiddenByAdmin, let time = order.staffOrder?.payBy else { return nil }
         let snapshot = try await platform.services.database.snapshot()
         due = MoneyText.short(order.due)
         payBy = TimeText.span(time, nil, in: event.details.timeZone, now: platform.services.now)
-        acceptsCard = order.acceptsCard && !order.hasPendingPayment && platform.acceptsCards
+        acceptsCard =
+            order.acceptsCard && !order.hasPendingPayment && platform.acceptsCards
+            && platform.cardFault(in: order.due) == nil
         let details = try await snapshot.receiptSettings(of: event.organizationID)?.values[.bankDetails]
         bankDetails = (details ?? "").split(separator: "\n").map(String.init)
         reference = try await snapshot.latestInvoice(of: order.id, from: event.organizationID)?.name

@@ -118,6 +118,8 @@ struct SalePages: OrganizerPageGroup {
         let id: String
         let isPaidOffline: Bool
         let payments: [PaymentRow]
+        /// The card payments of an order that is paid in parts.
+        let cardParts: [String]
         let dueBack: String?
         /// Whether offline money can be recorded although nothing is due.
         let mayBePaidLate: Bool
@@ -195,6 +197,10 @@ struct SalePages: OrganizerPageGroup {
             payments: (sale.offlinePayments + surplus).map { payment in
                 let text = "\(MoneyText.exact(payment.money)), \(payment.method.name), \(DonorsText.day(payment.date))"
                 return PaymentRow(state: payment.state, text: text, link: payment.pageLink)
+            },
+            cardParts: reservation.cardParts.map { part in
+                let day = DonorsText.day(event.day(at: part.charged ?? reservation.made))
+                return "\(MoneyText.exact(Money(part.amount, event.currency))), \(part.method), \(day)"
             },
             dueBack: dueBack.amount > 0 ? MoneyText.exact(dueBack) : nil,
             mayBePaidLate: reservation.isLapsedOrder || !reservation.isUnpaid && reservation.isPricedSale,
@@ -282,7 +288,7 @@ extension Sale {
         if reservation.refunds.contains(where: \.isByBank) { return ("Charged back", "bad") }
         if returns.chargedBack > 0 { return (keepsMoney ? "Partly charged back" : "Disputed", "bad") }
         if reservation.isUnpaid { return reservation.isOverdue(at: now) ? ("Overdue", "bad") : ("Unpaid", "wait") }
-        if reservation.isPricedOffline, status == .paid {
+        if reservation.isPricedOffline, reservation.cardParts.isEmpty, status == .paid {
             return paid.amount > 0 ? ("Paid offline", "good") : ("Void", "")
         }
         if reservation.total.amount == 0 { return status == .paid ? ("Registered", "good") : ("Cancelled", "") }

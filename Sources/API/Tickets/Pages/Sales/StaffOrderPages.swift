@@ -104,6 +104,8 @@ struct StaffOrderPages: OrganizerPageGroup {
             reference: form.optional("reference", "Reference", .text(OfflineSale.Entry.referenceCharacters))
         )
         entry.postmarkedOn = form.optional("postmarkedOn", "Postmark", .date)
+        entry.isFinal = form.isTicked("final")
+        entry.allowsExcess = form.isTicked("allowExcess")
         return entry
     }
 
@@ -116,16 +118,19 @@ struct StaffOrderPages: OrganizerPageGroup {
         let back: String
         let isUnpaid: Bool
         let issuesTickets: Bool
+        /// Whether the payment can change the price.
+        let offersFinal: Bool
         let hasAddress: Bool
         var asksPostmark = false
 
         init(_ order: Reservation) {
             who = order.holderName(in: [:])
-            total = MoneyText.short(order.outstanding > 0 ? Money(order.outstanding, order.currency) : order.total)
+            total = MoneyText.short(order.outstanding > 0 ? Money(order.outstanding, order.currency) : order.price)
             issuesTickets = order.tickets.isEmpty && !order.isLapsedOrder
             currency = order.currency.code
             back = "/organize/\(order.event)/sales/\(order.id)"
             isUnpaid = order.isUnpaid
+            offersFinal = isUnpaid || issuesTickets
             hasAddress = !order.isKeptByStaff
         }
     }
@@ -154,10 +159,7 @@ struct StaffOrderPages: OrganizerPageGroup {
         let (event, order) = try await order(call)
         let entry = try call.read { form in
             let method = form.required("method", "Payment method", .choice(OfflineSale.Method.self))
-            var entry = Self.entry(&form, method, event)
-            entry.isFinal = form.isTicked("final")
-            entry.allowsExcess = form.isTicked("allowExcess")
-            return entry
+            return Self.entry(&form, method, event)
         }
         let key = try call.formKey(for: .payStaffOrderOffline.with(order.id))
         return try await call.confirming("We are recording the payment") {
