@@ -12,7 +12,7 @@ let capabilities: [Target] = [
     .capability("Notifications", uses: ["Accounts", "Calendar", "Configuration"]),
     .capability("Ledger"),
     .capability("Events", uses: ["Accounts", "Ledger", "Notifications"]),
-    .capability("Payments", uses: ["Accounts", "Events", "Ledger", "Notifications"]),
+    .capability("Payments", uses: ["Accounts", "Calendar", "Events", "Ledger", "Notifications"]),
     .capability("Donations", uses: ["Accounts", "Configuration", "Events", "Ledger", "Notifications", "Payments"]),
     .capability("RecurringGifts", uses: ["Accounts", "Donations", "Events", "Ledger", "Notifications", "Payments"]),
     .capability(

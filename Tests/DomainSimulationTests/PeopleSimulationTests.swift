@@ -10,7 +10,8 @@ import Testing
     @Test func noMoneyIsPaidOutTwiceWithoutAWarning() {
         let required: Set = [
             "payouts without a warning", "payouts rejected", "write-offs", "audits at the limit", "claims",
-            "chargebacks of strangers", "moderation steps",
+            "chargebacks of strangers", "moderation steps", "cancellations after an approval",
+            "disputes after an approval",
         ]
         runner.run(seeds: 1...6, seconds: 5, covering: required)
     }

@@ -9,7 +9,7 @@ extension ProblemKind {
         409,
         "Another organizer has open events or holds money."
     )
-    package static let payoutsOpen = ProblemKind("payouts-open", 409, "The site's charity has open payouts.")
+    package static let payoutsOpen = ProblemKind("payouts-open", 409, "An open payout must end first.")
     package static let alreadyRated = ProblemKind("already-rated", 409, "A rating has already been given.")
     package static let addressNotConfirmed = ProblemKind(
         "address-not-confirmed",

@@ -72,26 +72,24 @@ package final class Analytics: Sendable {
 
     // MARK: History
 
-    /// - Parameter zone: The time zone of the days, if the event has none. Nil for UTC.
-    package func activity(of id: EventID, for user: UserID, zone: String? = nil) async throws -> EventActivity {
+    package func activity(of id: EventID, for user: UserID) async throws -> EventActivity {
         let snapshot = try await services.database.snapshot()
-        return try await activity(of: organized(id, by: user, snapshot), zone, snapshot)
+        return try await activity(of: organized(id, by: user, snapshot), snapshot)
     }
 
-    /// Returns the days of ``activity(of:for:zone:)`` with their gifts only, and reads nothing of tickets.
+    /// Returns the days of ``activity(of:for:)`` with their gifts only, and reads nothing of tickets.
     package func giftDays(
         of id: EventID,
-        for user: UserID,
-        zone: String?
+        for user: UserID
     ) async throws -> (days: [EventActivity.Day], today: CalendarDate) {
         let snapshot = try await services.database.snapshot()
-        let table = try await gifts(to: organized(id, by: user, snapshot), zone, snapshot)
+        let table = try await gifts(to: organized(id, by: user, snapshot), snapshot)
         return (table.days, table.zone.date(at: snapshot.timestamp.instant))
     }
 
-    package func analytics(of id: EventID, for user: UserID, zone: String? = nil) async throws -> EventAnalytics {
+    package func analytics(of id: EventID, for user: UserID) async throws -> EventAnalytics {
         let snapshot = try await services.database.snapshot()
-        let activity = try await activity(of: organized(id, by: user, snapshot), zone, snapshot)
+        let activity = try await activity(of: organized(id, by: user, snapshot), snapshot)
         let counts = try await census.counts(of: id, on: activity.today, in: snapshot)
         let minimum = settings[.analyticsMinimumGroup]
         return EventAnalytics(
@@ -101,9 +99,8 @@ package final class Analytics: Sendable {
         )
     }
 
-    private func activity(of event: Event, _ fallbackZone: String?, _ snapshot: Snapshot) async throws -> EventActivity
-    {
-        var table = try await gifts(to: event, fallbackZone, snapshot)
+    private func activity(of event: Event, _ snapshot: Snapshot) async throws -> EventActivity {
+        var table = try await gifts(to: event, snapshot)
         for (period, totals) in try await periods(of: event, in: [nil], snapshot) {
             let date = table.zone.date(at: period.start)
             table[date].sales = Money(table[date].sales.amount &+ totals.income, event.currency)
@@ -124,8 +121,8 @@ package final class Analytics: Sendable {
         )
     }
 
-    private func gifts(to event: Event, _ fallbackZone: String?, _ snapshot: Snapshot) async throws -> DayTable {
-        var table = DayTable(NamedTimeZone(storedOrUTC: event.details.timeZone ?? fallbackZone), event.currency)
+    private func gifts(to event: Event, _ snapshot: Snapshot) async throws -> DayTable {
+        var table = DayTable(try await snapshot.bookZone(of: event.organizationID), event.currency)
         for (period, totals) in try await periods(of: event, in: snapshot.homes(of: event.id).all, snapshot) {
             let date = table.zone.date(at: period.start)
             table[date].gifts += totals.gifts

@@ -37,14 +37,14 @@ package struct EventFigures: Hashable, Sendable {
 /// An event's activity by day, from one snapshot. The days add up to the event's totals at that snapshot.
 package struct EventActivity: Sendable {
     package let at: Timestamp
-    /// The date of ``at`` in the event's time zone.
+    /// The date of ``at`` in the organization's time zone.
     package let today: CalendarDate
     /// The days on which something happened, oldest first.
     package let days: [Day]
     package let sold: Int64
     package let used: Int64
 
-    /// A day in the event's time zone. Refunds and disputes are deducted on their own day, so amounts can be negative.
+    /// A day in the organization's time zone. Refunds and disputes count on their own day, so amounts can be negative.
     package struct Day: Hashable, Sendable {
         package let date: CalendarDate
         package internal(set) var gifts: Int64 = 0

@@ -29,12 +29,15 @@ package enum GuestsCapability: NotificationProvider {
             settings: registry[NotificationSettings.self],
             secrets: registry[(any SecretMaker).self]
         )
-        registry.add(visits, jobHandlers: [UnusedGuestCheck.handler(visits.secrets), GuestLiabilities.writeOffHandler])
+        registry.add(
+            visits,
+            jobHandlers: [UnusedGuestCheck.handler(visits.secrets), RefundLiabilities.writeOffHandler]
+        )
     }
 
-    package static func verificationRules() -> [any VerificationRule] { [GuestRule(), GuestLiabilities.rule] }
+    package static func verificationRules() -> [any VerificationRule] { [GuestRule(), RefundLiabilities.rule] }
 
-    package static let requestSubjects = [GuestLiabilities.requestSubject]
+    package static let requestSubjects = [RefundLiabilities.requestSubject]
 
     package static let templates = [Notices.guestSignIn, Notices.confirmTickets, Notices.refundOwed]
 

@@ -56,7 +56,7 @@ package struct GiftImports: Sendable {
         try await context.authorize(user, for: organization, in: snapshot)
         guard let event else { throw DomainError.invalid("/eventId", "required", "is required") }
         let cause = try await context.eventForGifts(event, of: organization, in: snapshot)
-        let zone = try await snapshot.identity(of: organization)?.profile.timeZone ?? cause.details.timeZone
+        let zone = try await snapshot.identity(of: organization)?.profile.timeZone
         var rules = ImportRules(timeZone: zone, isPlanned: true)
         rules.keepsDecisions = true
         rules.reconciles = reconciles

@@ -115,9 +115,9 @@ extension PaymentsCapability {
         TableDeclaration(
             .guestLiabilities,
             "guest-liabilities",
-            key: "guest user │ currency",
+            key: "payer │ currency",
             value: .record(DebtAccount.self),
-            personalData: .retained("ids; a guest to whom money is owed cannot be erased")
+            personalData: .retained("ids; a payer to whom money is owed cannot be erased")
         ),
         TableDeclaration(
             .debtSettlements,

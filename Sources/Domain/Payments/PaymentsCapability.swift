@@ -74,6 +74,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
 
     package static let backfillScans = [
         GatewayPayout.backfillScan, ReconciliationProgress.beginScan, OrderMovement.feeScan,
+        RefundLiabilities.backfillScan,
     ]
 
     /// For verification: the record that each kind of idempotent request refers to. If a top-up or a payment exists for

@@ -2,6 +2,7 @@ package import DomainAccounts
 package import DomainCalendar
 package import DomainCore
 package import DomainDonors
+import DomainPayments
 package import KVStore
 
 /// Whose data a query reads, and the values of its parameters. The period selects rows only where the query itself
@@ -107,7 +108,7 @@ package struct Queries: Sendable {
             throw DomainError.forbidden
         }
         var scope = scope
-        if scope.timeZone == nil { scope.timeZone = try await snapshot.reportingZone(of: scope.organization).name }
+        if scope.timeZone == nil { scope.timeZone = try await snapshot.bookZone(of: scope.organization).name }
         var run = try start(plan, scope, in: snapshot, limits: .interactive)
         var rows: [[QueryValue]] = []
         while let batch = try await run.next() {
@@ -121,13 +122,5 @@ package struct Queries: Sendable {
             warnings: plan.warnings(from: scope.from, to: scope.to),
             formatter: run.formatter
         )
-    }
-}
-
-extension RecordView {
-    /// Returns the default time zone of an organization's queries and reports: that of its profile, or else UTC.
-    package func reportingZone(of organization: OrganizationID) async throws(TransactionError) -> NamedTimeZone {
-        let profile = try await record(OrganizationProfile.self, at: OrganizationProfile.key(organization))
-        return NamedTimeZone(storedOrUTC: profile?.record.timeZone)
     }
 }

@@ -1,6 +1,7 @@
 import DomainAccounts
 import DomainCalendar
 import DomainCore
+import DomainPayments
 import DomainQueries
 import KVStore
 
@@ -36,7 +37,7 @@ struct ReportAccess: Sendable {
         of organization: OrganizationID,
         in view: some RecordView
     ) async throws -> NamedTimeZone {
-        guard let name else { return try await view.reportingZone(of: organization) }
+        guard let name else { return try await view.bookZone(of: organization) }
         guard let zone = NamedTimeZone(name) else { throw DomainError.unknownReportZone }
         return zone
     }

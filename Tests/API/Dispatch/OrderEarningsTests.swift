@@ -18,6 +18,25 @@ import Testing
     private static let denied = #"{"received": false}"#
     private static let tenth = #"{"amount": 1200}"#
 
+    @Test func anInvoiceIsNumberedInTheYearOfTheSellersTimeZone() async throws {
+        try await DispatchScene.run(sandbox: SandboxWorld()) { api in
+            var profile = OrganizationProfile()
+            profile.timeZone = "Pacific/Auckland"
+            let key = OrganizationProfile.key(try require(OrganizationID(String(api.sellerID))))
+            let services = api.server.platform.services
+            _ = try await services.database.transact { [profile] in $0.put(profile, at: key) }
+            let order = try await api.billedOrder()
+            let year = services.now.utcDay.year
+            let eve = try require(Instant("\(year)-12-31T15:00:00Z"))
+            api.server.backend.advance(by: .milliseconds(eve.milliseconds - services.now.milliseconds))
+            try await api.post(order + "/payment", as: api.rita, #"{"source": {"type": "card", "token": "tok_ok"}}"#)
+            try await expectEqual(
+                api.list("number", api.organization + "/invoices", as: api.mia),
+                ["\(year + 1)-000001"]
+            )
+        }
+    }
+
     // MARK: Refunds after a payout
 
     @Test func theSitesCharityRefundsAfterAPayoutAndLeavesADebt() async throws {

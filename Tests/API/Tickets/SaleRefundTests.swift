@@ -173,9 +173,9 @@ import Testing
 
             if hasFailed {
                 let mails = try await scene.mails(to: "\(admin.username)@example.org").joined()
-                expectContains(mails, "A refund is still owed to a guest")
-                let owed = try await GuestLiabilities(scene.server.platform.services).all(PageRequest()).items
-                let path = "/v1/guest-liabilities/\(try require(owed.first).guest)/repayments"
+                expectContains(mails, "A refund is still owed to its payer")
+                let owed = try await RefundLiabilities(scene.server.platform.services).all(PageRequest()).items
+                let path = "/v1/guest-liabilities/\(try require(owed.first).payer)/repayments"
                 _ = try await scene.make(path, #"{"amount": 2200, "currency": "USD"}"#, scene.client.token)
             } else {
                 try await sale.deliverCallbacks()
@@ -294,7 +294,7 @@ private struct CardSale {
     func organizerMails() async throws -> String { try await scene.mails(to: "olga@example.org").joined() }
 
     func owedToGuests() async throws -> [Int64] {
-        try await GuestLiabilities(scene.server.platform.services).all(PageRequest()).items.map(\.money.amount)
+        try await RefundLiabilities(scene.server.platform.services).all(PageRequest()).items.map(\.money.amount)
     }
 
     /// Lets the gateway decide its refunds, and runs the jobs that follow.

@@ -5,6 +5,7 @@ import ModelStore
 import TestAssertions
 import Testing
 
+@testable import DomainAccounts
 @testable import DomainAnalytics
 @testable import DomainTickets
 
@@ -106,7 +107,7 @@ import Testing
         try await expectEqual(platform.breaches(), [])
     }
 
-    @Test func daysFollowTheEventsTimeZone() async throws {
+    @Test func daysFollowTheOrganizationsTimeZoneAndNotTheEvents() async throws {
         let platform = TestDomain()
         let event = try await platform.cause()
         let services = platform.services
@@ -125,6 +126,11 @@ import Testing
             details.timeZone = "Asia/Kathmandu"
             return details
         }
+        try await expectEqual(days(event, services), [[2, 3, 0, 0]])
+        var profile = OrganizationProfile()
+        profile.timeZone = "Asia/Kathmandu"
+        let key = OrganizationProfile.key(.personal(organizer))
+        _ = try await services.database.transact { [profile] in $0.put(profile, at: key) }
         try await expectEqual(days(event, services), [[1, 1, 0, 0], [1, 2, 0, 0]])
     }
 

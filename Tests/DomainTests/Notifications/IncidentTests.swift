@@ -24,6 +24,20 @@ import Testing
         expect(await first.open().isEmpty)
     }
 
+    @Test func aChangedDeadlineIsAnnouncedAgain() async throws {
+        let start = platform.services.now
+        var announced: [Instant?] = []
+        for (minute, days) in [(0, 5), (1, 5), (2, 3)] {
+            let now = start.advanced(by: .minutes(minute))
+            let incident = Incident(Self.kind, "It drips", deadline: start.advanced(by: .days(days)), at: now)
+            _ = try await platform.services.database.transact { try await $0.raise(incident) }
+            announced.append(
+                try await platform.services.database.snapshot().incident(Self.kind, subject: "")?.notifiedAt
+            )
+        }
+        expectEqual(announced, [start, start, start.advanced(by: .minutes(2))])
+    }
+
     @Test func aRepeatedErrorWritesOnceAMinuteAndExtendsTheIncident() async {
         let incidents = Incidents(platform.services)
         await incidents.raise(Self.kind, "First")

@@ -257,25 +257,50 @@ import Testing
 
     // MARK: Payouts
 
-    @Test(arguments: [Payout.Step.approve, .pay])
-    func aPayoutIsRefusedAndVoidedOnceItsGiftIsChargedBack(step: Payout.Step) async throws {
+    @Test func aRequestedPayoutIsRefusedAndVoidedOnceItsGiftIsChargedBack() async throws {
         let cause = try await platform.money.cause()
         try await platform.give([(cause, 500)], key: "a")
         try await platform.give([(cause, 1_000)], key: "b")
         let older = try await platform.requestPayout(500, of: cause, key: "o")
         let newer = try await platform.requestPayout(1_000, of: cause, key: "n")
-        if step == .pay { try await platform.decide(newer, .approve) }
         try await platform.disputes.heard(ofDispute: platform.dispute())
-        try await expectEqual(platform.decide(newer, step), "payout-uncovered")
+        try await expectEqual(platform.decide(newer, .approve), "payout-uncovered")
         try await expectEqual(
             platform.payouts.review(platform.payout(newer)).warnings.map(\.code),
             ["payout-uncovered"]
         )
         try await platform.runJobs()
         expect(try await platform.payout(newer).isVoided)
-        try await expectEqual(platform.decide(newer, step), "illegal-transition")
+        try await expectEqual(platform.decide(newer, .approve), "illegal-transition")
         try await expectEqual(platform.decide(older, .approve), "approved")
         try await expectEqual(platform.listedDebts(), [:])
+        try await expectEqual(platform.breaches(), [])
+    }
+
+    @Test(arguments: [Payout.Step.pay, .fail])
+    func onlyAnAdminEndsAnApprovedPayoutAfterAChargeback(step: Payout.Step) async throws {
+        let cause = try await platform.money.cause()
+        try await platform.give([(cause, 38_000)], key: "a")
+        try await platform.give([(cause, 2_000)], key: "b")
+        let requested = try await platform.requestPayout(40_000, of: cause, key: "p")
+        try await platform.decide(requested, .approve)
+        try await platform.chargeBack()
+        let payout = try await platform.payout(requested)
+        func isAnnounced() async -> Bool {
+            await Incidents(platform.services).open().contains { $0.name == "payout-uncovered" }
+        }
+        expectEqual(payout.status, .approved)
+        expect(await isAnnounced())
+        try await expectEqual(platform.payouts.review(payout).warnings.map(\.code), ["payout-uncovered"])
+        try await expectEqual(platform.settle(.event(cause), key: "w").refusal, "payouts-open")
+        let own = Payouts.Decision(.pay, by: TestDomain.organizer, isPrivileged: true)
+        let refusal = await expectThrows(DomainError.self) { try await platform.payouts.decide(payout.id, own) }
+        expectEqual(refusal?.code, "payout-uncovered")
+
+        try await expectEqual(platform.decide(requested, step), step == .pay ? "paid" : "failed")
+        try await expectEqual(platform.funds(of: cause), step == .pay ? -2_000 : 38_000)
+        try await expectEqual(platform.listedDebts(), step == .pay ? [.event(cause): 2_000] : [:])
+        expect(await !isAnnounced())
         try await expectEqual(platform.breaches(), [])
     }
 

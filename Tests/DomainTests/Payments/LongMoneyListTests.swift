@@ -20,6 +20,7 @@ import Testing
             try await platform.decide(platform.requestPayout(1, of: event, .sales, key: "\(number)"), .reject)
         }
         try await platform.bring(event, to: .cancelled)
+        try await platform.runJobs()
         expect(try await platform.payout(oldest).isVoided)
     }
 

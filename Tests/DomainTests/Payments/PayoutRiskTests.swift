@@ -225,6 +225,15 @@ import Testing
         }
     }
 
+    @Test func aTraceThatReachesItsLimitFlagsAllTheMoneyOfAnEventWithAPayout() async throws {
+        let other = try await funded(event(of: 102))
+        try await platform.payOut(1, of: other)
+        try await overdraw(event(of: 101))
+        let snapshot = try await platform.services.database.snapshot()
+        try await expectEqual(snapshot.flaggedMoney(of: other, maxTracedPages: 1), .max)
+        try await expectEqual(snapshot.flaggedMoney(of: other, maxTracedPages: 2), 0)
+    }
+
     @Test func theFlagOfAChargebackFollowsRefundsUntilTheDisputeIsWon() async throws {
         let sold = try await event(of: 101)
         let relay = try await event(of: 102)

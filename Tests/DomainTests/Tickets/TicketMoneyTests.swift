@@ -153,19 +153,21 @@ import Testing
 
     // MARK: Cancelling
 
-    @Test(arguments: [Payout.Step.approve, .pay])
-    func cancellingVoidsAnOpenPayoutAndRepaysTheBuyers(step: Payout.Step) async throws {
+    @Test(arguments: [false, true])
+    func cancellingRepaysTheBuyersAndVoidsOnlyARequestedPayout(isApproved: Bool) async throws {
         let sale = try await sale(isRefundable: false)
         try await platform.bring(sale.event, to: .closed)
         let requested = try await platform.requestPayout(200, of: sale.event, .sales, key: "p")
-        if step == .pay { try await platform.decide(requested, .approve) }
-        try await expectEqual(outlook(of: sale.event).debtIfCancelled, 0)
+        if isApproved { try await platform.decide(requested, .approve) }
+        try await expectEqual(outlook(of: sale.event).debtIfCancelled, isApproved ? 200 : 0)
         try await platform.bring(sale.event, to: .cancelled)
-        expect(try await platform.payout(requested).isVoided)
-        try await expectEqual(platform.decide(requested, step), "illegal-transition")
+        if !isApproved { try await expectEqual(platform.decide(requested, .approve), "event-cancelled") }
         try await platform.runJobsAndCallbacks(for: 8)
+        try await expectEqual(platform.payout(requested).isVoided, !isApproved)
+        try await expectEqual(Incidents(platform.services).open().map(\.name), isApproved ? ["payout-uncovered"] : [])
+        try await expectEqual(platform.decide(requested, .pay), isApproved ? "paid" : "illegal-transition")
         try await expectEqual(platform.gatewayRefunds().map(\.money?.amount), [200])
-        try await expectEqual(platform.listedDebts(), [:])
+        try await expectEqual(platform.listedDebts(), isApproved ? [.event(sale.event): 200] : [:])
         try await expectEqual(platform.breaches(), [])
     }
 

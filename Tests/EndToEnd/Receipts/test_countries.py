@@ -176,8 +176,8 @@ def test_a_posted_letter_is_corrected_on_the_pages(cluster, browser, read, optio
     for task in ("issue", "confirm-post"):
         charity.post(year_end, {"year": RECENTLY.year, "task": task, "revision": state()["revision"]})
         wait_for(lambda: state()["status"] == "finished", "the task " + task)
-    text, _ = read("US-letter", download(charity.owner, f"{year_end}/letters{query}"))
-    assert "Dear Grace Hopper," in text and "R-000012" in text
+        text, _ = read("US-letter", download(charity.owner, f"{year_end}/letters{query}"))
+        assert "Dear Grace Hopper," in text and "R-000012" in text
 
     charity.post(f"{charity.api}/offline-payments/{gifts[0]}/bounce", {"date": str(RECENTLY)})
     wait_for(lambda: len(corrections()) == 2, "the receipt and the statement are listed")

@@ -153,7 +153,7 @@ def do_the_year_end(scene, tess, charity):
     actions.append(f"Print the {BY_POST} letters")
     letters = tess.context.request.get(tess.page.get_by_role("link", name=actions[-1]).get_attribute("href")).body()
     say(f"printed {len(letters) >> 10} KiB in {time.monotonic() - began:.1f} s")
-    act(tess.press, "Mark the letters as posted")
+    act(tess.press, "Mark the printed letters as posted")
     look("posted", f"{BY_POST} posted", f"Nothing is left to send to your {DONORS} donors")
     assert not any(word in text for text in shown for word in ("Hugo", "777", "888")), "an anonymous gift is shown"
     return actions, letters

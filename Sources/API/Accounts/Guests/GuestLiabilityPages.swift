@@ -3,21 +3,21 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// The console's queue of refunds that guests' cards could not take. An admin pays a guest from the platform's bank
+/// The console's queue of refunds that cards could not take. An admin pays the payer from the platform's bank
 /// account, and records that here. Gala sends no money.
 struct GuestLiabilityPages: PlatformPageGroup {
     private static let path = "/console/guest-refunds"
 
-    private let liabilities: GuestLiabilities
+    private let liabilities: RefundLiabilities
 
     init(_ services: PageServices, _ platform: Platform) {
-        liabilities = GuestLiabilities(platform.services)
+        liabilities = RefundLiabilities(platform.services)
     }
 
     var routes: [PageRoute] { [PageRoute(Self.path, for: .admins, show: show, send: repay)] }
 
     private struct Row {
-        let guest: String
+        let payer: String
         let email: String
         let text: String
         let amount: String
@@ -33,29 +33,29 @@ struct GuestLiabilityPages: PlatformPageGroup {
         let page = try await liabilities.all(call.page(limit: 50))
         let rows = page.items.map { owed in
             Row(
-                guest: "\(owed.guest)",
+                payer: "\(owed.payer)",
                 email: owed.payee,
                 text: MoneyText.exact(owed.money),
                 amount: "\(owed.money.amount)",
                 currency: owed.money.currency.code
             )
         }
-        return .page("console-guest-refunds", View(rows: rows, more: call.next(page)), title: "Refunds owed to guests")
+        return .page("console-guest-refunds", View(rows: rows, more: call.next(page)), title: "Refunds owed")
     }
 
     /// The form carries the amount that the admin saw, so a refund that has arrived since stays in the queue.
     @Sendable private func repay(_ call: PageCall) async throws -> PageReply {
-        guard let guest = call.form.text("user").flatMap({ UserID($0) }),
+        guard let payer = call.form.text("user").flatMap({ UserID($0) }),
             let amount = call.form.text("amount").flatMap({ Int64($0) }),
             let currency = call.form.text("currency").flatMap({ Currency($0) })
         else { throw Problem.notFound() }
         let choice = JSONInput.array([.string(currency.code), .integer(amount)])
-        let key = try call.key(for: .repayGuest.with(guest), choosing: choice)
+        let key = try call.key(for: .repayGuest.with(payer), choosing: choice)
         do {
             _ = try await call.runIdempotent {
                 let money = Money(amount, currency)
                 return try await liabilities.repay(
-                    guest,
+                    payer,
                     money,
                     by: key.caller,
                     once: key,

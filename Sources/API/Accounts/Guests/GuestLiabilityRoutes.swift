@@ -2,28 +2,28 @@ package import APIRequestHandling
 package import APISiteServices
 import HTTPTypes
 
-/// The admins' queue of refunds that guests' cards could not take.
+/// The admins' queue of refunds that cards could not take.
 package struct GuestLiabilityRoutes: PlatformRouteGroup {
-    package static let title = "Refunds owed to guests"
+    package static let title = "Refunds owed"
     package static let about = """
-        A guest has no wallet, so a refund that their card cannot take stays a liability of the platform. An admin pays \
-        it by bank transfer and records that here.
+        A refund that a card cannot take is owed to its payer, with or without an account. An admin pays it by bank \
+        transfer and records that here. Until then, a user with an account can spend it from their wallet.
         """
     package static let problems = [nothingOwed]
 
     package static let nothingOwed = ProblemKind("nothing-owed", 409, "Nothing is owed, or less than the amount.")
 
-    private let liabilities: GuestLiabilities
+    private let liabilities: RefundLiabilities
 
     package init(_ services: APIServices, _ platform: Platform) {
-        liabilities = GuestLiabilities(platform.services)
+        liabilities = RefundLiabilities(platform.services)
     }
 
     package var routes: [Route] {
         [
             Route(
                 .get("/v1/guest-liabilities"),
-                "Lists the money that is owed to guests.",
+                "Lists the money that is owed to payers.",
                 details: "A page may be short or empty and still have a `nextCursor`.",
                 for: .admins,
                 reply: .page(Self.liability)
@@ -32,7 +32,8 @@ package struct GuestLiabilityRoutes: PlatformRouteGroup {
             },
             Route(
                 .repayGuest,
-                "Records that money owed to a guest was paid by bank transfer.",
+                "Records that money owed to a payer was paid by bank transfer.",
+                details: "If the user has spent the money since it was listed, their wallet gets a debt.",
                 for: .admins,
                 key: .required,
                 body: Self.money,
@@ -58,14 +59,14 @@ package struct GuestLiabilityRoutes: PlatformRouteGroup {
         repayment.recorded(id, location: "/v1/transactions/\(id)")
     }
 
-    private static let liability = ResponseSchema<GuestLiability>(
+    private static let liability = ResponseSchema<RefundLiability>(
         "GuestLiability",
         [
-            .id("userId") { $0.guest },
+            .id("userId") { $0.payer },
             .text("email") { $0.email ?? "" },
             .integer("amount") { $0.money.amount },
             .currency("currency") { $0.money.currency },
-            .text("note", .orAbsent, "If the guest was erased, so that `email` is empty: how to find the payer.") {
+            .text("note", .orAbsent, "If `email` is empty, as after an erasure: how to find the payer.") {
                 $0.email == nil ? $0.payee : nil
             },
         ]
@@ -74,10 +75,11 @@ package struct GuestLiabilityRoutes: PlatformRouteGroup {
     private static let repayment = ResponseSchema<TransferID>("GuestRepayment", [.id("id", "The transaction.") { $0 }])
 }
 
-extension GuestLiability {
-    /// The guest's email address or, for an erased guest, how to find the payer at the gateway.
+extension RefundLiability {
+    /// The payer's email address or, without one, how to find the payer at the gateway.
     package var payee: String {
-        email ?? "An erased guest. Find the payer at the payment gateway: \(intents.joined(separator: ", "))"
+        email
+            ?? "Erased, or without an email address. Find the payer at the payment gateway: \(intents.joined(separator: ", "))"
     }
 }
 

@@ -6,7 +6,7 @@ import APISiteServices
 struct GiftAidClaimPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    private static let fields = ["from", "to", "imported"]
+    private static let fields = ["from", "to", "imported", "otherNames"]
 
     var routes: [PageRoute] {
         [
@@ -45,7 +45,8 @@ struct GiftAidClaimPages: OrganizerPageGroup {
         GiftAid.Selection(
             from: form.optional("from", "From", .date),
             to: form.optional("to", "To", .date),
-            includesImported: form.isTicked("imported")
+            includesImported: form.isTicked("imported"),
+            includesOtherNames: form.isTicked("otherNames")
         )
     }
 

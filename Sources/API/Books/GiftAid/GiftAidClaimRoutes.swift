@@ -17,9 +17,11 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
     private static let aboutTo = "The last day; today by default."
     // The flag adds only the gifts of imports that left this question open. An answer in the import always applies.
     private static let aboutImported = "True if nobody has claimed the imported gifts elsewhere."
+    private static let aboutOtherNames = "True if each name in the preview's `otherNames` is that of the declarant."
     private static let from = QueryParameter("from", .date, aboutFrom)
     private static let to = QueryParameter("to", .date, aboutTo)
     private static let imported = QueryParameter("includeImported", .flag, aboutImported)
+    private static let otherNames = QueryParameter("includeOtherNames", .flag, aboutOtherNames)
     fileprivate static let path = "/v1/organizations/{id}/gift-aid"
 
     private let platform: Platform
@@ -36,13 +38,14 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
                 .get(Self.path + "/next-claim"),
                 "Returns what a claim would contain now.",
                 for: .users(foreign: 403),
-                query: [Self.from, Self.to, Self.imported],
+                query: [Self.from, Self.to, Self.imported, Self.otherNames],
                 reply: .value(GiftAidSchemas.schedule)
             ) { call in
                 let selection = try GiftAid.Selection(
                     from: call.parameter(Self.from),
                     to: call.parameter(Self.to),
-                    includesImported: call.parameter(Self.imported) ?? false
+                    includesImported: call.parameter(Self.imported) ?? false,
+                    includesOtherNames: call.parameter(Self.otherNames) ?? false
                 )
                 return try await platform.giftAid(call).preview(selection)
             },
@@ -159,7 +162,8 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
         GiftAid.Selection(
             from: body.alternative("from", .date, aboutFrom),
             to: body.alternative("to", .date, aboutTo),
-            includesImported: body.optional("includeImported", .flag, or: false, aboutImported)
+            includesImported: body.optional("includeImported", .flag, or: false, aboutImported),
+            includesOtherNames: body.optional("includeOtherNames", .flag, or: false, aboutOtherNames)
         )
     }
 }

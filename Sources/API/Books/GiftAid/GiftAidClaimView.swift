@@ -38,8 +38,11 @@ struct GiftAidClaimView: Sendable {
     private(set) var adjustments: [Line] = []
     /// The gifts that are left out until their declaration is corrected.
     private(set) var held: [Line] = []
-    /// One sentence for each pair of merged names.
+    /// Each pair of merged names.
     private(set) var merges: [String] = []
+    /// The gifts of the fifth year, and the day of the first of them.
+    private(set) var older: [Line] = []
+    private(set) var oldestDay: String?
     /// How many imported gifts the claim leaves out, such as `2 imported gifts`.
     private(set) var omitted: String?
 
@@ -64,10 +67,10 @@ struct GiftAidClaimView: Sendable {
         gifts = schedule.gifts.map { Line($0) }
         adjustments = schedule.adjustments.map { Line($0) }
         held = schedule.held.map { Line($0.line, remark: $0.doubt.words) }
-        let pairs = schedule.gifts.compactMap { line in
-            schedule.otherNames[line.gift].map { "Gifts of \($0) are claimed for \(line.firstName) \(line.lastName)." }
-        }
+        let pairs = schedule.otherNames.map { "\($0.name) and \($0.line.firstName) \($0.line.lastName)" }
         merges = Set(pairs).sorted()
+        older = schedule.olderGifts.map { Line($0) }
+        oldestDay = schedule.olderGifts.first?.date.description
         let count = schedule.omittedImportedGifts
         omitted = count == 0 ? nil : DonorsText.count(count, "imported gift")
     }

@@ -66,6 +66,20 @@ package enum GiftAidSchemas {
             .member("held", .list(of: held), "In a preview, the gifts whose declaration needs a correction.") {
                 $0.held
             },
+            .member("otherNames", .list(of: otherName), "In a preview, the gifts that need `includeOtherNames`.") {
+                $0.otherNames
+            },
+            .member("olderGifts", .list(of: line), "In a preview without `from`, the gifts of the fifth year.") {
+                $0.olderGifts
+            },
+        ]
+    )
+
+    private static let otherName = ResponseSchema<GiftAidSchedule.OtherName>(
+        "GiftAidOtherName",
+        [
+            .member("gift", line) { $0.line },
+            .text("name", "The name of the merged donor who made the gift.") { $0.name },
         ]
     )
 

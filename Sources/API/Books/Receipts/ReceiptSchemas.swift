@@ -65,6 +65,7 @@ package enum ReceiptSchemas {
         [
             .text("country", .orNull) { $0.country?.name },
             .flag("hasSignature") { $0.signature != nil },
+            .text("exemptionKind", .orNull) { $0.exemptionKind?.name },
         ]
             + ReceiptSettings.Field.allCases.map { field in .text(field.name, .orNull) { $0.values[field] } }
     )
@@ -77,6 +78,8 @@ package enum ReceiptSchemas {
                 ? body.optional(field.name, .date, field.hint)?.description
                 : body.optional(field.name, field.rule, field.hint)
         }
+        let about = "In Germany: `assessment` lasts five years. Any other notice, such as under § 60a AO, lasts three."
+        settings.exemptionKind = body.optional("exemptionKind", .choice(ReceiptSettings.ExemptionKind.self), about)
         return settings
     }
 
@@ -94,6 +97,8 @@ package enum ReceiptSchemas {
 }
 
 extension CountryProfile: NamedCase {}
+
+extension ReceiptSettings.ExemptionKind: NamedCase {}
 
 extension ReceiptSettings.Field {
     package var rule: TextRule { .text(1...maxCharacters, lines: isLong) }

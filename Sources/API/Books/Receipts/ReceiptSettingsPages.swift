@@ -19,6 +19,8 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
         .bankDetails, .invoiceNote,
     ]
 
+    private static let kindLabel = "Kind of exemption notice"
+
     private struct Country: Sendable {
         let code: String
         let text: String
@@ -47,6 +49,7 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
 
     private struct View: Sendable {
         let countries: [Country]
+        let exemptionKinds: [KeyedOption]
         let inputs: [Input]
         let isSaved: Bool
         let hasSignature: Bool
@@ -62,6 +65,9 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
             countries: CountryProfile.allCases.map {
                 Country(code: $0.name, text: $0.title, isChosen: $0.name == form.text("country"))
             },
+            exemptionKinds: ReceiptSettings.ExemptionKind.allCases.map {
+                KeyedOption($0.name, $0.title, chosen: form.text("exemptionKind"))
+            },
             inputs: Self.order.map { Input($0, form) },
             isSaved: call.query["saved"] != nil,
             hasSignature: settings.signature != nil,
@@ -73,6 +79,8 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
     private static func suggest(_ settings: ReceiptSettings, in form: inout Form) {
         form.suggest(settings.country?.name, for: "country")
         form.describe("country", label: "Country", text: settings.country?.title)
+        form.suggest(settings.exemptionKind?.name, for: "exemptionKind")
+        form.describe("exemptionKind", label: Self.kindLabel, text: settings.exemptionKind?.title)
         for field in ReceiptSettings.Field.allCases {
             form.suggest(settings.values[field], for: field.name)
             form.describe(field.name, label: field.label)
@@ -96,6 +104,8 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
                     ? form.optional(field.name, field.label, .date)?.description
                     : form.optional(field.name, field.label, field.rule)
             }
+            settings.exemptionKind =
+                form.optional("exemptionKind", Self.kindLabel, .choice(ReceiptSettings.ExemptionKind.self))
             // Only invoices need the note, and an organization that sends invoices has bank details.
             if settings.lacksInvoiceNote, settings.values[.bankDetails] != nil {
                 form.refuse("invoiceNote", "Invoice note", "In this country, an invoice must say why it has no VAT.")
@@ -137,6 +147,15 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
                 form.refuse(field?.name ?? "country", field?.label ?? "Country", "It \(fault.detail).")
             }
             throw FormRejection(form: form)
+        }
+    }
+}
+
+extension ReceiptSettings.ExemptionKind {
+    fileprivate var title: String {
+        switch self {
+        case .assessment: "Freistellungsbescheid or Anlage zum Körperschaftsteuerbescheid: five years"
+        case .statutes: "Feststellung under § 60a AO: three years"
         }
     }
 }

@@ -10,6 +10,7 @@ import PDF
 extension StatementRoutes {
     static let yearEndRunning = ProblemKind("year-end-running", 409, "A task of this year end is running.")
     static let yearEndChanged = ProblemKind("year-end-changed", 409, "The letters have changed since that revision.")
+    static let lettersNotPrinted = ProblemKind("letters-not-printed", 409, "No letter has been downloaded.")
     private static let file = QueryParameter<IntegerRule>(
         "file",
         .integer(1...10_000),
@@ -30,13 +31,13 @@ extension StatementRoutes {
                 "Starts a task of a year end. For managers.",
                 details: """
                     `check` lists what donors lack. `issue` also issues it, and mails it or prepares a letter. \
-                    Only an approved organization mails. `confirm-post` notes that the letters are in the post.
+                    Only an approved organization mails. `confirm-post` notes that the downloaded letters are in the post.
                     """,
                 for: .users(foreign: 403),
                 key: .optional,
                 body: YearEndSchemas.request,
                 reply: .recorded(YearEndSchemas.state, statuses: [202]),
-                problems: [Self.yearEndRunning, Self.yearEndChanged, .organizationHidden]
+                problems: [Self.yearEndRunning, Self.yearEndChanged, Self.lettersNotPrinted, .organizationHidden]
             ) { call in
                 try await platform.statements
                     .start(
@@ -73,12 +74,15 @@ extension StatementRoutes {
     private func letters(_ call: Call<Void>) async throws -> PDFFile {
         let state = try await yearEnd(call)
         let file = Int(try call.parameter(Self.file) ?? 1)
-        var documents: [Document] = []
-        for letter in try await platform.statements.letters(of: state, file: file, for: call.user()) {
-            let size = try call.parameter(PDFRoutes.size) ?? documents.first?.size
-            documents.append(try await letter.documents.document(in: letter.language, size: size, platform))
+        return try await platform.statements.printLetters(of: state, file: file, for: call.user()) { letters in
+            var documents: [Document] = []
+            for letter in letters {
+                let size = try call.parameter(PDFRoutes.size) ?? documents.first?.size
+                documents.append(try await letter.documents.document(in: letter.language, size: size, platform))
+            }
+            let name = "letters-\(state.year)-\(file)"
+            return try await printer.print(Document(letters: documents), as: name, call.context)
         }
-        return try await printer.print(Document(letters: documents), as: "letters-\(state.year)-\(file)", call.context)
     }
 }
 
@@ -137,6 +141,9 @@ enum YearEndSchemas {
             .integer("taxReceipts", "Those still to be issued or delivered.") { Int64($0.row.receipts) },
             .integer("blockedGifts", "Their tax receipts need an address, a signature or other details.") {
                 Int64($0.row.blockedGifts)
+            },
+            .integer("movedGifts", "Online gifts that staff have moved, and whose receipts they must correct.") {
+                Int64($0.row.movedGifts)
             },
             .choice("channel", Receipt.Delivery.allCases.map(\.name)) { $0.row.channel.name },
             .flag("letterReady") { $0.row.hasLetter },

@@ -14,7 +14,7 @@ package struct StatementRoutes: PlatformRouteGroup {
         Dates are in the organization's time zone or, if it has none, in each event's. A tax year is named after the \
         calendar year of its first day.
         """
-    package static let problems = [mailedRecently, yearEndRunning, yearEndChanged]
+    package static let problems = [mailedRecently, yearEndRunning, yearEndChanged, lettersNotPrinted]
 
     private static let mailedRecently = ProblemKind("mailed-recently", 409, "These statements were mailed recently.")
     static let years = IntegerRule.integer(1970...9_998)

@@ -37,6 +37,8 @@ struct YearEndView: Sendable {
     /// Whether a tax receipt lacks an address, a signature or other details, or a statement would be too long.
     let hasBlocked: Bool
     let hasLetters: Bool
+    /// Whether letters were left out when the others were marked as posted.
+    let hasUnprinted: Bool
     let files: [File]
     let rows: [Row]
     let more: String?
@@ -62,6 +64,7 @@ struct YearEndView: Sendable {
         hasWork = state[.toMail] + state[.toPost] + state[.taxReceipts] > 0
         hasBlocked = state[.blocked] > 0
         hasLetters = state[.letters] > 0
+        hasUnprinted = hasLetters && state.task == .confirmPost
         let letters = state[.letters] + state[.posted]
         let size = YearlyStatements.lettersPerFile
         files = stride(from: 0, to: letters, by: size).map { first in
@@ -104,8 +107,11 @@ struct YearEndView: Sendable {
         if row.blockedGifts > 0 {
             lacks.append("No tax receipt possible for " + CountText.of(Int64(row.blockedGifts), "gift"))
         }
+        if row.movedGifts > 0 {
+            lacks.append("Correct the receipt of " + CountText.of(Int64(row.movedGifts), "moved gift"))
+        }
         let isPostal = row.isLacking && row.channel == .post
-        if isPostal, donor?.details.email != nil { lacks.append("Email cannot be delivered") }
+        if isPostal, donor?.details.email != nil { lacks.append("Cannot be emailed") }
         if isPostal || row.blockedGifts > 0, donor?.details.address == nil { lacks.append("No postal address") }
         let (state, tone) =
             if row.hasLetter {

@@ -34,8 +34,8 @@ struct AdminQueue: Sendable {
             AdminQueue("Payouts to transfer", "/console/approved-payouts") { _ in
                 try await payouts.list(.approved, of: platform.payouts, at: platform.services.now)
             },
-            AdminQueue("Refunds owed to guests", "/console/guest-refunds") {
-                try await GuestLiabilities(platform.services).all($0)
+            AdminQueue("Refunds owed", "/console/guest-refunds") {
+                try await RefundLiabilities(platform.services).all($0)
             },
             AdminQueue("Debts to settle", "/console/debts") { try await Debts(platform.services).all($0) },
             AdminQueue("Failed jobs", "/console/jobs") { try await platform.jobs.list(.dead, $0) },

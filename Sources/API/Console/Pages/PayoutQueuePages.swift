@@ -79,7 +79,7 @@ struct PayoutQueuePages: PlatformPageGroup {
     private struct Details: Sendable {
         let row: Row
         let facts: [ConsoleFact]
-        /// Whether this admin requested the payout, and it awaits an approval or an override, which they may not give.
+        /// Whether this admin requested the payout, and its next step needs another admin.
         let isOwn: Bool
         let canApprove: Bool
         let canPay: Bool
@@ -103,7 +103,7 @@ struct PayoutQueuePages: PlatformPageGroup {
             ("Decided by", payout.decider.map { names[$0] }), ("Reason", payout.reason),
             ("Bank reference", payout.bankReference),
         ]
-        let needsDecision = payout.status == .requested || payout.status == .approved && review.needsOverride
+        let needsDecision = payout.status == .requested || review.needsOverride || review.isUncovered
         let isOwn = needsDecision && payout.requester == admin
         let view = Details(
             row: row,

@@ -97,7 +97,9 @@ package enum BillSchemas {
 
     private static let invoiceMembers: [ResponseSchema<InvoiceView>.Member] = [
         .id("id") { $0.invoice.id },
-        .text("number", "Counts up for each organization and year (UTC).") { $0.invoice.number.description },
+        .text("number", "Counts up for each organization and year, in its time zone.") {
+            $0.invoice.number.description
+        },
         .choice("kind", Invoice.kindNames) { $0.invoice.kindName },
         .id("orderId") { $0.invoice.order },
         .time("issuedAt") { $0.invoice.issuedAt },

@@ -54,8 +54,8 @@ struct OrderTaxPages: DispatchPageGroup {
         _ explanation: String,
         _ call: PageCall
     ) async throws -> PageReply {
-        let today = NamedTimeZone.utc.date(at: now)
-        // The next year may already have begun in the seller's time zone.
+        let today = try await platform.invoices.today(of: seller)
+        // The next year may already have begun for one of all sellers.
         let years = 1970...today.adding(days: 1).year
         let year = call.query["year"].flatMap { Int($0) }.flatMap { years.contains($0) ? $0 : nil } ?? today.year
         let others = [year - 1, year + 1].filter { years.contains($0) }

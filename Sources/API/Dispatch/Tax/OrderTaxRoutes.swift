@@ -14,7 +14,7 @@ struct OrderTaxRoutes: SimpleRouteGroup {
     private static let year = QueryParameter<IntegerRule>(
         "year",
         .integer(1970...9_999),
-        "By default, this year in UTC."
+        "By default, this year in the seller's time zone, or in UTC for all sellers."
     )
 
     let platform: Platform
@@ -44,8 +44,8 @@ struct OrderTaxRoutes: SimpleRouteGroup {
     }
 
     private func list(of seller: OrganizationID?, _ call: Call<Void>) async throws -> Page<SellerTax> {
-        let year =
-            try call.parameter(Self.year).map { Int($0) } ?? NamedTimeZone.utc.date(at: platform.services.now).year
+        let today = try await platform.invoices.today(of: seller)
+        let year = try call.parameter(Self.year).map { Int($0) } ?? today.year
         return try await platform.invoices.tax(of: seller, in: year, for: call.actor(), call.page)
     }
 

@@ -55,7 +55,7 @@ package struct DebtRoutes: PlatformRouteGroup {
             key: .optional,
             body: Draft.read,
             reply: .recorded(Self.settlement),
-            problems: [Self.noDebt]
+            problems: [Self.noDebt, .payoutsOpen]
         ) { call in
             let debtor: Debtor = ofUser ? try await account(of: call.id("id"), call.body) : .event(try call.id("event"))
             let order = DebtSettlement.Order(

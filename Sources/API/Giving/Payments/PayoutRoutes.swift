@@ -5,7 +5,7 @@ import HTTPTypes
 /// Payouts of events' funds and associates' earnings to bank accounts.
 ///
 /// Administrators may also read any payout, and cancel an undecided one. A payout is *covered* if, with its money
-/// deducted, no debt remains and the event keeps its reserves. No override lifts that check. See ``Payouts``.
+/// deducted, no debt remains and the event keeps its reserves. Only a covered payout is approved. See ``Payouts``.
 package struct PayoutRoutes: PlatformRouteGroup {
     package static let title = "Payouts"
     package static let about = """
@@ -132,7 +132,7 @@ package struct PayoutRoutes: PlatformRouteGroup {
     }
 
     private var pay: Route {
-        step(.pay, "Records that the bank transfer succeeded, if the payout is still covered.") { body in
+        step(.pay, "Records that the bank transfer succeeded. Requesters can record only a covered payout.") { body in
             StepBody(
                 bankReference: body.required("bankReference", .text(1...100), "The bank's reference for the transfer."),
                 overrides: Self.override(&body)
@@ -234,7 +234,7 @@ package struct PayoutRoutes: PlatformRouteGroup {
             .text("requestedByName", .orAbsent, "The requester's user name.") { $0.requesterName },
             .id("decidedBy", .orAbsent, "The administrator who approved or rejected it.") { $0.payout.decider },
             .id("overriddenBy", .orAbsent, "The administrator who gave an override.") { $0.payout.overrider },
-            .flag("voided", "Whether Gala cancelled it because it was no longer covered.") { $0.payout.isVoided },
+            .flag("voided", "Whether Gala cancelled the request, which had lost its cover.") { $0.payout.isVoided },
             .member("warnings", .list(of: warning), "Empty except for administrators and open payouts.") {
                 $0.warnings
             },
@@ -247,7 +247,7 @@ package struct PayoutRoutes: PlatformRouteGroup {
     private static let warning = ResponseSchema<PayoutWarning>(
         "PayoutWarning",
         [
-            .text("code", "If `approve` or `pay` would be refused, the code of that problem.") { $0.code },
+            .text("code", "If `approve` would be refused, the code of that problem.") { $0.code },
             .text("detail") { $0.detail },
             .text("reason", .orAbsent, "With `override-needed`: the kind of risk, such as `event-debt`.") { $0.reason },
         ]

@@ -7,8 +7,8 @@ package struct RefundRoutes: PlatformRouteGroup {
     static let title = "Refunds"
     static let about = """
         Organizers can refund donations in full or in part. The money returns to its source. A card refund is \
-        `processing` until the payment gateway decides. If the card cannot take it, the money goes to the donor's \
-        wallet, or stays owed to a guest. Refunds made in the gateway's dashboard are listed too.
+        `processing` until the payment gateway decides. If the card cannot take it, the money is owed to the donor \
+        by bank transfer, and waits in their wallet. Refunds made in the gateway's dashboard are listed too.
         """
     static let problems = [disputed]
 

@@ -17,7 +17,7 @@ struct ReportLookup: Sendable {
     }
 
     func zone(of organization: OrganizationID) async throws -> NamedTimeZone {
-        try await platform.services.database.snapshot().reportingZone(of: organization)
+        try await platform.services.database.snapshot().bookZone(of: organization)
     }
 
     /// Returns the possible recipients of a schedule, sorted by name.

@@ -44,7 +44,7 @@ enum AnalyticsSchemas {
 
     private static let day = ResponseSchema<EventActivity.Day>(
         "AnalyticsDay",
-        about: "A day in the event's time zone, or in UTC. Refunds and disputes are deducted on their own day.",
+        about: "A day in the organization's time zone, or UTC. Refunds and disputes are deducted on their own day.",
         [
             .member("day", .date) { $0.date },
             .integer("gifts") { $0.gifts },

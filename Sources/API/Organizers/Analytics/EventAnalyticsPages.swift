@@ -42,7 +42,8 @@ struct EventAnalyticsPages: OrganizerPageGroup {
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let event = try await lookup.event(call).record
-        let analytics = try await platform.analytics.analytics(of: event.id, for: call.user(), zone: event.pageTimeZone)
+        let analytics = try await platform.analytics.analytics(of: event.id, for: call.user())
+        let zone = try await platform.services.database.snapshot().bookZone(of: event.organizationID)
         let path = "/organize/\(event.id)/analytics"
         let length = Self.length(call)
         let largest = analytics.ages.map(\.people).max() ?? 1
@@ -50,7 +51,7 @@ struct EventAnalyticsPages: OrganizerPageGroup {
             filters: Self.lengths.map {
                 .init(address: "\(path)?days=\($0)", text: "\($0) days", isCurrent: $0 == length)
             },
-            zone: NamedTimeZone(storedOrUTC: event.pageTimeZone).label,
+            zone: zone.label,
             activity: ActivityView(analytics.activity, days: length, event.currency),
             ages: analytics.ages.map { count in
                 View.Ages(
@@ -87,7 +88,6 @@ struct EventAnalyticsPages: OrganizerPageGroup {
         let user = try call.user()
         let length = Self.length(call)
         let analytics = platform.analytics
-        let zone = event.pageTimeZone
         return .feed(
             Feed { client in
                 var seen: EventFigures?
@@ -96,7 +96,7 @@ struct EventAnalyticsPages: OrganizerPageGroup {
                     let figures = try await analytics.figures(of: event.id, for: user)
                     guard figures != seen else { return }
                     seen = figures
-                    let activity = try await analytics.activity(of: event.id, for: user, zone: zone)
+                    let activity = try await analytics.activity(of: event.id, for: user)
                     let view = ActivityView(activity, days: length, event.currency)
                     for part in ["charts", "days"] {
                         let html = PageTemplates.render("event-analytics-" + part, view)

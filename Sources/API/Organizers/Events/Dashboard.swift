@@ -107,7 +107,7 @@ struct Dashboard: Sendable {
     /// Returns the full view for the initial page load.
     func view() async throws -> DashboardView {
         let totals = try await totals()
-        async let giftDays = analytics.giftDays(of: event.id, for: user, zone: zone)
+        async let giftDays = analytics.giftDays(of: event.id, for: user)
         let parts = try await parts(with: totals)
         let (days, today) = try await giftDays
         let chart = DayChart(

@@ -205,6 +205,8 @@ struct OrganizerPages: PageGroup {
         /// The ticket money that was paid out, and the debt that refunding it would leave.
         let paidOut: String?
         let debt: String?
+        /// The ticket money whose payout is only requested.
+        let requested: String?
     }
 
     @Sendable private func showEnd(_ call: PageCall) async throws -> PageReply {
@@ -218,7 +220,8 @@ struct OrganizerPages: PageGroup {
             isOpen: event.status == .open,
             hasTickets: !places.types.isEmpty,
             paidOut: text(outlook.paidSales),
-            debt: text(outlook.debtIfCancelled)
+            debt: text(outlook.debtIfCancelled),
+            requested: text(outlook.requestedSales)
         )
         return .page("event-end", view, title: "Close or cancel " + event.details.name)
     }

@@ -23,7 +23,7 @@ extension MenuEntry {
         ),
         MenuEntry("Fees and balances", "/console/ledger", in: .consoleMoney, rank: 5),
         MenuEntry("Debts", "/console/debts", in: .consoleMoney, rank: 10),
-        MenuEntry("Owed to guests", "/console/guest-refunds", in: .consoleMoney, rank: 20),
+        MenuEntry("Refunds owed", "/console/guest-refunds", in: .consoleMoney, rank: 20),
         MenuEntry("Reconciliation", "/console/reconciliation", in: .consoleMoney, rank: 30),
         MenuEntry("Test money", "/console/test-money", in: .consoleMoney, rank: 40),
         MenuEntry("Personal data", "/console/personal-data", in: .consolePeople, rank: 10),

@@ -2,6 +2,7 @@ import DomainAccounts
 import DomainCalendar
 import DomainCore
 import DomainEvents
+import DomainPayments
 import KVStore
 
 /// An organization's closed months and the open days after them. The calendar decides the day on which a commit is

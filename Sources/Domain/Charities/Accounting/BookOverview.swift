@@ -1,5 +1,6 @@
 import DomainCalendar
 package import DomainCore
+import DomainPayments
 import KVStore
 
 /// The monthly income of this calendar year and the last, and the open items of the books. It is computed from stored

@@ -120,8 +120,4 @@ extension RecordView {
         guard let reference = try await record(DepositReference.self, at: key)?.record else { return nil }
         return try await record(Deposit.self, at: BookKeys.deposit(reference.id, of: organization))?.record
     }
-
-    func bookZone(of organization: OrganizationID) async throws -> NamedTimeZone {
-        NamedTimeZone(storedOrUTC: try await profile(of: organization)?.timeZone)
-    }
 }

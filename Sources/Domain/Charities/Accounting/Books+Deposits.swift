@@ -2,6 +2,7 @@ import DomainAccounts
 import DomainCalendar
 package import DomainCore
 package import DomainDonors
+import DomainPayments
 package import DomainTickets
 import KVStore
 

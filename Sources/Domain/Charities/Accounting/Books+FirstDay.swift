@@ -2,6 +2,7 @@ import DomainAccounts
 import DomainCalendar
 package import DomainCore
 package import DomainDonors
+import DomainPayments
 import KVStore
 
 extension Books {

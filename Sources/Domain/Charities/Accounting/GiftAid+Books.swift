@@ -3,6 +3,7 @@ import DomainCalendar
 package import DomainCore
 import DomainDonations
 import DomainDonors
+import DomainPayments
 import KVStore
 
 /// A claim is income on the day on which it is made, and receivable until HMRC pays it.

@@ -3,6 +3,7 @@ import DomainCore
 import DomainDonations
 import DomainEvents
 import DomainLedger
+import DomainPayments
 import DomainTickets
 import KVStore
 

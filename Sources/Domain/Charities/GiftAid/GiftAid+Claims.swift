@@ -10,18 +10,26 @@ extension GiftAid {
         let to: CalendarDate?
         /// Whether to include imported gifts, which their earlier platform may already have claimed.
         let includesImported: Bool
+        /// Whether staff confirm that merged donors with different last names are one person each.
+        let includesOtherNames: Bool
 
-        package init(from: CalendarDate?, to: CalendarDate?, includesImported: Bool) {
+        package init(from: CalendarDate?, to: CalendarDate?, includesImported: Bool, includesOtherNames: Bool) {
             self.from = from
             self.to = to
             self.includesImported = includesImported
+            self.includesOtherNames = includesOtherNames
+        }
+
+        /// Returns the first day whose gifts are in time with some financial year.
+        static func earliestDay(today: CalendarDate) -> CalendarDate {
+            today.adding(-GiftAid.claimYears - 1, .year).adding(days: 1)
         }
 
         /// Returns the selected days, by default the last four years. A gift of the fifth year may still be in time,
-        /// but that depends on the charity's financial year, so staff must ask for it with `from`.
+        /// but that depends on the charity's financial year, so a preview lists it, and staff add it with `from`.
         func days(today: CalendarDate) throws -> ClosedRange<CalendarDate> {
             let first = from ?? today.adding(-GiftAid.claimYears, .year)
-            guard first > today.adding(-GiftAid.claimYears - 1, .year), first <= today else {
+            guard first >= Self.earliestDay(today: today), first <= today else {
                 throw DomainError.invalid("/from", "out-of-range", "must be a day of the past five years")
             }
             guard first <= to ?? today else {
@@ -82,7 +90,11 @@ extension GiftAid {
             guard try await txn.giftAidClaims(of: organization) == earlier else {
                 throw DomainError(.conflict, "later-claim", "Another claim has just been made or withdrawn.")
             }
-            if schedule.gifts.isEmpty { throw DomainError(.conflict, "nothing-to-claim", "No gift can be claimed.") }
+            if schedule.gifts.isEmpty {
+                let isWaiting = !schedule.olderGifts.isEmpty || !schedule.otherNames.isEmpty
+                let detail = isWaiting ? "The preview lists gifts that need your decision." : "No gift can be claimed."
+                throw DomainError(.conflict, "nothing-to-claim", detail)
+            }
             try await txn.save(schedule, replacing: nil)
             try await txn.book(schedule)
             try await log(.claimMade, schedule.claim.id.rawValue, in: txn)

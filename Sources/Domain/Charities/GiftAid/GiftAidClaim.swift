@@ -74,6 +74,13 @@ package struct GiftAidSchedule: Hashable, Sendable {
         package let doubt: TaxDetails.Doubt
     }
 
+    /// A gift that only a merge of donors with different last names links to its declaration.
+    package struct OtherName: Hashable, Sendable {
+        package let line: GiftAidLine
+        /// The name under which the gift was made.
+        package let name: String
+    }
+
     /// The number of rows in HMRC's spreadsheet. It limits the gifts of a claim, and separately its adjustments.
     package static let maxLines = 1_000
 
@@ -83,9 +90,12 @@ package struct GiftAidSchedule: Hashable, Sendable {
     package let adjustments: [GiftAidLine]
     /// In a preview, up to ``maxLines`` gifts that wait for a correction of their declaration. They are not stored.
     package internal(set) var held: [HeldGift] = []
-    /// In a preview, the giver's name for each gift that only a merge of donors links to its declaration. The names are
-    /// not stored.
-    package internal(set) var otherNames: [UInt64: String] = [:]
+    /// In a preview, up to ``maxLines`` gifts under another name. They are among ``gifts`` only if staff have confirmed
+    /// that the two names are one person's. Not stored.
+    package internal(set) var otherNames: [OtherName] = []
+    /// In a preview without a first day, the oldest ``maxLines`` gifts of the fifth year, which may still be in time.
+    /// Not stored.
+    package internal(set) var olderGifts: [GiftAidLine] = []
     /// In a preview, the number of gifts that are left out because they may have been claimed elsewhere. Not stored.
     package internal(set) var omittedImportedGifts = 0
     package var unknownFields = UnknownFields()

@@ -24,7 +24,8 @@ struct GiftAidPlanner {
     private var gifts: [GiftAidLine] = []
     private var adjustments: [GiftAidLine] = []
     private var held: [GiftAidSchedule.HeldGift] = []
-    private var otherNames: [UInt64: String] = [:]
+    private var otherNames: [GiftAidSchedule.OtherName] = []
+    private var olderGifts: [GiftAidLine] = []
     private var hasMore = false
 
     init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
@@ -42,25 +43,29 @@ struct GiftAidPlanner {
     }
 
     consuming func schedule(for selection: GiftAid.Selection) async throws -> GiftAidSchedule {
-        let days = try selection.days(today: await snapshot.today(at: organization))
+        let today = try await snapshot.today(at: organization)
+        let days = try selection.days(today: today)
+        let examined = (selection.from ?? GiftAid.Selection.earliestDay(today: today))...days.upperBound
         var omittedImportedGifts = 0
         var filter = ReceivedGiftFilter()
         // A new time zone can move a claimed gift by up to two days.
-        filter.from = claimed.values.reduce(days.lowerBound) { min($0, $1.date.adding(days: -2)) }
+        filter.from = claimed.values.reduce(examined.lowerBound) { min($0, $1.date.adding(days: -2)) }
         var pages = try await GiftReader(of: organization, in: snapshot, details: .returns).all(filter)
         while let page = try await pages.nextPage() {
             let named = page.items.filter {
                 !$0.isAnonymous && !$0.isVoid && $0.money.currency == GiftAidChoice.currency
             }
             for (gift, donor) in zip(named, try await snapshot.donors(ofReceived: named, in: organization)) {
-                guard var line = try await review(gift, from: donor), days.contains(gift.date),
+                guard var line = try await review(gift, from: donor), examined.contains(gift.date),
                     gift.offline?.certifiedElsewhere != true
                 else { continue }
                 if gift.offline?.mayBeCertifiedElsewhere == true, !selection.includesImported {
                     omittedImportedGifts += 1
-                } else {
+                } else if days.contains(gift.date) {
                     line.event = gift.event
-                    add(line, for: gift, from: donor)
+                    add(line, for: gift, from: donor, selection)
+                } else {
+                    olderGifts.append(line)
                 }
             }
             keepOldestGifts()
@@ -83,16 +88,27 @@ struct GiftAidPlanner {
             adjustments: adjustments,
             held: held,
             otherNames: otherNames,
+            olderGifts: olderGifts,
             omittedImportedGifts: omittedImportedGifts
         )
     }
 
-    /// Adds a line to the claim, or holds it back if there is a doubt about its declaration.
-    private mutating func add(_ line: GiftAidLine, for gift: ReceivedGift, from donor: Donor?) {
+    /// Adds a line to the claim, or holds it back if there is a doubt about its declaration or its giver.
+    private mutating func add(
+        _ line: GiftAidLine,
+        for gift: ReceivedGift,
+        from donor: Donor?,
+        _ selection: GiftAid.Selection
+    ) {
         let declaration = coverage[line.declaration]
-        if case .named(let name) = declaration?.giver(of: gift, from: donor) { otherNames[gift.id] = name }
-        guard let doubt = declaration?.doubt(about: gift, from: donor) else { return gifts.append(line) }
-        if held.count < GiftAidSchedule.maxLines { held.append(.init(line: line, doubt: doubt)) }
+        if let doubt = declaration?.doubt(about: gift, from: donor) {
+            if held.count < GiftAidSchedule.maxLines { held.append(.init(line: line, doubt: doubt)) }
+        } else if case .named(let name) = declaration?.giver(of: gift, from: donor) {
+            if otherNames.count < GiftAidSchedule.maxLines { otherNames.append(.init(line: line, name: name)) }
+            if selection.includesOtherNames { gifts.append(line) }
+        } else {
+            gifts.append(line)
+        }
     }
 
     /// Adds an adjustment if too much is claimed for a gift, and returns a line if more can be claimed.
@@ -146,6 +162,7 @@ struct GiftAidPlanner {
     private mutating func keepOldestGifts() {
         hasMore = hasMore || gifts.count > GiftAidSchedule.maxLines
         gifts = Array(gifts.sorted(by: Self.isOlder).prefix(GiftAidSchedule.maxLines))
+        olderGifts = Array(olderGifts.sorted(by: Self.isOlder).prefix(GiftAidSchedule.maxLines))
     }
 
     private static func isOlder(_ a: GiftAidLine, _ b: GiftAidLine) -> Bool { (a.date, a.gift) < (b.date, b.gift) }

@@ -47,8 +47,9 @@ struct InvoiceWriter: Sendable {
         let settings = try await txn.receiptSettings(of: organization)
         let bankDetails = settings?.values[.bankDetails]
         let note = settings?.invoiceNote(for: billing)
-        // For an event without a date, the date of supply is the day of the first invoice.
-        let suppliedOn = event.details.starts.map(day) ?? last?.suppliedOn ?? day(last?.issuedAt ?? now)
+        // The date of supply is the date on the tickets or, for an event without one, the day of the first invoice.
+        let firstDay = NamedTimeZone(storedOrUTC: issuer.timeZone).date(at: last?.issuedAt ?? now)
+        let suppliedOn = event.details.starts.map(eventDay) ?? last?.suppliedOn ?? firstDay
         // After a bounced cheque, more may be due than the invoice says.
         if let last, last.cancelledAt == nil, last.total == total, sale.due.amount <= last.due,
             last.billing.agrees(with: billing)
@@ -100,7 +101,7 @@ struct InvoiceWriter: Sendable {
         return invoice
     }
 
-    private func day(_ time: Instant) -> CalendarDate {
+    private func eventDay(_ time: Instant) -> CalendarDate {
         NamedTimeZone(storedOrUTC: event.details.timeZone ?? issuer.timeZone).date(at: time)
     }
 

@@ -3,6 +3,7 @@ import DomainCalendar
 package import DomainCore
 import DomainDonors
 import DomainEvents
+import DomainPayments
 package import DomainTickets
 import KVStore
 

@@ -206,7 +206,8 @@ extension Receipt {
     /// Returns whether a draft states the same gifts and amounts. Names are not compared, because only staff correct
     /// them.
     func agrees(with draft: Receipt) -> Bool {
-        guard donor == draft.donor, lines.elementsEqual(draft.lines, by: { $0.agrees(with: $1) }) else { return false }
+        // The order of a statement's lines is not compared, because it changes with the time zone.
+        guard donor == draft.donor, lines.count == draft.lines.count, draft.restates(self) else { return false }
         // Compare the benefit's description only for an offline gift, where it changes only by a correction. A ticket
         // type may be renamed.
         if kind == .offlineGift, !lines[0].hasSameTerms(as: draft.lines[0]) { return false }

@@ -200,7 +200,7 @@ struct ReceiptDrafter {
 
 extension ReceiptLine {
     /// Makes the line of a gift. A void gift keeps its amount, because its receipt is cancelled as a whole.
-    init(_ gift: ReceivedGift, cause: String? = nil, date: CalendarDate? = nil) {
+    init(_ gift: ReceivedGift, cause: String? = nil) {
         self.init(
             gift: gift.id,
             event: gift.event,
@@ -210,7 +210,6 @@ extension ReceiptLine {
             returned: gift.isVoid ? gift.refunded : gift.returnedToDonor,
             facts: gift.taxFacts(payerName: nil)
         )
-        if let date { self.date = date }
     }
 
     fileprivate init(

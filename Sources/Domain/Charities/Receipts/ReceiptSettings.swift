@@ -46,8 +46,7 @@ package struct ReceiptSettings: Record, Hashable {
             case .exemptionDate:
                 (
                     "Date of the exemption notice",
-                    "In Germany, gifts up to €300 then need no official form. "
-                        + "We warn you after five years; a notice under § 60a AO lasts only three."
+                    "In Germany, gifts up to €300 then need no official form."
                 )
             case .legalText: ("Legal text", "Printed below the amounts.")
             case .bankDetails: ("Bank details", "Shown on invoices and in requests to pay, for transfers and cheques.")
@@ -61,9 +60,20 @@ package struct ReceiptSettings: Record, Hashable {
         }
     }
 
+    /// The kinds of German exemption notice. The raw values are persisted.
+    package enum ExemptionKind: UInt64, Hashable, Sendable, CaseIterable {
+        /// A Freistellungsbescheid, or the annex to a corporation tax assessment.
+        case assessment = 1
+        /// A finding under § 60a AO, which concerns only the statutes.
+        case statutes = 2
+
+        package var name: String { "\(self)" }
+    }
+
     /// The ``CountryProfile/name``.
     private var code: String?
     package var values: [Field: String] = [:]
+    package var exemptionKind: ExemptionKind?
     /// The version of a ``ReceiptSignature``.
     package internal(set) var signature: UInt64?
     package var unknownFields = UnknownFields()
@@ -80,10 +90,12 @@ package struct ReceiptSettings: Record, Hashable {
 
     package var exemptionDate: CalendarDate? { values[.exemptionDate].flatMap { CalendarDate($0) } }
 
-    /// Returns whether the exemption notice is more than five years old. German law (§ 63 (5) AO) then allows no gift
-    /// to be certified under it.
+    /// Returns whether the exemption notice is too old. German law (§ 63 (5) AO) allows gifts to be certified for five
+    /// years under an assessment, and for three under a finding about the statutes. If the kind is unknown, only three
+    /// years are certain.
     func isExemptionExpired(on day: CalendarDate) -> Bool {
-        country?.requiredFields.contains(.exemptionNotice) == true && day > exemptionDate?.adding(5, .year) ?? day
+        let lastDay = exemptionDate?.adding(exemptionKind == .assessment ? 5 : 3, .year)
+        return country?.requiredFields.contains(.exemptionNotice) == true && day > lastDay ?? day
     }
 
     /// Returns a warning for staff if a required signature is missing, or the exemption notice has expired.
@@ -92,8 +104,9 @@ package struct ReceiptSettings: Record, Hashable {
             return "Donors get an acknowledgement and no tax receipt until an owner uploads a signature."
         }
         guard isExemptionExpired(on: organization.day(at: now)) else { return nil }
-        return
-            "Your exemption notice is more than five years old. No gift is certified until an owner enters a newer one."
+        let age = exemptionKind == .assessment ? "five" : "three"
+        let remedy = exemptionKind == nil ? "chooses its kind, or enters a newer one" : "enters a newer one"
+        return "Your exemption notice is more than \(age) years old. No gift is certified until an owner \(remedy)."
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -103,6 +116,7 @@ package struct ReceiptSettings: Record, Hashable {
         }
         signature = try reader.number(ifPresent: 11)
         values[.invoiceNote] = try reader.text(ifPresent: 12)
+        exemptionKind = try reader.choice(ifPresent: 13)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -110,6 +124,7 @@ package struct ReceiptSettings: Record, Hashable {
         for field in Field.allCases where field != .invoiceNote { writer.text(field.rawValue, values[field]) }
         writer.number(11, signature)
         writer.text(12, values[.invoiceNote])
+        writer.choice(13, exemptionKind)
     }
 }
 

@@ -9,6 +9,9 @@ import KVStore
 /// one. Each gift keeps its own receipt, and the register has one key for each gift, so no gift is certified twice.
 struct DonorYear {
     let donor: Donor
+    /// The number of online gifts whose receipt staff must correct first, because it names another donor or also has
+    /// another donor's gifts.
+    let movedGifts: Int
     private let builder: StatementBuilder
     private let statement: RegisterTarget
     private let receipts: [RegisterTarget]
@@ -34,41 +37,46 @@ struct DonorYear {
         self.donor = donor
         self.builder = builder
         self.statement = statement
-        receipts = try await Self.targets(of: gifts.filter { $0.net.amount > 0 }, from: donor, builder)
+        (receipts, movedGifts) = try await Self.targets(of: gifts, from: donor, builder)
     }
 
     // MARK: Tax receipts
 
     private static func targets(
-        of gifts: [ReceivedGift],
+        of all: [ReceivedGift],
         from donor: Donor,
         _ builder: StatementBuilder
-    ) async throws -> [RegisterTarget] {
+    ) async throws -> (targets: [RegisterTarget], movedGifts: Int) {
+        let gifts = all.filter { $0.net.amount > 0 }
         let snapshot = builder.snapshot
         let id = builder.organization
         let drafter = try await ReceiptDrafter(of: id, snapshot)
-        guard drafter.settings?.country?.certifiesGifts == true else { return [] }
+        guard drafter.settings?.country?.certifiesGifts == true else { return ([], 0) }
         // Each target is paired with whether its receipt may show the donor's recorded postal address.
         var targets = try await drafter.targets(of: gifts.compactMap(\.offline)).map { ($0, true) }
 
-        // If staff have moved an online gift to this donor, its receipt stays the payer's until staff correct it.
-        let payers = Set(donor.records.compactMap(\.user))
         var seen: Set<DonationID> = []
         let paid = gifts.compactMap { gift -> (id: DonationID, donor: UserID)? in
-            guard let id = gift.donation, let payer = gift.payer, payers.contains(payer) else { return nil }
+            guard let id = gift.donation, let payer = gift.payer else { return nil }
             return seen.insert(id).inserted ? (id, payer) : nil
         }
         let donations = try await snapshot.donations(paid)
-        let own = Set(gifts.map(\.id))
+        let own = Set(all.map(\.id))
         let readers = try await payersWhoMaySeeTheAddress(of: donor, snapshot)
-        for draft in try await drafter.drafts(of: donations) where draft.lines.allSatisfy({ own.contains($0.gift) }) {
+        var movedGifts = 0
+        for draft in try await drafter.drafts(of: donations) {
             guard let payer = draft.payer, let paidAt = draft.paidAt else { continue }
+            guard draft.lines.allSatisfy({ own.contains($0.gift) }), try await isAddressed(draft, to: donor, snapshot)
+            else {
+                movedGifts += draft.lines.count { own.contains($0.gift) }
+                continue
+            }
             // Until a guest's pass has expired, the person who typed the email address can fetch the receipt. Do not
             // add the postal address before then.
             let hasPass = payer.isGuest && snapshot.timestamp.instant < paidAt.advanced(by: GuestPass.lifetime)
             targets.append((RegisterTarget(draft), readers.contains(payer) && !hasPass))
         }
-        return targets.map { plain, mayShowAddress in
+        let renewing = targets.map { plain, mayShowAddress in
             var target = plain
             let known = ReceiptRecipient(
                 name: donor.name,
@@ -88,6 +96,15 @@ struct DonorYear {
             }
             return target
         }
+        return (renewing, movedGifts)
+    }
+
+    /// Returns whether the receipt of an online gift names a donor. If staff have moved the gift, its receipt stays the
+    /// payer's until they correct it.
+    private static func isAddressed(_ draft: Receipt, to donor: Donor, _ snapshot: Snapshot) async throws -> Bool {
+        if donor.records.contains(where: { $0.user == draft.payer }) { return true }
+        let plan = try await RegisterUpdate([RegisterTarget(draft)], of: draft.organization, snapshot).plans[0]
+        return plan.document?.addressee.map(donor.includes) ?? (plan.document?.recipient.name == donor.name)
     }
 
     /// Returns the payers whose receipts may show the donor's recorded postal address.

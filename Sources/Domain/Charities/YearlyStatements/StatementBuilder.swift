@@ -7,7 +7,7 @@ import DomainEvents
 import DomainNotifications
 package import KVStore
 
-/// Drafts all yearly statements. It alone decides a gift's day, tax year and figures on a statement.
+/// Drafts all yearly statements. It alone decides a gift's tax year and figures on a statement.
 ///
 ///     a donor record's gifts ─▶ draft(for:year:) ─▶ the register
 ///     a user's own payments  ─▶ paidGifts        ─▶ their own copy, and that of their anonymous gifts
@@ -30,14 +30,10 @@ struct StatementBuilder {
 
     func year(of line: ReceiptLine) -> Int { (identity?.profile.taxYearStart ?? .january).year(of: line.date) }
 
-    /// Returns the line of each gift that is not void. An online gift is dated in the organization's time zone or, if
-    /// the organization has none, in the event's.
-    func lines(of all: [ReceivedGift]) async throws -> [(gift: ReceivedGift, line: ReceiptLine)] {
-        let gifts = all.filter { !$0.isVoid }
-        let events = identity?.profile.timeZone == nil ? try await snapshot.statementEvents(gifts.map(\.event)) : [:]
-        return gifts.map { gift in
-            let zone = gift.source == .online ? events[gift.event]?.details.timeZone : nil
-            var line = ReceiptLine(gift, date: zone.map { NamedTimeZone(storedOrUTC: $0).date(at: gift.createdAt) })
+    /// Returns the line of each gift that is not void.
+    func lines(of all: [ReceivedGift]) -> [(gift: ReceivedGift, line: ReceiptLine)] {
+        all.filter { !$0.isVoid }.map { gift in
+            var line = ReceiptLine(gift)
             let payer = gift.taxFacts(payerName: nil).payer
             if payer.isCompany { line.company = payer.name }
             return (gift, line)
@@ -60,7 +56,7 @@ struct StatementBuilder {
         filter.donor = donor.id.rawValue
         var found: [(gift: ReceivedGift, line: ReceiptLine)] = []
         try await GiftReader(of: organization, in: snapshot, details: .returns).all(filter).forEachPage { gifts in
-            found += try await lines(of: gifts).filter { self.year(of: $0.line) == year }
+            found += lines(of: gifts).filter { self.year(of: $0.line) == year }
             guard found.count <= YearlyStatement.lineLimit else { throw DomainError.tooManyStatementLines }
         }
         let gifts = found.map(\.gift)
@@ -105,7 +101,7 @@ extension Snapshot {
         for id in Set(events.map(\.organizationID)).sorted() where id == wanted ?? id {
             let builder = try await StatementBuilder(of: id, in: self)
             let gifts = try await GiftReader(of: id, among: events, in: self, details: .returns).gifts(of: donations)
-            let paid = try await builder.lines(of: gifts).compactMap { gift, line in
+            let paid = builder.lines(of: gifts).compactMap { gift, line in
                 byLeg[gift.id].map { PaidGift(donation: $0, line: line) }
             }
             found.append((builder, paid.sorted(by: PaidGift.isEarlier)))

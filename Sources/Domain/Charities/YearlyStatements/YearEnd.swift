@@ -28,7 +28,7 @@ package struct YearEnd: DatedRecord, Hashable {
         /// Also issues the missing documents, and emails them or prepares their letters. It sends email only if an
         /// admin has approved the organization and the site has a mail server.
         case issue = 2
-        /// Records that staff have posted the letters.
+        /// Records that staff have posted the letters that they have printed.
         case confirmPost = 3
 
         package var name: String { self == .confirmPost ? "confirm-post" : "\(self)" }
@@ -90,6 +90,8 @@ package struct YearEnd: DatedRecord, Hashable {
     /// The start of the year's last ``StatementMailing`` before its first task. A statement that is too old to record
     /// its delivery counts as emailed by that mailing.
     var earlierMailing: Instant?
+    /// Whether staff have printed a letter since the donors were reviewed.
+    var hasPrinted = false
     var counts = [UInt64](repeating: 0, count: Count.allCases.count)
     /// The totals of each currency.
     package internal(set) var totals: [YearEndTotals] = []
@@ -130,6 +132,7 @@ package struct YearEnd: DatedRecord, Hashable {
         earlierMailing = try reader.instant(ifPresent: 9)
         counts = try reader.numbers(10)
         totals = try reader.records(11)
+        hasPrinted = try reader.flag(ifPresent: 12) ?? false
         guard counts.count >= Count.allCases.count else { throw RecordError("field 10 lacks a count") }
     }
 
@@ -145,6 +148,7 @@ package struct YearEnd: DatedRecord, Hashable {
         writer.instant(9, earlierMailing)
         writer.numbers(10, counts)
         writer.records(11, totals)
+        writer.flag(12, hasPrinted ? true : nil)
     }
 
     var key: DomainKey { Self.key(organization, year: year) }
@@ -230,9 +234,13 @@ package struct YearEndRow: Record, Hashable {
     package internal(set) var receipts = 0
     /// The number of gifts whose tax receipt needs the donor's address, or the organization's signature or details.
     package internal(set) var blockedGifts = 0
+    /// The number of online gifts whose receipt staff must correct, because they have moved the gift, or a part of it.
+    package internal(set) var movedGifts = 0
     package internal(set) var channel = Receipt.Delivery.post
     /// The documents to print, the statement first.
     var letter: [ReceiptNumber] = []
+    /// The documents of the letter that were in the latest download of its file. Only these count as posted.
+    var printed: [ReceiptNumber] = []
     package var unknownFields = UnknownFields()
 
     package var isLacking: Bool { statement != .held && statement != .tooLong || receipts > 0 }
@@ -248,6 +256,8 @@ package struct YearEndRow: Record, Hashable {
         blockedGifts = Int(try reader.signed(4))
         channel = try reader.choice(5)
         letter = try reader.receiptNumbers(6)
+        printed = try reader.receiptNumbers(7)
+        movedGifts = Int(try reader.signed(ifPresent: 8) ?? 0)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -257,5 +267,7 @@ package struct YearEndRow: Record, Hashable {
         writer.signed(4, Int64(blockedGifts))
         writer.choice(5, channel)
         writer.texts(6, letter.map(\.description))
+        writer.texts(7, printed.map(\.description))
+        writer.signed(8, movedGifts == 0 ? nil : Int64(movedGifts))
     }
 }

@@ -6,8 +6,8 @@ import DomainNotifications
 import KVStore
 
 /// Finds the documents that one donor lacks. For the task `issue`, it also issues them and prepares the email or
-/// letter. That task issues nothing once its author is no longer a manager, or the organization is hidden. It sends no
-/// email for an organization that no admin has approved.
+/// letter. That task issues nothing once its author is no longer a manager, or the organization is hidden. An
+/// organization that no admin has approved may send no email, so all of its donors get letters.
 struct YearEndReviewer {
     struct Result {
         var row: YearEndRow
@@ -22,6 +22,7 @@ struct YearEndReviewer {
 
     let sendsMail: Bool
     private let issues: Bool
+    private let canMail: Bool
     private let state: YearEnd
     private let builder: StatementBuilder
     private let mailer: StatementMailer
@@ -37,9 +38,9 @@ struct YearEndReviewer {
         let id = state.organization
         let snapshot = run.snapshot
         let isAllowed = try await snapshot.mayPublish(state.author, for: id)
-        let isApproved = try await snapshot.isApproved(id)
+        canMail = try await snapshot.isApproved(id) && notifier.settings.hasMail
         issues = state.task == .issue && isAllowed
-        sendsMail = issues && isApproved && notifier.settings.hasMail
+        sendsMail = issues && canMail
         self.state = state
         self.directory = directory
         builder = try await StatementBuilder(of: id, in: snapshot)
@@ -60,8 +61,8 @@ struct YearEndReviewer {
             return result
         }
         guard let year = found else { return nil }
-        if mailer.notifier.settings.hasMail, donor.details.email != nil, try await !directory.isBounced(donor, snapshot)
-        {
+        result.row.movedGifts = year.movedGifts
+        if canMail, donor.details.email != nil, try await !directory.isBounced(donor, snapshot) {
             result.row.channel = .mail
         }
         let status = try await snapshot.mailStatus(donor.mailTracking)

@@ -92,7 +92,7 @@ struct YearEndStep: Job {
         state.cursor = page.next
         if page.next == nil { state.phase = .reviewing }
         var donors: Set<UInt64> = []
-        for (gift, line) in try await builder.lines(of: page.items) where builder.year(of: line) == state.year {
+        for (gift, line) in builder.lines(of: page.items) where builder.year(of: line) == state.year {
             let donor = gift.donor?.name == nil ? nil : gift.donor?.id
             if let donor, line.net > 0 { donors.insert(donor) }
             state.changeTotals(of: line.money.currency) { totals in
@@ -154,7 +154,7 @@ struct YearEndStep: Job {
                 state[.mailed] += 1
                 mails.append(mail)
             }
-            let isBlocked = row.blockedGifts > 0 || row.statement == .tooLong
+            let isBlocked = row.blockedGifts + row.movedGifts > 0 || row.statement == .tooLong
             if isBlocked { state[.blocked] += 1 }
             if row.isLacking { state[row.hasLetter ? .letters : row.channel == .mail ? .toMail : .toPost] += 1 }
             if row.isLacking || isBlocked { listed.append((state.list.appending(id), row)) }
@@ -198,14 +198,14 @@ struct YearEndStep: Job {
 
     // MARK: Confirming
 
-    /// Marks a page of letters as posted. The rows keep their letters, so that staff can print them again until the
-    /// next check.
+    /// Marks a page of printed letters as posted. The rows keep their letters, so that staff can print them again until
+    /// the next check.
     private static func confirm(_ state: inout YearEnd, _ run: JobRun) async throws -> JobChanges {
         let request = PageRequest(limit: donorsPerStep, after: state.cursor)
         let page = try await run.snapshot.records(YearEndRow.self, under: state.list, request)
         state.cursor = page.next
         var rows: [YearEndRow] = []
-        for (index, stored) in page.items.enumerated() where stored.record.hasLetter {
+        for (index, stored) in page.items.enumerated() where stored.record.hasLetter && !stored.record.printed.isEmpty {
             var row = stored.record
             row.statement = .held
             row.receipts = 0
@@ -222,9 +222,9 @@ struct YearEndStep: Job {
         let id = state.organization
         let list = state.list
         return { txn in
-            txn.expect(posted.flatMap(\.letter).map { ReceiptKeys.receipt($0, of: id) })
+            txn.expect(posted.flatMap(\.printed).map { ReceiptKeys.receipt($0, of: id) })
             for row in posted {
-                try await txn.markDelivered(row.letter, of: id, by: .post, to: row.donor)
+                try await txn.markDelivered(row.printed, of: id, by: .post, to: row.donor)
                 txn.put(row, at: list.appending(row.donor))
             }
         }

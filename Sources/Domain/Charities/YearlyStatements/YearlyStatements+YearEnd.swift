@@ -6,9 +6,6 @@ import KVStore
 
 /// The operations of an organization's managers on a ``YearEnd``. They name donors, so the admin role gives no access.
 extension YearlyStatements {
-    /// The most letters in one file.
-    package static let lettersPerFile = 500
-
     /// - Parameter year: Nil for the current tax year.
     package func yearEnd(_ year: Int?, of id: OrganizationID, for user: UserID) async throws -> YearEnd {
         let snapshot = try await snapshot(of: id, for: user)
@@ -29,41 +26,11 @@ extension YearlyStatements {
         return page.map { ($0, donors.removeFirst()) }
     }
 
-    /// Returns the valid documents of each letter, with the letter's language. Records the export in the activity log.
-    ///
-    /// - Parameter file: The number of the file, counted from 1.
-    package func letters(
-        of state: YearEnd,
-        file: Int,
-        for user: UserID
-    ) async throws -> [(documents: [Receipt], language: Language)] {
-        let id = state.organization
-        let snapshot = try await snapshot(of: state.organization, for: user)
-        let rows = try await snapshot.all(YearEndRow.self, under: state.list).collect().map(\.record)
-            .filter { !$0.letter.isEmpty }.dropFirst((file - 1) * Self.lettersPerFile).prefix(Self.lettersPerFile)
-        let keys = rows.flatMap(\.letter).map { ReceiptKeys.receipt($0, of: id) }
-        let stored: [Stored<Receipt>] = try await snapshot.records(at: keys)
-        var unread = stored[...]
-        var letters: [(documents: [Receipt], language: Language)] = []
-        for (row, donor) in zip(rows, try await snapshot.donors(rows.map(\.donor), of: id)) {
-            let documents = row.letter.map { _ in unread.removeFirst().record }
-            // Skip a letter whose statement is cancelled, because the statement carries the address.
-            guard documents[0].isValid, donor?.id == row.donor, donor?.name != nil else { continue }
-            let language =
-                if let own = documents[0].language { own } else {
-                    try await snapshot.language(of: donor, in: id)
-                }
-            letters.append((documents.filter(\.isValid), language))
-        }
-        try await services.recordSensitive(.lettersExported, by: user, for: id)
-        return letters
-    }
-
     /// Starts a task, which jobs then run. A year's earlier task must have finished or, unless the new task is
     /// `confirmPost`, have made no step for ten minutes.
     ///
     /// - Throws: `invalid`, `not-found`, `forbidden`, `organization-hidden`, `year-end-running`, `year-end-changed`,
-    ///   or a store error.
+    ///   `letters-not-printed`, or a store error.
     package func start(
         _ request: YearEnd.Request,
         of id: OrganizationID,
@@ -95,7 +62,7 @@ extension YearlyStatements {
         }
     }
 
-    private func snapshot(of id: OrganizationID, for user: UserID) async throws -> Snapshot {
+    func snapshot(of id: OrganizationID, for user: UserID) async throws -> Snapshot {
         let snapshot = try await services.database.snapshot()
         try await services.require(.manager, in: id, Actor(user: user, roles: []), snapshot)
         return snapshot
@@ -114,11 +81,16 @@ extension YearEnd {
             guard isFinished, step == revision, step > 0 else {
                 throw DomainError(.conflict, "year-end-changed", "The letters have changed. Print them again first.")
             }
+            guard hasPrinted || self[.letters] == 0 else {
+                let detail = "No letter has been printed. Download the letters first, or check again if none is left."
+                throw DomainError(.conflict, "letters-not-printed", detail)
+            }
             phase = .confirming
         } else {
             phase = .clearing
             counts = Count.allCases.map { _ in 0 }
             totals = []
+            hasPrinted = false
         }
         task = request.task
         author = user

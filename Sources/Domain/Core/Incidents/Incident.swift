@@ -124,12 +124,12 @@ extension RecordView {
 }
 
 extension Transaction {
-    /// Opens or extends an incident.
+    /// Opens or extends an incident. The admins are notified when it opens, and again when its deadline changes.
     package func raise(_ new: Incident) async throws(TransactionError) {
         let now = new.since
         let old = try await record(Incident.self, at: new.key)?.record
         var incident = new
-        incident.notifiedAt = old?.notifiedAt
+        if old?.deadline == new.deadline { incident.notifiedAt = old?.notifiedAt }
         if let old, old.isOpen(at: now) { incident.since = old.since }
         let isAnnounced = incident.notifiedAt.map { $0 >= incident.since } ?? false
         if !isAnnounced, incident.mayNotify(at: now) {

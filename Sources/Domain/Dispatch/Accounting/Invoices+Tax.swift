@@ -1,4 +1,5 @@
 package import DomainAccounts
+import DomainCalendar
 package import DomainCore
 package import DomainPayments
 import KVStore
@@ -10,6 +11,13 @@ package struct SellerTax: Sendable {
 }
 
 extension Invoices {
+    /// Returns the present day in a seller's time zone or, if `seller` is nil, in UTC.
+    package func today(of seller: OrganizationID?) async throws -> CalendarDate {
+        let snapshot = try await context.services.database.snapshot()
+        guard let seller else { return snapshot.timestamp.instant.utcDay }
+        return try await snapshot.bookZone(of: seller).date(at: snapshot.timestamp.instant)
+    }
+
     /// Lists a year's tax by month: one seller's for its managers or, if `seller` is nil, everyone's for admins.
     ///
     /// - Throws: `not-found`, `forbidden`; or a store error.

@@ -38,7 +38,7 @@ struct MovementSource {
             movement.method = method
             movement.document = document?.description
             if transfer.label == .orderTax {
-                let zone = NamedTimeZone(storedOrUTC: try await view.profile(of: seller)?.timeZone)
+                let zone = try await view.bookZone(of: seller)
                 movement.taxMonth = zone.date(at: madeAt).start(of: .month)
             }
             movements.append(movement)

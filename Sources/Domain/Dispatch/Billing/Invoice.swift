@@ -132,7 +132,7 @@ package struct Invoice: DatedRecord, Hashable {
     }
 }
 
-/// A position in an organization's sequence of invoices and credit notes for orders, which begins anew each year (UTC).
+/// A position in an organization's sequence of invoices and credit notes for orders, which begins anew with its year.
 /// Ticket invoices are numbered separately.
 ///
 /// The latest number of each year is also stored by itself. Every issuing transaction reads and rewrites it, so they

@@ -1,4 +1,5 @@
 import DomainAccounts
+import DomainCalendar
 import DomainCore
 import DomainLedger
 import DomainNotifications
@@ -59,7 +60,7 @@ extension OrderEditor {
     }
 
     /// Reverses the part of the bill that a refund returns, and issues its credit note. If the seller is the site's own
-    /// charity, it also voids the open payouts that the associate's balance no longer covers.
+    /// charity, it also voids the requested payouts that the associate's balance no longer covers.
     ///
     /// - Returns: The transfers to the requester's wallet or card. ``Refunds`` posts them, or holds them for the
     ///   gateway.
@@ -146,9 +147,10 @@ extension OrderEditor {
         correction: Invoice.Correction?,
         _ transfers: [Transfer]
     ) async throws {
-        let year = now.utcDay.year
+        let zone = try await txn.bookZone(of: order.organization)
+        let year = zone.date(at: now).year
         let key = BillingKeys.sequence(of: order.organization, year: year)
-        let number = InvoiceNumber(year: year, sequence: try await lastSequence(at: key, in: year) + 1)
+        let number = InvoiceNumber(year: year, sequence: try await lastSequence(at: key, in: year, zone) + 1)
         var invoice = Invoice(
             id,
             number,
@@ -167,14 +169,13 @@ extension OrderEditor {
         try await txn.noteMovements(transfers, from: MovementSource(invoice))
     }
 
-    private func lastSequence(at key: DomainKey, in year: Int) async throws -> UInt64 {
+    private func lastSequence(at key: DomainKey, in year: Int, _ zone: NamedTimeZone) async throws -> UInt64 {
         if let last = try await txn.record(InvoiceNumber.self, at: key) {
             return try await NumberSeries.resume(after: last.record.sequence, storedAt: last.version.instant, in: txn)
         }
-        let newYear =
-            CalendarDate(year: year, month: 1, day: 1).map { UInt64($0.daysSince1970) * .millisecondsPerDay } ?? 0
+        let newYear = CalendarDate(year: year, month: 1, day: 1).map(zone.startOfDay) ?? Instant(milliseconds: 0)
         let created = try await txn.creationTime(of: order.organization) ?? now
-        return try await NumberSeries.resume(after: 0, storedAt: max(created, Instant(milliseconds: newYear)), in: txn)
+        return try await NumberSeries.resume(after: 0, storedAt: max(created, newYear), in: txn)
     }
 
     private func mint(_ count: Int) async throws -> [UInt64] {

@@ -38,7 +38,7 @@ package struct NamedDebt: Hashable, Sendable {
 /// A debtor's accounts in one currency. Stored as a record, it says that they may have been overdrawn at some time.
 ///
 /// Income repays a debt without a read, so it cannot remove the record. Readers must check the balance.
-/// ``GuestLiabilities`` stores the same record in its own table, for accounts to which the platform owes money.
+/// ``RefundLiabilities`` stores the same record in its own table, for accounts to which the platform owes money.
 struct DebtAccount: Record, Hashable {
     let debtor: Debtor
     let currency: Currency

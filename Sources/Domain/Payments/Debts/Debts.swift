@@ -50,7 +50,7 @@ package struct Debts: Sendable {
 
     /// Writes off a debt or records its repayment, in full or in part.
     ///
-    /// - Returns: The outcome. Refusals: `no-debt`, also if the debt is smaller than the amount.
+    /// - Returns: The outcome. Refusals: `no-debt`, also if the debt is smaller than the amount; `payouts-open`.
     /// - Throws: ``DomainError`` `not-found`, `invalid`; or ``TransactionError``.
     package func settle(
         _ debtor: Debtor,
@@ -63,6 +63,7 @@ package struct Debts: Sendable {
         let ids = try await services.ids.mint(Fund.allCases.count).map { TransferID($0) }
         return try await Requests(services).run(key, .init(.debtSettlement, ids[0])) { txn in
             let parts = try Self.parts(of: order.amount, try await txn.balances(of: account), ids)
+            if order.kind == .writeOff { try await Self.requireNoOpenPayout(of: account, txn) }
             let now = try await txn.now()
             let settlement = DebtSettlement(
                 order.kind,
@@ -82,6 +83,23 @@ package struct Debts: Sendable {
             }
             return answer(settlement)
         }
+    }
+
+    /// An open payout has already lowered the balance. If it ended unpaid after a write-off, the debtor would get the
+    /// forgiven amount as a gift.
+    private static func requireNoOpenPayout(of account: DebtAccount, _ txn: Transaction) async throws {
+        let list: DomainKey
+        switch account.debtor {
+        case .user: return
+        case .event(let event): list = PayoutKeys.payouts(of: event)
+        case .associate(let user): list = PayoutKeys.payouts(ofAssociate: user)
+        }
+        let payouts = try await txn.allRecords(Payout.self, under: list).map(\.record)
+        guard let open = payouts.first(where: { $0.status.isOpen && $0.money.currency == account.currency }) else {
+            return
+        }
+        let detail = "Payout \(open.id) is open, and its money may repay this debt. Record how it has ended first."
+        throw DomainError(.conflict, "payouts-open", detail)
     }
 
     private func currency(of debtor: Debtor, _ order: DebtSettlement.Order) async throws -> Currency {

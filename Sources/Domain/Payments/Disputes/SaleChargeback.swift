@@ -38,10 +38,8 @@ extension RecordView {
 
 extension RefundOrder {
     /// Lets the refund return the money that a final chargeback has left. A card accepts no refund after a chargeback,
-    /// so the money goes to the wallet. The caller must have checked that no dispute is open.
+    /// so the money is owed to the payer. The caller must have checked that no dispute is open.
     package mutating func follow(_ chargeback: SaleChargeback) {
-        guard chargeback.total > 0 else { return }
         knownChargeback = chargeback.total
-        isForWallet = true
     }
 }

@@ -93,9 +93,18 @@ extension Incident.Kind {
     static let refundOwed = Self(
         "refund-owed",
         .warning,
-        title: "A refund is still owed to a guest",
+        title: "A refund is still owed to its payer",
         remedy:
-            "Open Owed to guests in the console. Write to the guest, pay them by bank transfer, and record it there.",
+            "Open Refunds owed in the console. Write to the payer, pay them by bank transfer, and record it there.",
+        lifetime: .days(7)
+    )
+
+    static let payoutUncovered = Self(
+        "payout-uncovered",
+        .warning,
+        title: "An approved payout is no longer covered",
+        remedy: "Open it under Payouts in the console. If its money has been sent, record it as paid, which leaves a "
+            + "debt. If not, record that it was not transferred.",
         lifetime: .days(7)
     )
 

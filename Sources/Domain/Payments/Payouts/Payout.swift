@@ -16,9 +16,10 @@ public struct PayoutID: HomedIdentifier {
 ///
 /// A payout is *open* while it is requested or approved. Its money is held in pending transfers from the time of the
 /// request, so it cannot be spent twice. `pay` posts the transfers, and every other ending voids them. The approver
-/// must differ from the requester, but any administrator may record the payment. Gala itself cancels (*voids*) an open
-/// payout, even an approved one, if a chargeback, a refund or another overdraft leaves it uncovered, or if it pays the
-/// sales of a cancelled event. The money of a payout that ends unpaid returns to the event or the associate.
+/// must differ from the requester, but any administrator may record the payment. Gala itself cancels (*voids*) a
+/// requested payout if a chargeback, a refund or another overdraft leaves it uncovered, or if it pays the sales of a
+/// cancelled event. Only an administrator ends an approved payout, because Gala cannot know whether its money was sent.
+/// The money of a payout that ends unpaid returns to the event or the associate.
 ///
 /// A ``GatewayPayout`` is a different thing: the gateway moves its balance to the platform's bank, nobody approves that
 /// in Gala, and no event's balance changes.
@@ -125,7 +126,7 @@ public struct Payout: DatedRecord, Hashable {
     /// The associate whose earnings are paid, or nil for an event's payout.
     package var associate: UserID? { event == Self.noEvent ? requester : nil }
 
-    var key: DomainKey { PayoutIndexEntry(self).payoutKey }
+    package var key: DomainKey { PayoutIndexEntry(self).payoutKey }
 
     /// Applies a step.
     ///
@@ -138,9 +139,9 @@ public struct Payout: DatedRecord, Hashable {
         return true
     }
 
-    /// Ends an open payout that is no longer covered.
+    /// Ends a requested payout that is no longer covered.
     mutating func void(because reason: String) {
-        precondition(status.isOpen, "only an open payout can be voided")
+        precondition(status == .requested, "only a requested payout can be voided")
         status = .cancelled
         erasedRequester = nil
         self.reason = reason

@@ -1,11 +1,13 @@
 import DomainCore
 import DomainEvents
 import DomainLedger
+import DomainNotifications
 import KVStore
 
-/// Voids an event's open payouts, newest first and one per commit, until the remaining payouts are covered.
+/// Voids an event's requested payouts, newest first and one per commit, until the remaining payouts are covered.
 ///
-/// The job may run late without harm, because `approve` and `pay` check the cover themselves.
+/// An approved payout may already have been sent, so the job only warns the admins if one stays uncovered. The job may
+/// run late without harm, because `approve` checks the cover itself.
 struct PayoutRecheck: Job {
     static let kind = JobKind(70, "payout-recheck")
 
@@ -33,16 +35,18 @@ struct PayoutRecheck: Job {
     static func handler(_ payouts: Payouts) -> JobHandler {
         JobHandler.commit(PayoutRecheck.self) { job, run in
             let open = try await payouts.openPayouts(of: job.event, run.snapshot)
-            guard !open.isEmpty, let event = try await run.snapshot.storedEvent(job.event),
-                let (uncovered, reason) = try await payouts.firstUncovered(of: open, event.record, run.snapshot)
-            else { return { _ in } }
+            guard !open.isEmpty, let event = try await run.snapshot.event(job.event) else { return { _ in } }
+            let requested = open.filter { $0.status == .requested }
+            guard let (uncovered, reason) = try await payouts.firstUncovered(of: requested, event, run.snapshot) else {
+                return try await payouts.warnings(about: open.filter { $0.status == .approved }, event, run.snapshot)
+            }
             let next = try await run.mint(1)[0]
             return { txn in
                 let key = PayoutKeys.payout(uncovered.id, of: job.event)
-                if let old = try await txn.record(Payout.self, at: key)?.record, old.status.isOpen {
+                if let old = try await txn.record(Payout.self, at: key)?.record, old.status == .requested {
                     var payout = old
                     payout.void(because: reason)
-                    try await payouts.write(payout, replacing: old, of: event.record, entries: [], in: txn)
+                    try await payouts.write(payout, replacing: old, of: event, entries: [], in: txn)
                 }
                 try txn.schedule(PayoutRecheck(job.event, revision: next), at: run.home, due: run.now)
             }
@@ -58,7 +62,7 @@ extension Payouts {
     ) async throws -> (Payout, reason: String)? {
         let newestOfSales = open.first { $0.purse == .sales }
         if event.status == .cancelled, let newestOfSales {
-            return (newestOfSales, Self.cancellationReason)
+            return (newestOfSales, "The event was cancelled, so its sales go back to the buyers.")
         }
         let reason = "Chargebacks or refunds have taken the money."
         // Void the payouts of the fund that lacks money first. The other fund only covers that fund's deficit.
@@ -71,9 +75,29 @@ extension Payouts {
         }
         return secondChoice.map { ($0, reason) }
     }
+
+    /// Returns the writes that warn the admins of each approved payout that is no longer covered.
+    fileprivate func warnings(about approved: [Payout], _ event: Event, _ snapshot: Snapshot) async throws -> JobChanges
+    {
+        var found: [Payout] = []
+        for payout in approved where try await firstUncovered(of: [payout], event, snapshot) != nil {
+            found.append(payout)
+        }
+        return { [found] txn in
+            for payout in found where try await txn.record(Payout.self, at: payout.key)?.record.status == .approved {
+                try await txn.warnOfUncovered(payout)
+            }
+        }
+    }
 }
 
 extension Transaction {
+    /// Notifies the admins that an approved payout has lost its cover, once for each payout.
+    func warnOfUncovered(_ payout: Payout) async throws {
+        let detail = "Payout \(payout.id) of \(payout.money.text(in: .english)) has lost its cover since its approval."
+        try await raise(Incident(.payoutUncovered, subject: payout.id.description, detail, at: now()))
+    }
+
     /// Schedules a check of an event's open payouts after this commit.
     func recheckPayouts(of event: EventID, because cause: some Identifier, at now: Instant) throws(TransactionError) {
         try schedule(PayoutRecheck(event, revision: cause.rawValue), at: Home(of: event), due: now)

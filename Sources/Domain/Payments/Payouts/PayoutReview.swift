@@ -13,6 +13,9 @@ package struct PayoutReview: Hashable, Sendable {
     package internal(set) var warnings: [PayoutWarning] = []
     /// Whether the ledger is in test mode, so that the payout is not real money.
     package internal(set) var isTestMode: Bool
+    /// Whether the payout cannot be approved, and only an administrator other than the requester can record it as sent.
+    /// Always false in a review without warnings.
+    package internal(set) var isUncovered = false
 
     /// Creates a review without names. Names must not be stored in a response, because an erasure would miss them
     /// there.
@@ -26,7 +29,7 @@ package struct PayoutReview: Hashable, Sendable {
     package var needsOverride: Bool { warnings.contains { $0.reason != nil } }
 }
 
-/// A reason to look closely at a payout. If a step would be refused for this reason, `code` is the refusal's code.
+/// A reason to look closely at a payout. If `approve` would be refused for this reason, `code` is the refusal's code.
 package struct PayoutWarning: Hashable, Sendable {
     package let code: String
     package let detail: String
@@ -122,6 +125,11 @@ extension Payouts {
         } else if try await snapshot.payableEarnings(of: payout.requester, payout.money.currency) < 0 {
             review.warnings = [PayoutWarning(DomainError.earningsUncovered)]
         }
+        review.isUncovered = !review.warnings.isEmpty
+        if payout.status == .approved {
+            let advice = " If the money has been sent, record it as paid: any shortfall is a debt."
+            review.warnings = review.warnings.map { PayoutWarning($0.code, $0.detail + advice) }
+        }
         if try await RecoveryHold.since(in: snapshot, of: services.database) != nil {
             review.warnings.append(PayoutWarning(DomainError.booksUnverified))
         }
@@ -132,7 +140,7 @@ extension Payouts {
 
     /// The result of checking an open payout before it is approved or paid.
     struct Clearance {
-        /// Why the payout must not proceed. No override lifts a refusal.
+        /// Why the money must not be sent. No override lifts a refusal.
         var refusals: [DomainError] = []
         /// The conditions under which the payout is still covered at commit.
         var floors: [CounterFloor] = []

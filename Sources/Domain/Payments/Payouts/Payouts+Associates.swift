@@ -6,7 +6,7 @@ package import KVStore
 ///
 /// An associate's account has no floor, so each step reads the balance in its transaction.
 extension Payouts {
-    /// The number of an associate's open payouts that one reversal can void. `approve` and `pay` refuse any others.
+    /// The number of an associate's requested payouts that one reversal can void. `approve` refuses any others.
     private static let maxVoided = 50
 
     /// Requests a payout of a user's earnings and holds the money.
@@ -84,7 +84,7 @@ extension Payouts {
             var payout = old
             guard try payout.take(decision.step) else { return payout }
             if releasesMoney, try await txn.payableEarnings(of: associate, payout.money.currency) < 0 {
-                throw DomainError.earningsUncovered
+                try await decision.proceed(with: payout, despite: .earningsUncovered, txn)
             }
             try payout.accept(risks, by: decision)
             decision.record(in: &payout)
@@ -105,7 +105,8 @@ extension Payouts {
             .contains { !$0.record.status.isUndone && $0.record.money.currency == currency }
     }
 
-    /// Voids an associate's open payouts, newest first, until the remaining payouts are covered.
+    /// Voids an associate's requested payouts, newest first, until the remaining payouts are covered. If that is not
+    /// enough, the admins are warned of the approved ones.
     ///
     /// - Parameter refund: The amount that a refund is about to take in this transaction. Nil after a chargeback, which
     ///   has already lowered the balance.
@@ -118,9 +119,9 @@ extension Payouts {
         var balance = try await txn.payableEarnings(of: user, currency) - (refund ?? 0)
         let reason = refund == nil ? "A chargeback has taken the money." : "A refund has lowered the balance."
         guard balance < 0 else { return }
-        let open = try await txn.all(Payout.self, under: PayoutKeys.payouts(ofAssociate: user))
-            .collect(limit: maxVoided) { $0.record.status.isOpen && $0.record.money.currency == currency }
-        for old in open.items.map(\.record) {
+        let payouts = try await txn.allRecords(Payout.self, under: PayoutKeys.payouts(ofAssociate: user))
+            .map(\.record).filter { $0.money.currency == currency }
+        for old in payouts.filter({ $0.status == .requested }).prefix(maxVoided) {
             guard balance < 0 else { return }
             var payout = old
             balance += payout.money.amount
@@ -128,6 +129,8 @@ extension Payouts {
             try await store(payout, replacing: old, entries: [], in: txn)
             try AssociatePayoutChanged(payout).schedule(at: try await txn.now(), in: txn)
         }
+        guard balance < 0 else { return }
+        for payout in payouts where payout.status == .approved { try await txn.warnOfUncovered(payout) }
     }
 }
 

@@ -19,8 +19,10 @@ extension Payouts {
         package let payableSales: Int64
         /// The part of the sales that buyers can still claim.
         package let refundableSales: Int64
-        /// Sales that have reached the organizer's bank, and that buyers get back if the event is cancelled.
+        /// Sales whose payout is approved or paid, and that buyers get back if the event is cancelled.
         package let paidSales: Int64
+        /// Sales whose payout is only requested. A cancellation voids these payouts.
+        package let requestedSales: Int64
         /// The event's debt after a cancellation.
         package let debtIfCancelled: Int64
         /// The part of the balance that the gateway has paid to the charity directly.
@@ -33,8 +35,8 @@ extension Payouts {
         let event = try await snapshot.requiredEvent(id)
         let gifts = try await cover(of: event, .gifts, snapshot)
         let sales = try await cover(of: event, .sales, snapshot)
-        let open = try await openPayouts(of: event.id, snapshot)
-        func held(_ fund: Fund) -> Int64 { open.filter { $0.purse == fund }.reduce(0) { $0 + $1.money.amount } }
+        let requested = try await openPayouts(of: event.id, snapshot).filter { $0.status == .requested }
+        func held(_ fund: Fund) -> Int64 { requested.filter { $0.purse == fund }.reduce(0) { $0 + $1.money.amount } }
         let spentSales = max(0, try await snapshot.salesSpentByOrganizer(of: event.id) - held(.sales))
         let paidSales = max(0, try await spentSales - snapshot.fees(of: event.id)[.sales, default: 0])
         let isOver = Self.refusal(ofSalesOf: event, at: snapshot.timestamp.instant) == nil
@@ -43,6 +45,7 @@ extension Payouts {
             payableSales: isOver ? max(0, sales.surplus(of: .sales)) : 0,
             refundableSales: sales.reserved,
             paidSales: paidSales,
+            requestedSales: held(.sales),
             debtIfCancelled: max(0, spentSales - gifts.amount(of: .gifts) - held(.gifts)),
             banked: gifts.banked.values.reduce(0, +)
         )
@@ -132,6 +135,6 @@ extension PaymentsCapability: EventObserver {
         in txn: Transaction
     ) async throws(TransactionError) {
         guard event.status == .cancelled, previousStatus != .cancelled else { return }
-        try await Payouts.voidSales(of: event.id, in: txn)
+        try txn.recheckPayouts(of: event.id, because: event.id, at: now)
     }
 }

@@ -10,7 +10,7 @@ import KVStore
 /// bank account, and records the bank's result. Gala itself calls neither the bank nor the gateway. Each step is one
 /// commit, which also holds, posts or voids the payout's transfers.
 ///
-/// `approve` and `pay` each check the payout again, in two ways:
+/// `approve` checks the payout in two ways:
 ///
 /// - The payout must be *covered*: with its money deducted, the event has no debt and keeps its reserves, such as the
 ///   sales that buyers can claim. Sales can be paid out only after the event has ended or was closed. No override lifts
@@ -18,9 +18,11 @@ import KVStore
 /// - Each ``PayoutRisk``, such as money that may come from a stolen card, needs the administrator's *override*.
 ///   ``PayoutAssessor`` finds the risks, and the payout records which were accepted.
 ///
+/// From the approval on, the money may have left the bank at any time. An administrator other than the requester can
+/// therefore `pay` a payout that is no longer covered, and the shortfall stays as a debt. A new risk needs an override.
+///
 /// An event's cover is computed in a snapshot, and the commit requires it again through ``CounterFloor`` conditions, so
-/// new gifts do not conflict with it. After a chargeback or an overdraft, the ``PayoutRecheck`` job voids the event's
-/// open payouts that are no longer covered.
+/// new gifts do not conflict with it. ``PayoutRecheck`` deals with the open payouts that lose their cover.
 public struct Payouts: Sendable {
     private static let maxAttempts = 5
 
@@ -152,6 +154,17 @@ public struct Payouts: Sendable {
             payout.reason = reason ?? payout.reason
             payout.bankReference = bankReference ?? payout.bankReference
         }
+
+        /// Throws the refusal of an uncovered payout, unless an administrator other than the requester records that the
+        /// money has been sent.
+        func proceed(with payout: Payout, despite refusal: DomainError, _ txn: Transaction) async throws {
+            guard step == .pay else { throw refusal }
+            guard user != payout.requester else {
+                let detail = " You requested this payout, so only another administrator can record it as sent."
+                throw DomainError(refusal.kind, refusal.code, refusal.detail + detail)
+            }
+            try await txn.requireIndependent(approver: user, of: payout.requester)
+        }
     }
 
     /// Applies a decision to a payout. Repeating the last decision changes nothing. Any of the event's organizers, the
@@ -159,8 +172,8 @@ public struct Payouts: Sendable {
     /// administrator.
     ///
     /// - Throws: ``DomainError``: `not-found`; `forbidden`, also for approving, rejecting or overriding the risks of
-    ///   one's own request; `illegal-transition`; for `approve` and `pay` also `payout-uncovered`, `override-needed`,
-    ///   `event-not-over`, `event-cancelled`; or ``TransactionError``.
+    ///   one's own request; `illegal-transition`; for `approve` and `pay` also `override-needed`; for `approve` and
+    ///   the requester's `pay` also `payout-uncovered`, `event-not-over`, `event-cancelled`; or ``TransactionError``.
     public func decide(_ id: PayoutID, _ decision: Decision) async throws -> Payout {
         let known = try await payout(id, for: decision.user, isPrivileged: decision.isPrivileged)
         switch decision.step {
@@ -196,7 +209,9 @@ public struct Payouts: Sendable {
             guard let old = try await txn.record(Payout.self, at: key)?.record else { throw DomainError.notFound }
             var payout = old
             guard try payout.take(decision.step) else { return payout }
-            if let refusal = clearance.refusals.first { throw refusal }
+            if let refusal = clearance.refusals.first {
+                try await decision.proceed(with: payout, despite: refusal, txn)
+            }
             try payout.accept(risks, by: decision)
             txn.check(eventKey.bytes, .hasVersion(event.version))
             for floor in clearance.floors { try floor.require(in: txn) }
@@ -240,26 +255,9 @@ public struct Payouts: Sendable {
                 to: EventFunds.spent(.paidOut, from: payout.purse, of: payout.event).bytes
             )
         }
+        if old.status == .approved { try await txn.resolve(.payoutUncovered, subject: payout.id.description) }
         try await txn.save(payout, replacing: old)
         try await txn.publishStatus(of: payout)
-    }
-
-    // MARK: Cancelled events
-
-    static let cancellationReason = "The event was cancelled, so its sales go back to the buyers."
-
-    /// Voids the open payouts of sales in the commit that cancels their event, so that the refunds can use the money.
-    ///
-    /// The size of a transaction limits the number of payouts. If more are open, the refunds overdraw the event, which
-    /// voids the remaining payouts too.
-    static func voidSales(of event: EventID, in txn: Transaction) async throws(TransactionError) {
-        let open = try await txn.all(Payout.self, under: PayoutKeys.payouts(of: event))
-            .collect(limit: 20) { $0.record.purse == .sales && $0.record.status.isOpen }
-        for old in open.items.map(\.record) {
-            var payout = old
-            payout.void(because: cancellationReason)
-            try await store(payout, replacing: old, entries: [], in: txn)
-        }
     }
 
     // MARK: Queries

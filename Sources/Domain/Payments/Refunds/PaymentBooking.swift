@@ -106,7 +106,9 @@ struct PaymentBooking {
     mutating func returnToWallet(_ amount: Int64, _ kind: Transfer.Kind, label: Transfer.Label? = nil) async throws {
         guard amount > 0 else { return }
         try move(amount, from: clearing, to: .wallet(payment.payer), kind, label: label)
-        txn.listIfGuest(payment.payer, payment.money.currency)
+        if payment.payer.isGuest || payment.refunded > 0 {
+            try await txn.listOwedRefunds(to: payment.payer, payment.money.currency)
+        }
         let reversible = min(amount, payment.repayment.writtenOff ?? amount)
         payment.repayment.writtenOff? -= reversible
         try await reverseWriteOffs(of: .user(payment.payer), DebtSettlement.Part(.gifts, reversible, as: nextID()))

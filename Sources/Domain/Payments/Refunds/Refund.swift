@@ -7,8 +7,8 @@ public import DomainCore
 ///                                   └─────────────┴──▶ succeeded, to the wallet; or withheld
 ///
 /// A refund from the gateway's dashboard starts as succeeded. A refund never fails. If the card rejects the money, even
-/// after the gateway has reported success, the ``target`` becomes the payer's wallet. A guest cannot spend from a
-/// wallet, so an admin pays the guest by bank transfer (``GuestLiabilities``). If the gateway refuses because a
+/// after the gateway has reported success, the ``target`` becomes the payer's wallet, and an admin then
+/// pays the money by bank transfer (``RefundLiabilities``). If the gateway refuses because a
 /// chargeback or another refund has already returned the money, the refund is *withheld*; see ``Repayment``.
 ///
 /// The ``shares`` say which accounts fund the refund. They are debited in the first commit, and their transfers stay
@@ -30,8 +30,7 @@ public struct Refund: DatedRecord, Hashable {
     public let begun: Instant
     public internal(set) var target: Target
     public internal(set) var status: Status
-    /// The gateway's id of the original charge. It can be set although the money went to the wallet, for example after
-    /// the card has rejected the refund.
+    /// The gateway's id of the original charge. Nil unless the money was meant for the card.
     let intent: String?
     /// When the first ``RefundJob`` is due.
     let firstPoll: Instant
@@ -120,11 +119,11 @@ public struct Refund: DatedRecord, Hashable {
         self.shares = shares
         self.begun = begun
         self.firstPoll = firstPoll
-        let isForCard = charge != nil && !order.isForWallet
+        let isForCard = charge != nil && !order.isForWallet && order.knownChargeback == 0
         target = isForCard ? .card : .wallet
         status = isForCard && !order.isExternal ? .processing : .succeeded
         isExternal = order.isExternal
-        intent = isForCard ? charge?.intent : nil
+        intent = order.isForWallet ? nil : charge?.intent
     }
 
     /// Creates the refund of a sale, without its shares.
@@ -201,6 +200,9 @@ public struct Refund: DatedRecord, Hashable {
         writer.flag(15, isWithheld ? true : nil)
         writer.flag(16, isResend ? true : nil)
     }
+
+    /// Whether the money went to the wallet because the card could not take it.
+    var isRedirected: Bool { target == .wallet && intent != nil }
 
     /// Whether the money is booked as going to the card, so that a failure at the gateway must still be booked.
     var awaitsCard: Bool { target == .card && !isWithheld }

@@ -2,8 +2,7 @@ import DomainCore
 import DomainNotifications
 import KVStore
 
-/// Notifies a payer that a refund announced for their card has gone to their wallet. A guest has no usable wallet, so
-/// the admins are notified too.
+/// Notifies a payer and the admins that the payer's card could not take a refund, which is now owed by bank transfer.
 struct RefundRedirected: Job {
     static let kind = JobKind(74, "refund-redirected")
 
@@ -46,8 +45,7 @@ struct RefundRedirected: Job {
             let notify = try await notifier.notify(message, run)
             return { txn in
                 try await notify(txn)
-                guard job.payer.isGuest else { return }
-                let detail = "A guest's card could not take a refund of \(job.money.text(in: .english))."
+                let detail = "A payer's card could not take a refund of \(job.money.text(in: .english))."
                 try await txn.raise(Incident(.refundOwed, subject: job.payer.description, detail, at: run.now))
             }
         }
@@ -56,8 +54,8 @@ struct RefundRedirected: Job {
 
 extension Transaction {
     /// Call this in the transaction that credits a payer's wallet with a refund that their card cannot take.
-    func announceRedirection(of refund: Refund, at now: Instant) throws(TransactionError) {
-        listIfGuest(refund.payer, refund.money.currency)
+    func announceRedirection(of refund: Refund, at now: Instant) async throws(TransactionError) {
+        try await listOwedRefunds(to: refund.payer, refund.money.currency)
         try schedule(RefundRedirected(refund), at: Home(of: refund.payer), due: now)
     }
 }
@@ -73,21 +71,24 @@ extension Notices {
         [
             .english: .init(
                 "{amount} went to your wallet",
-                "We could not refund {amount} to your original payment method, so we added it to your wallet."
+                "We could not refund {amount} to your original payment method, so we added it to your wallet. Unless you "
+                    + "spend it, we will write to you to arrange a bank transfer."
             ),
             .german: .init(
                 "{amount} wurden Ihrem Guthaben gutgeschrieben",
                 "Ihr Zahlungsmittel konnte die Erstattung von {amount} nicht annehmen. Der Betrag wurde deshalb Ihrem "
-                    + "Guthaben gutgeschrieben."
+                    + "Guthaben gutgeschrieben. Wenn Sie ihn nicht ausgeben, schreiben wir Ihnen, um eine Überweisung zu "
+                    + "vereinbaren."
             ),
             .spanish: .init(
                 "Se han abonado {amount} en su monedero",
-                "Su medio de pago no pudo recibir la devolución de {amount}, así que se ha abonado en su monedero."
+                "Su medio de pago no pudo recibir la devolución de {amount}, así que se ha abonado en su monedero. "
+                    + "Si no gasta ese importe, le escribiremos para acordar una transferencia."
             ),
             .french: .init(
                 "{amount} ont été versés sur votre porte-monnaie",
                 "Votre moyen de paiement n'a pas pu recevoir le remboursement de {amount}. Il a donc été versé sur "
-                    + "votre porte-monnaie."
+                    + "votre porte-monnaie. Si vous ne le dépensez pas, nous vous écrirons pour convenir d'un virement."
             ),
         ]
     )

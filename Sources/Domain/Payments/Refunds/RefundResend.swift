@@ -95,7 +95,7 @@ struct RefundResend: Job {
         try Refunds.move(transfer, for: refund, in: txn)
         // The payer was notified of the original refund.
         try await Refunds.write(refund, isNotified: false, in: txn)
-        if target == .wallet { try txn.announceRedirection(of: refund, at: now) }
+        if target == .wallet { try await txn.announceRedirection(of: refund, at: now) }
         var payment = known
         payment.repayment.withheld = 0
         payment.repayment.resends += 1

@@ -8,7 +8,7 @@ enum RefundReport: Hashable {
     /// There is no decision yet, for the given reason.
     case pending(String)
     case succeeded
-    /// The card cannot take the money, so it goes to the payer's wallet. An admin then repays a guest by hand.
+    /// The card cannot take the money, so it goes to the payer's wallet. An admin then pays it by bank transfer.
     case failed
     /// The payer already has the money, by a chargeback or another refund. The refund's money is withheld or, for a
     /// top-up, returns to the wallet.
@@ -86,7 +86,7 @@ extension Refunds {
                             refund.isWithheld = true
                             try await withholding(txn)
                         } else {
-                            try redirectToWallet(&refund, as: back, in: txn)
+                            try await redirectToWallet(&refund, as: back, in: txn)
                         }
                     }
                     try await txn.save(refund, replacing: old)
@@ -135,7 +135,7 @@ extension Refunds {
         _ refund: inout Refund,
         as id: TransferID,
         in txn: Transaction
-    ) throws(TransactionError) {
+    ) async throws(TransactionError) {
         refund.target = .wallet
         let transfer = Transfer(
             id: id,
@@ -148,7 +148,7 @@ extension Refunds {
             isAnonymous: refund.purpose.kind == .donation
         )
         try Ledger.post(transfer, in: txn)
-        try txn.announceRedirection(of: refund, at: services.now)
+        try await txn.announceRedirection(of: refund, at: services.now)
     }
 
     /// Handles a callback about a refund.

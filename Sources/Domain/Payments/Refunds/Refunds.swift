@@ -22,7 +22,7 @@ public import KVStore
 ///     commit 2   the transfers are posted; the refund has succeeded; the request is concluded
 ///
 /// The request waits a few seconds for the gateway's decision, and then ``RefundJob`` takes over. If the card cannot
-/// take the money, it goes to the payer's wallet and not back to the events.
+/// take the money, it is owed to the payer (``RefundLiabilities``), and does not go back to the events.
 ///
 /// ``Withdrawal`` finds the money in the events' accounts before commit 1. An event that lacks the money refuses the
 /// refund, unless the payer has a right to it (``RefundOrder/isOwed``) or only the event's fees are missing. In those
@@ -173,7 +173,9 @@ public struct Refunds: Sendable {
             )
             if refund.status == .processing { try txn.add(1, to: EventFunds.openRefunds(of: share.event).bytes) }
         }
-        if refund.target == .wallet, refund.payer.isGuest { try txn.announceRedirection(of: refund, at: now) }
+        if refund.isRedirected || refund.target == .wallet && refund.payer.isGuest {
+            try await txn.announceRedirection(of: refund, at: now)
+        }
         // Ticket refunds send their own notification, which also covers the tickets.
         try await Self.write(refund, isNotified: order.purpose.kind != .reservation, in: txn)
         return refund

@@ -90,8 +90,8 @@ enum PaymentRecord {
                 found.parts.contains { $0.transfer == transfer.id }
             }
         }
-        // A repayment to a guest refers to the admin who recorded it.
-        if case .wallet(let user) = transfer.debit, user.isGuest, case .platform(.bank, _) = transfer.credit {
+        // The repayment of an owed refund refers to the admin who recorded it.
+        if transfer.kind == .refund, case .wallet = transfer.debit, case .platform(.bank, _) = transfer.credit {
             return nil
         }
         if transfer.kind == .refund, transfer.label?.isOrderPart != false {

@@ -187,7 +187,9 @@ import Testing
                 for: require(UserID(world.owner.id)),
                 scene.services
             )
-            let overtaken = try await service.preview(.init(from: nil, to: nil, includesImported: false))
+            let overtaken = try await service.preview(
+                .init(from: nil, to: nil, includesImported: false, includesOtherNames: false)
+            )
             let headers: HTTPFields = [.authorization: world.owner.authorization, .idempotencyKey: "claim"]
             for _ in 0..<2 {
                 let made = try await world.client.send(.post, scene.uri + "/claims", headers, body: "{}")

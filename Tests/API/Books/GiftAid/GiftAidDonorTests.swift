@@ -25,16 +25,32 @@ import Testing
         }
     }
 
-    @Test func aGiftUnderAnotherLastNameIsClaimedAfterAWarning() async throws {
+    @Test func aGiftUnderAnotherLastNameWaitsUntilStaffConfirmOnePerson() async throws {
         try await GiftAidScene.run { scene, world in
             let ann = try await scene.cheque(100, from: #"{"name": "Ann Lee-Roy"}"#).donor
             try await scene.declare(ann, "Ann")
             try await scene.regroup("merge", ann, scene.cheque(700, from: #"{"name": "Nancy Hale"}"#).donor)
             try await world.browser(world.owner).open("/organizations/\(world.organization)/gift-aid/next-claim").text
-                .expect(has: "Gifts of Nancy Hale are claimed for Ann", lacks: "Gifts of Ann")
-            try await expectEqual(
-                scene.claim().sorted { $0.amount ?? 0 < $1.amount ?? 0 },
-                [ClaimedLine(name: "Ann", amount: 100), ClaimedLine(name: "Ann", amount: 700)]
+                .expect(has: "Nancy Hale and Ann", "confirm that each pair is one person", lacks: "£7.00")
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Ann", amount: 100)])
+            let confirmed = #"{"includeOtherNames": true}"#
+            try await expectEqual(scene.claim(confirmed), [ClaimedLine(name: "Ann", amount: 700)])
+            try await expectEqual(scene.pending(), [])
+        }
+    }
+
+    @Test func aGiftOfTheFifthYearIsListedAndClaimedOnRequest() async throws {
+        try await GiftAidScene.run { scene, world in
+            try await scene.declare(scene.cheque(700).donor)
+            try await world.advance(to: "2030-03-03T12:00:00Z")
+            let preview = try await world.get(scene.uri + "/next-claim").json
+            expectEqual([preview["gifts"].array?.count, preview["olderGifts"].array?.count], [0, 1])
+            let browser = try await world.browser(world.owner)
+            let page = try await browser.open("/organizations/\(world.organization)/gift-aid/next-claim")
+            page.text.expect(has: "More than four years old", "£7.00")
+            try await browser.send(browser.follow("include them all", on: page).form()).text.expect(
+                has: "Claim 1",
+                "£7.00"
             )
         }
     }

@@ -87,7 +87,7 @@ import Testing
                 has: "past five years",
                 lacks: "Make this claim"
             )
-            try await browser.open(root + "/next-claim?from=2026-04-01").text.expect(has: "No gift can be claimed")
+            try await browser.open(root + "/next-claim?from=2026-04-01").text.expect(has: "This claim has no gifts")
             try await scene.cheque(900, on: "2026-05-01")
             let claim = try await browser.send(browser.open(root + "/next-claim?to=2026-04-05").form())
             claim.text.expect(has: "Claim 1", "£50.00", "01/03/26", "Leave it blank", lacks: "£9.00")

@@ -37,6 +37,7 @@ extension Clerk {
         try await send(.post, "/year-end", ["year": Self.taxYear, "task": "issue"])
         let issued = try await finishedYearEnd()
         if issued["letters"].int != 0 {
+            _ = try await world.get(world.uri + "/year-end/letters?year=\(Self.taxYear)")
             let revision = issued["revision"].int ?? 0
             try await send(.post, "/year-end", ["year": Self.taxYear, "task": "confirm-post", "revision": revision])
             _ = try await finishedYearEnd()

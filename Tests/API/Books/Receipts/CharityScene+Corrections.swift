@@ -14,7 +14,8 @@ import Testing
 
 extension CharityScene {
     func deliverYear() async throws {
-        for task in ["issue", "confirm-post"] { _ = try await yearEnd(task) }
+        if try await yearEnd("issue")["letters"] != nil { _ = try await letters() }
+        _ = try await yearEnd("confirm-post")
     }
 
     /// Returns the import's path.

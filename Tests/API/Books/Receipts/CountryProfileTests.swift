@@ -208,10 +208,11 @@ import Testing
             try await scene.advance(to: "2026-06-10T12:00:00Z")
             let cause = #"{"name": "Boote", "currency": "EUR", "organizationId": "\#(scene.organization)"}"#
             let event = try await scene.create("/v1/events", cause)
-            func save(notice day: String) async throws -> Int {
+            func save(notice day: String, kind: String = #""assessment""#) async throws -> Int {
                 let settings = """
                     {"country": "DE", "signatory": "A", "placeOfIssue": "Ulm", "purpose": "Sport", \
-                    "taxOffice": "Ulm-Mitte", "exemptionNotice": "Freistellungsbescheid", "exemptionDate": "\(day)"}
+                    "taxOffice": "Ulm-Mitte", "exemptionNotice": "Freistellungsbescheid", "exemptionDate": "\(day)", \
+                    "exemptionKind": \(kind)}
                     """
                 return try await scene.put("/receipt-settings", settings).status
             }
@@ -234,6 +235,19 @@ import Testing
                 .expect(has: "R-000001,valid,no", "R-000002,valid,yes", "R-000003,valid,yes", "R-000004,valid,no")
             try await scene.browser(scene.owner).open("/organizations/\(scene.organization)/receipts").text
                 .expect(has: "more than five years old")
+            for kind in [#""statutes""#, "null"] {
+                try await expectEqual(save(notice: "2023-06-10", kind: kind), 200)
+                try await receipt(2_000).expect(has: "§ 50")
+                try await expectEqual(save(notice: "2023-06-09", kind: kind), 200)
+                try await receipt(2_000).expect(lacks: "§ 50")
+            }
+            let browser = try await scene.browser(scene.owner)
+            let page = try await browser.open("/organizations/\(scene.organization)/receipt-settings")
+            page.text.expect(has: "until an owner chooses its kind")
+            try await browser.send(page.form(), ["exemptionKind": "assessment"]).text.expect(
+                has: "Saved",
+                lacks: "years old"
+            )
         }
     }
 

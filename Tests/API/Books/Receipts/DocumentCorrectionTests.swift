@@ -91,6 +91,7 @@ import Testing
         try await CharityScene.runWithRegister { world in
             let gift = try await world.recordCheque(300, from: Self.otto).gift
             _ = try await world.yearEnd("issue")
+            _ = try await world.letters()
             try await world.refundCheque(gift)
             _ = try await world.yearEnd("confirm-post")
             try await expectEqual(world.listedNumbers(), ["R-000002"])

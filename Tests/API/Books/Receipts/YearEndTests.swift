@@ -26,6 +26,10 @@ import Testing
             try await expectEqual(scene.yearEnd("check"), ["donors": 3, "letters": 1])
             let stale = #"{"year": 2025, "task": "confirm-post", "revision": 1}"#
             try await expectEqual(scene.post(scene.uri + "/year-end", stale).code, "year-end-changed")
+            let revision = try await scene.get(scene.uri + "/year-end?year=2025").json["revision"].int ?? 0
+            let unprinted = #"{"year": 2025, "task": "confirm-post", "revision": \#(revision)}"#
+            try await expectEqual(scene.post(scene.uri + "/year-end", unprinted).code, "letters-not-printed")
+            _ = try await scene.letters()
             try await expectEqual(scene.yearEnd("confirm-post"), ["donors": 3, "posted": 1])
             try await expectEqual(scene.yearEnd("issue"), ["donors": 3])
 
@@ -40,6 +44,60 @@ import Testing
             try await expectEqual(scene.mails("yearly-statement", to: "berta").count, 1)
             expectEmpty(try await scene.mails("receipt-cancelled", to: "grace"))
             try await scene.attachedTexts("yearly-statement", to: "grace").joined().expect(has: "Replaces", "2.50")
+        }
+    }
+
+    @Test func aLetterThatPrintingSkipsIsNotPosted() async throws {
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: "US")
+            let ida = #"{"name": "Ida Noddack", "address": "4 Quay\nUlm"}"#
+            try await scene.recordCheque(30_000, from: ida)
+            let removed = try await scene.recordCheque(5_000, from: ida).gift
+            try await scene.recordCheque(300, from: Self.otto)
+            try await expectEqual(scene.yearEnd("issue"), ["donors": 2, "letters": 2])
+            try await scene.create(scene.uri + "/offline-gifts/\(removed)/void", "{}")
+            try await scene.runJobs()
+            try await scene.letters().expect(has: "Otto Post", lacks: "Ida")
+            try await expectEqual(scene.yearEnd("confirm-post"), ["donors": 2, "letters": 1, "posted": 1])
+            try await expectEqual(scene.yearEnd("issue"), ["donors": 2, "letters": 1])
+            try await scene.letters().expect(has: "Ida Noddack", "R-000001", lacks: "Otto")
+        }
+    }
+
+    @Test func aMovedOnlineGiftIsListedUntilItsReceiptIsCorrectedAndThenSent() async throws {
+        try await CharityScene.runWithRegister { scene in
+            try await scene.choose(country: "US")
+            try await scene.give(30_000, as: scene.client.user("berta"))
+            try await scene.runJobs()
+            let gift = try require(try await scene.get(scene.uri + "/gifts").json["items"][0]["id"].string)
+            let otto = try await scene.create(scene.uri + "/contacts", Self.otto)
+            _ = try await scene.post(scene.uri + "/gifts/\(gift)/move", #"{"donorId": "\#(otto)"}"#)
+            try await expectEqual(scene.yearEnd("check"), ["donors": 1, "toPost": 1, "blocked": 1])
+            try await expectEqual(
+                scene.get(scene.uri + "/year-end/donors?year=2025").json["items"][0]["movedGifts"].int,
+                1
+            )
+            try await expectEqual(scene.post(scene.uri + "/receipts/R-1/replace", Self.otto).status, 200)
+            try await expectEqual(scene.yearEnd("issue"), ["donors": 1, "letters": 1])
+            try await scene.letters().expect(has: "Otto Post", "R-000002")
+        }
+    }
+
+    @Test func beforeTheApprovalADonorWithAnEmailAddressGetsALetter() async throws {
+        try await CharityScene.run { scene in
+            try await scene.recordCheque(200)
+            try await expectEqual(scene.yearEnd("issue"), ["donors": 1, "letters": 1])
+            try await scene.letters().expect(has: "Grace")
+        }
+    }
+
+    @Test func withoutATimeZoneAReceiptAndItsStatementAgreeOnTheYear() async throws {
+        try await CharityScene.run { scene in
+            try await scene.edit("/v1/events/\(scene.event)", #"{"timeZone": "Asia/Tokyo"}"#)
+            try await scene.advance(to: "2025-12-31T20:00:00Z")
+            try await scene.give(1_000, as: scene.client.user("berta"))
+            try await expectEqual(scene.yearEnd("check"), ["donors": 1, "toPost": 1])
+            try await expectEqual(scene.get(scene.uri + "/receipts/R-1").json["gifts"][0]["date"].string, "2025-12-31")
         }
     }
 

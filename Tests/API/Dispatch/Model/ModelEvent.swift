@@ -16,7 +16,7 @@ enum ModelEvent: CaseIterable {
     case refunded, cardRefund, walletRefund, cashRefund, dashboardRefund, refundFailed, refundRefused, refundIntoDebt
     case chargedBack, disputeWon, disputeLost, reversalAfterLeaving
     // Balances
-    case payoutRequested, payoutPaid, payoutRejected, payoutVoided
+    case payoutRequested, payoutPaid, payoutRejected, payoutVoided, payoutPaidIntoDebt
     case debtRepaidFromWallet, debtRepaidToBank, debtWrittenOff, writeOffReversed
     // People
     case engaged, dismissed, left, leftDuringWork, managerRemoved, erased

@@ -16,7 +16,7 @@ final class ModelPerson {
     /// What remains of each write-off, oldest first.
     var writeOffs: [Int] = []
     /// Oldest first.
-    var openPayouts: [(id: String, amount: Int)] = []
+    var openPayouts: [(id: String, amount: Int, isApproved: Bool)] = []
     var paidOut = 0
     /// The notices that are due since the last comparison.
     var notices: [Notice] = []

@@ -16,7 +16,11 @@ extension ModelRun {
         let amount = pick([person.balance, share(of: person.balance)])
         let body = #"{"amount": \#(amount), "currency": "USD", "bankAccount": "DE02 1203"}"#
         person.balance -= amount
-        person.openPayouts.append((try await create("/v1/associates/me/payouts", body, as: person), amount))
+        let id = try await create("/v1/associates/me/payouts", body, as: person)
+        // Some payouts are approved at once, so that refunds and chargebacks meet them before they are recorded as sent.
+        let isApproved = amount % 2 == 1
+        if isApproved { try await post("/v1/payouts/\(id)/approve", "{}") }
+        person.openPayouts.append((id, amount, isApproved))
         site.announce(.payoutRequested, to: person, amount: amount)
         try await settle()
     }
@@ -24,9 +28,10 @@ extension ModelRun {
     private func decidePayout(of person: ModelPerson) async throws {
         let payout = person.openPayouts.removeFirst()
         let path = "/v1/payouts/\(payout.id)"
-        if person.balance < 0 {
+        if person.balance < 0, !payout.isApproved {
             try await send(.post, path + "/approve", "{}", refusedWith: ["payout-uncovered"])
-        } else if !dice.oneIn(4) {
+        } else if person.balance < 0 || !dice.oneIn(4) {
+            if person.balance < 0 { site.events.insert(.payoutPaidIntoDebt) }
             try await post(path + "/approve", "{}")
             person.paidOut += payout.amount
             site.announce(.payoutPaid, to: person, amount: payout.amount)
@@ -34,7 +39,7 @@ extension ModelRun {
         }
         person.balance += payout.amount
         site.announce(.payoutRejected, to: person, amount: payout.amount)
-        try await post(path + "/reject", #"{"reason": "Wrong account"}"#)
+        try await post(path + (payout.isApproved ? "/fail" : "/reject"), #"{"reason": "Wrong account"}"#)
     }
 
     private func settleDebt(of person: ModelPerson) async throws {

@@ -150,7 +150,8 @@ final class ModelSite {
     }
 
     private func voidUncoveredPayouts(of associate: ModelPerson) {
-        while associate.balance < 0, let payout = associate.openPayouts.popLast() {
+        while associate.balance < 0, let index = associate.openPayouts.lastIndex(where: { !$0.isApproved }) {
+            let payout = associate.openPayouts.remove(at: index)
             associate.balance += payout.amount
             announce(.payoutVoided, to: associate, amount: payout.amount)
         }

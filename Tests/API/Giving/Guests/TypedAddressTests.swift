@@ -253,6 +253,6 @@ extension GuestScene {
 
     fileprivate func amountsOwed() async throws -> [Int64] {
         try await runJobs()
-        return try await GuestLiabilities(server.platform.services).all(PageRequest()).items.map(\.money.amount)
+        return try await RefundLiabilities(server.platform.services).all(PageRequest()).items.map(\.money.amount)
     }
 }

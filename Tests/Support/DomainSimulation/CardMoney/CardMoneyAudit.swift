@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import KVStore
+import NIOConcurrencyHelpers
 import PaymentSandbox
 
 /// The final checks of ``CardMoneyWorkload``.
@@ -11,6 +12,7 @@ struct CardMoneyAudit: Sendable {
     let sandbox: SandboxWorld
     let users: [UserID]
     let events: [EventID]
+    let staff: EventStaff
     let mix: CardMoneyMix
     /// False if other scenarios pay with cards of their own.
     let checksBlame: Bool
@@ -74,12 +76,12 @@ struct CardMoneyAudit: Sendable {
             try await checkPayers(books, node)
             if checksBlame { try await checkBlame(books, node) }
             let debts = try await checkDebts(books, node)
-            let payouts = try checkPayouts(books)
+            let payouts = try await checkPayouts(books, node)
             let parts = mix == .plain ? [] : try await PartsAudit(books: books, sandbox: sandbox, node: node).run()
             let refunds = books.charges.flatMap { charge in sandbox.with { $0.refunds(of: charge.intent.id, at: 0) } }
             return .passed(
-                parts + [
-                    ("balance transactions", books.transactions.count), ("payouts paid", payouts), ("debts", debts),
+                parts + payouts + [
+                    ("balance transactions", books.transactions.count), ("debts", debts),
                     ("unfunded refunds", refunds.count { $0.failure == "insufficient_funds" }),
                     ("converted transactions", books.transactions.count { $0.rate != nil }),
                     ("withheld refunds", books.transfers.count { $0.record.label == .withheld }),
@@ -259,25 +261,42 @@ struct CardMoneyAudit: Sendable {
         return debts.count
     }
 
-    /// At the commit that paid it, a payout left its event without a debt, and was not of a cancelled event's sales.
+    /// Only an admin ends an approved payout, and each was covered at the commit that approved it. If its event lacks
+    /// the money later, ``checkDebts(_:_:)`` finds that as a debt.
     ///
-    /// - Returns: The number of payouts.
-    private func checkPayouts(_ books: Books) throws -> Int {
-        var payouts: Set<UInt64> = []
-        for stored in books.transfers where stored.record.kind == .payout && stored.record.label == nil {
-            let transfer = stored.record
-            guard let event = books.events.first(where: { $0.record.id == transfer.debit.event }) else { continue }
-            let id = event.record.id
-            payouts.insert(transfer.reference)
-            let left = books.balance(of: [.cause(id), .eventSales(id)], at: stored.version)
-            try require(left >= 0, "payout \(transfer.reference) was paid although its event lacked \(-left)")
+    /// - Returns: The figures for coverage.
+    private func checkPayouts(_ books: Books, _ node: PaymentNode) async throws -> [(name: String, count: Int)] {
+        let approvals = staff.approvals.withLockedValue { $0 }
+        var paid = 0
+        var paidIntoDebt = 0
+        var paidAfterCancellation = 0
+        for payout in try await MoneyNode.everything({ try await node.payouts.all($0) }) {
+            try require(payout.status != .cancelled || payout.decider == nil, "approved payout \(payout.id) was voided")
+            guard let event = books.events.first(where: { $0.record.id == payout.event }),
+                let approval = approvals[payout.id]
+            else { continue }
+            let accounts: [LedgerAccount] = [.cause(payout.event), .eventSales(payout.event)]
             // Nothing changes an event after its cancellation, so its version is the time of that.
-            let wasCancelled = event.record.status == .cancelled && event.version < stored.version
+            func paysCancelledSales(at time: Timestamp) -> Bool {
+                payout.purse == .sales && event.record.status == .cancelled && event.version < time
+            }
+            let left = books.balance(of: accounts, at: approval.version) - payout.money.amount
+            try require(left >= 0, "payout \(payout.id) was approved although its event lacked \(-left)")
             try require(
-                !wasCancelled || transfer.debit != .eventSales(id),
-                "payout \(transfer.reference) of sales was paid after its event was cancelled"
+                !paysCancelledSales(at: approval.version),
+                "payout \(payout.id) of sales was approved after its event was cancelled"
             )
+            let posted = books.transfers.filter { payout.transfers.contains($0.record.id) }
+            let sent = posted.reduce(0) { $0 + $1.record.money.amount }
+            try require(sent == (payout.status == .paid ? payout.money.amount : 0), "payout \(payout.id) sent \(sent)")
+            guard let time = posted.first?.version else { continue }
+            paid += 1
+            if books.balance(of: accounts, at: time) < 0 { paidIntoDebt += 1 }
+            if paysCancelledSales(at: time) { paidAfterCancellation += 1 }
         }
-        return payouts.count
+        return [
+            ("payouts paid", paid), ("payouts paid into a debt", paidIntoDebt),
+            ("payouts paid after a cancellation", paidAfterCancellation),
+        ]
     }
 }

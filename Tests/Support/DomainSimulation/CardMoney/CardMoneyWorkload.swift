@@ -142,6 +142,7 @@ package final class CardMoneyWorkload: SplittingWorkload {
             sandbox: sandbox,
             users: users,
             events: sales.map(\.event),
+            staff: staff,
             mix: mix,
             checksBlame: others == nil
         )

@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import KVStore
+import NIOConcurrencyHelpers
 import Simulation
 
 /// The events' organizer and the platform's administrator.
@@ -11,6 +12,8 @@ struct EventStaff: Sendable {
     let sales: [CardMoneySale]
     let payers: [UserID]
     let client: CardMoneyClient
+    /// Each approved payout as the commit of its approval stored it. It is read before the payout is ended.
+    let approvals = NIOLockedValueBox<[PayoutID: Stored<Payout>]>([:])
 
     private var cluster: SimulatedCluster<PaymentNode> { client.cluster }
 
@@ -50,11 +53,12 @@ struct EventStaff: Sendable {
         }
     }
 
-    /// Cancels an event whose sales have left, which independent steps would rarely do.
+    /// Cancels an event whose sales have left, which independent steps would rarely do. For half of the payouts, the
+    /// transfer is recorded only later.
     private func payAndCancel(_ event: EventID, _ name: String) async throws {
         for payout in try await openPayouts() where payout.event == event && payout.purse == .sales {
             try await decide(.approve, payout, overrides: true)
-            try await decide(.pay, payout, overrides: true)
+            if cluster.draw(2) == 0 { try await decide(.pay, payout, overrides: true) }
         }
         try await bring(event, to: .cancelled, name + "-later")
     }
@@ -104,8 +108,11 @@ struct EventStaff: Sendable {
 
     @Sendable func administer(_ name: String) async throws {
         guard cluster.draw(6) == 0 else {
-            // Some payouts wait until the end, so that chargebacks and refunds overtake them.
-            let due = try await openPayouts().filter { $0.purse == .sales || $0.money.amount % 2 == 1 }
+            // Some payouts wait until the end, so that chargebacks and refunds overtake them. Half of
+            // those are approved first.
+            let due = try await openPayouts().filter {
+                $0.purse == .sales || $0.money.amount % 2 == 1 || $0.status == .requested && $0.money.amount % 4 == 2
+            }
             if let payout = client.pick(due) { try await advance(payout) }
             return
         }
@@ -146,9 +153,30 @@ struct EventStaff: Sendable {
         // All events have one organizer, so a single debt makes every payout need an override.
         draft.overrides = cluster.draw(4) != 0 || overrides
         let decision = draft
-        return try await client.attempt("a decision on \(payout.id)") {
-            try await $0.payouts.decide(payout.id, decision)
-        } != nil
+        let outcome = try await client.attempt("a decision on \(payout.id)") { node in
+            let stored = try await node.database.snapshot().record(Payout.self, at: payout.key)
+            let isApproved = stored?.record.status == .approved
+            if isApproved { approvals.withLockedValue { $0[payout.id] = stored } }
+            do {
+                _ = try await node.payouts.decide(payout.id, decision)
+                return Outcome.taken
+            } catch let error as DomainError where step == .pay && isApproved && Self.isAboutCover(error) {
+                return .sentButRefused(error.code)
+            }
+        }
+        if case .sentButRefused(let code) = outcome {
+            cluster.fail("approved payout \(payout.id) cannot be recorded as sent: \(code)")
+        }
+        return outcome != nil
+    }
+
+    private enum Outcome: Sendable {
+        case taken
+        case sentButRefused(String)
+    }
+
+    private static func isAboutCover(_ error: DomainError) -> Bool {
+        ["payout-uncovered", "event-cancelled", "event-not-over"].contains(error.code)
     }
 
     @Sendable func reconcile(_ name: String) async throws {

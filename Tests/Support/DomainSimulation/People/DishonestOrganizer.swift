@@ -52,10 +52,27 @@ struct DishonestOrganizer {
         } else {
             try await requests.bring(event, to: .closed)
         }
-        try await payOut(.sales, of: event)
+        let payout = try await requestApproval(.sales, of: event)
+        let isRecordedLate = card == .ok || cluster.draw(2) == 0
+        if let payout, !isRecordedLate { _ = try await decide(.pay, payout) }
         while cluster.draw(4) == 0 { try await improvise() }
-        try await requests.bring(event, to: .cancelled)
+        let isDisputed = card == .ok && payout != nil ? try await chargeBackLastPayment(of: buyer) : false
+        if !isDisputed { try await requests.bring(event, to: .cancelled) }
         if card != .ok { try await requests.awaitRefund(to: buyer) }
+        if let payout, isRecordedLate {
+            try await recordAsSent(payout, after: isDisputed ? "disputes" : "cancellations")
+        }
+    }
+
+    /// Returns whether the bank has taken back the payment for a ticket.
+    private func chargeBackLastPayment(of buyer: UserID) async throws -> Bool {
+        let payments = try await client.attempt("the payments of \(buyer)") {
+            try await $0.payments.history(of: buyer, PageRequest(limit: 1)).items.map(\.record)
+        }
+        guard let payment = payments?.first, payment.purpose.kind == .reservation, let intent = payment.intent,
+            let dispute = requests.sandbox.dispute(intent)
+        else { return false }
+        return try await client.attempt("dispute \(dispute)") { try await $0.disputes.heard(ofDispute: dispute) } != nil
     }
 
     /// Has an honest gift paid out, and then refunds it with the holder's money.
@@ -102,11 +119,32 @@ struct DishonestOrganizer {
     // MARK: The admin
 
     private func payOut(_ fund: Fund, of event: PeopleClient.OwnedEvent) async throws {
+        if let id = try await requestApproval(fund, of: event) { _ = try await decide(.pay, id) }
+    }
+
+    /// Records a transfer that was sent before its event lost the money. The admin overrides any new risk.
+    private func recordAsSent(_ id: PayoutID, after loss: String) async throws {
+        let found = try await client.attempt("the transfer of \(id)") { node in
+            let known = try await node.payouts.payout(id, for: ScenarioWorld.admin, isPrivileged: true)
+            guard known.decider != nil, known.status != .rejected else { return "unapproved" }
+            var decision = Payouts.Decision(.pay, by: ScenarioWorld.admin, isPrivileged: true)
+            decision.overrides = true
+            do { return try await node.payouts.decide(id, decision).status.name } catch let error as DomainError {
+                return error.code
+            }
+        }
+        guard let found, found != "unapproved" else { return }
+        if found != "paid" { cluster.fail("approved payout \(id) cannot be recorded as sent: \(found)") }
+        cluster.count(loss + " after an approval")
+    }
+
+    /// Returns the payout, unless its request was refused or the admin has rejected it.
+    private func requestApproval(_ fund: Fund, of event: PeopleClient.OwnedEvent) async throws -> PayoutID? {
         let order = PayoutOrder(from: fund, of: event.id, PeopleClient.amount, to: "DE02 1203", by: event.owner)
         let requested = try await requests.send("payouts requested", as: event.owner) { node, key, respond in
             try await node.payouts.request(order, once: key) { respond($0.id.rawValue) }
         }
-        guard let id = requested.map({ PayoutID($0) }) else { return }
+        guard let id = requested.map({ PayoutID($0) }) else { return nil }
         let own = events.filter { $0.owner == event.owner }.map(\.id)
         let before = try await debts().filter { $0.debtor.event.map(own.contains) == true }
         if try await decide(.approve, id) {
@@ -120,9 +158,10 @@ struct DishonestOrganizer {
         } else if cluster.draw(8) == 0 {
             if try await decide(.approve, id, overrides: true) { cluster.count("overrides") }
         } else if try await decide(.reject, id) {
-            return cluster.count("payouts rejected")
+            cluster.count("payouts rejected")
+            return nil
         }
-        _ = try await decide(.pay, id)
+        return id
     }
 
     private func decide(_ step: Payout.Step, _ id: PayoutID, overrides: Bool = false) async throws -> Bool {

@@ -5,7 +5,7 @@ import PaymentSandbox
 import Simulation
 
 /// Payouts without a warning never exceed the card money that came in, less the refunds to cards that their events
-/// could cover. None of the ``DishonestOrganizer``'s payments is charged back or refunded in the dashboard.
+/// could cover. A chargeback does not lower this limit: it only follows the approval of a payout, and leaves a debt.
 enum PayoutAudit {
     static func run(_ requests: PeopleClient) async throws {
         let sums = try await requests.world.client.attempt("the audit of payouts", timeout: .seconds(30)) { node in

@@ -1,0 +1,91 @@
+import DomainCore
+import DomainLedger
+import KVStore
+
+/// The part of a wallet that cards could not take as refunds, and that the platform therefore owes by bank transfer.
+/// Amounts are in minor units.
+///
+/// All the money of a guest user is owed. The wallet of an account also holds top-ups, which must never leave by bank
+/// transfer, because that would cash a stolen card. The owed part is therefore found by replaying the wallet's entries:
+///
+/// - A redirected refund adds to it, and an admin's repayment lowers it.
+/// - A chargeback or a dashboard refund of the same payment lowers it, and their return restores it.
+/// - Any other debit uses the wallet's other money first. Owed money that the user has spent is no longer owed.
+struct OwedRefunds {
+    private struct Share {
+        let payment: PaymentID
+        var owed: Int64 = 0
+        /// The owed money that the gateway has returned to the payer in another way.
+        var reclaimed: Int64 = 0
+    }
+
+    /// The gateway's ids of the refunded payments.
+    let intents: [String]
+    private(set) var total: Int64 = 0
+    /// The most that was owed at any time since the last repayment, and that an admin may therefore have sent.
+    private(set) var maxRepayment: Int64 = 0
+    /// One share for each payment, oldest first. A guest has none: see `liability(for:)`.
+    private var shares: [Share] = []
+
+    init(to payer: UserID, _ currency: Currency, in view: some RecordView) async throws(TransactionError) {
+        let refunds = try await view.allRecords(Refund.self, under: RefundKeys.refunds(to: payer)).map(\.record)
+            .filter { $0.money.currency == currency }
+        let redirected = refunds.filter(\.isRedirected)
+        intents = Set(redirected.compactMap(\.intent)).sorted()
+        let balance = max(0, try await view.balance(of: .wallet(payer), currency))
+        if payer.isGuest {
+            total = balance
+            maxRepayment = balance
+        } else if !redirected.isEmpty {
+            let entries = try await view.allRecords(LedgerEntry.self, under: LedgerKeys.entries(of: .wallet(payer)))
+                .filter { $0.record.money.currency == currency }
+            // Within one commit, credits come first, so that they can cover its debits.
+            let ordered = entries.sorted { Self.order(of: $0) < Self.order(of: $1) }
+            replay(ordered.map(\.record), refunds)
+            // A pending transfer has no entry yet.
+            limit(to: balance)
+        }
+    }
+
+    func amount(for payment: PaymentID) -> Int64 { shares.first { $0.payment == payment }?.owed ?? 0 }
+
+    private static func order(of entry: Stored<LedgerEntry>) -> (Timestamp, Int64) {
+        (entry.record.postedAt ?? entry.version, -entry.record.money.amount)
+    }
+
+    private mutating func replay(_ entries: [LedgerEntry], _ refunds: [Refund]) {
+        let byID = Dictionary(uniqueKeysWithValues: refunds.map { ($0.id.rawValue, $0) })
+        var balance: Int64 = 0
+        for entry in entries {
+            let amount = entry.money.amount
+            balance += amount
+            let refund = entry.kind == .refund ? byID[entry.reference] : nil
+            let reference = refund?.payment?.rawValue ?? entry.reference
+            let index = shares.firstIndex { $0.payment.rawValue == reference }
+            if entry.kind == .refund, case .platform(.bank, _) = entry.counterpart {
+                limit(to: max(0, total + amount))
+                maxRepayment = 0
+            } else if amount > 0, let refund, refund.isRedirected, let payment = refund.payment {
+                if index == nil { shares.append(Share(payment: payment)) }
+                shares[index ?? shares.count - 1].owed += amount
+                total += amount
+            } else if let index, case .platform(.gatewayClearing, _) = entry.counterpart {
+                let change = max(-shares[index].owed, min(amount, shares[index].reclaimed))
+                shares[index].owed += change
+                shares[index].reclaimed -= change
+                total += change
+            }
+            limit(to: max(0, balance))
+            maxRepayment = max(maxRepayment, total)
+        }
+    }
+
+    /// Lowers the total to an amount, taking from the oldest payments first.
+    private mutating func limit(to amount: Int64) {
+        for index in shares.indices where total > amount {
+            let part = min(shares[index].owed, total - amount)
+            shares[index].owed -= part
+            total -= part
+        }
+    }
+}
