@@ -5,6 +5,7 @@ package enum BooksFeature: PageFeature {
     package static let pageGroups: [any PageGroup.Type] = [
         BookPages.self, BookPayoutPages.self, DepositPages.self, ClerkPages.self, CommitmentPages.self,
         OwnCommitmentPages.self, PDFPages.self, ContactPages.self, DonorListPages.self, DonorRecordPages.self,
+        DonorDataPages.self,
         GiftImportPages.self, LineDecisionPages.self, OfflineGiftPages.self, OfflinePaymentPages.self,
         BankPages.self, BankLayoutPages.self,
         OrganizerMessagePages.self,

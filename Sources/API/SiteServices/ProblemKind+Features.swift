@@ -4,6 +4,7 @@ package import APIRequestHandling
 extension ProblemKind {
     package static let noMailServer = ProblemKind("no-mail-server", 409, "No mail server is configured.")
     package static let openOrders = ProblemKind("open-orders", 409, "The account has open orders.")
+    package static let openPayment = ProblemKind("open-payment", 409, "A payment has not finished.")
     package static let otherOrganizers = ProblemKind(
         "other-organizers",
         409,

@@ -89,6 +89,9 @@ public struct Donation: Record, Hashable {
         package internal(set) var lost: Int64 = 0
         /// The home in which the cause is credited, or nil for the event's own.
         package let home: Home?
+        /// The id of the payer's donor record, if the cause's organization has erased that record since this gift. The
+        /// organization then no longer sees what the donor typed with the gift.
+        package internal(set) var erasedDonor: UInt64?
         public var unknownFields = UnknownFields()
 
         /// The amount that the cause keeps after refunds and chargebacks, once the donation has succeeded.
@@ -109,6 +112,7 @@ public struct Donation: Record, Hashable {
             home = try reader.home(ifPresent: 5)
             disputed = try reader.signed(ifPresent: 6) ?? 0
             lost = try reader.signed(ifPresent: 7) ?? 0
+            erasedDonor = try reader.number(ifPresent: 8)
         }
 
         public func write(to writer: inout RecordWriter) {
@@ -119,6 +123,7 @@ public struct Donation: Record, Hashable {
             writer.home(5, home)
             writer.signed(6, disputed == 0 ? nil : disputed)
             writer.signed(7, lost == 0 ? nil : lost)
+            writer.number(8, erasedDonor)
         }
     }
 

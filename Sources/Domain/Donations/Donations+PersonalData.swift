@@ -1,9 +1,10 @@
+import DomainAccounts
 package import DomainCore
 import DomainEvents
 import DomainLedger
 import DomainNotifications
 import DomainPayments
-import KVStore
+package import KVStore
 
 extension DonationsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
@@ -104,7 +105,10 @@ extension DonationsCapability: PersonalDataProvider {
         guard donation.message != nil || donation.options != donation.options.erased else { return }
         donation.options = donation.options.erased
         for leg in donation.legs where donation.message != nil {
-            try await Ledger.eraseMessage(of: leg.transfer, in: leg.home, &context)
+            guard let write = try await Ledger.erasingMessage(of: leg.transfer, in: leg.home, context.snapshot) else {
+                continue
+            }
+            context.change(write)
         }
         let events = try await context.snapshot.requiredEvents(donation.legs.map(\.event))
         // The deliveries to an organization's webhooks are in its home.
@@ -113,6 +117,52 @@ extension DonationsCapability: PersonalDataProvider {
         donation.message = nil
         donation.made = donation.made ?? stored.version.instant
         context.replace(DonationKeys.donation(donation.id, of: donation.donor), version: stored.version, with: donation)
+    }
+}
+
+extension Transaction {
+    /// Hides what a donor typed with a settled donation from the organization that has received one of its shares. Once
+    /// that holds for all shares, the texts are deleted. The donor keeps the donation and its receipt.
+    ///
+    /// - Parameter record: See ``Donation/Leg/erasedDonor``.
+    /// - Returns: Whether the texts are deleted.
+    package func eraseDonor(
+        _ record: UInt64,
+        fromShare transfer: TransferID,
+        of known: Donation,
+        _ snapshot: Snapshot
+    ) async throws -> Bool {
+        let key = DonationKeys.donation(known.id, of: known.donor)
+        guard let stored = try await self.record(Donation.self, at: key),
+            let index = stored.record.legs.firstIndex(where: { $0.transfer == transfer })
+        else { return false }
+        var donation = stored.record
+        // A transaction reads its own write with the highest version, but that write has already set the time.
+        if donation.made == nil { donation.made = stored.version.instant }
+        donation.legs[index].erasedDonor = record
+        if donation.message != nil {
+            try await Ledger.erasingMessage(of: transfer, in: donation.legs[index].home, self)?(self)
+        }
+        let isLast = donation.legs.allSatisfy { $0.erasedDonor != nil }
+        if isLast {
+            // A donation from an earlier release has no stored receipt, which would lose the guest's name.
+            if try await get(IssuedReceipt.key(of: donation).bytes) == nil {
+                let receipt = try await ReceiptNames(of: [donation], snapshot).receipt(of: donation)
+                put(receipt, at: IssuedReceipt.key(of: donation))
+            }
+            donation.message = nil
+            donation.options = donation.options.erased
+            donation.guest = donation.guest?.withoutName
+        }
+        put(donation, at: key)
+        return isLast
+    }
+}
+
+extension GuestMark {
+    /// The mark after an organization has erased the guest's name. The guest's links still open the record.
+    package var withoutName: GuestMark {
+        GuestMark(visit: visit, name: User.guestName, language: language, isConfirmed: isConfirmed)
     }
 }
 

@@ -10,11 +10,10 @@ extension DonorsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
         .export("contacts") { context in
             let page = try await context.snapshot.contacts(of: .personal(context.user), context.page)
-            return (page.items.map(row(_:)), page.next)
+            return (page.items.map { .object($0.exportedDetails) }, page.next)
         },
         .export("donorRecords") { context in
-            let page = try await context.snapshot.donorRecords(of: context.user, context.page)
-            return (page.items.map(row(_:)), page.next)
+            try await context.registry[DonorData.self].exportRecords(context)
         },
         .export("organizerMessages", under: { DonorKeys.messages(of: .personal($0)) }, row(ofMessage:)),
         .export("offlineGifts", under: offlineGifts(of:)) { (gift: OfflineGift) in
@@ -37,9 +36,8 @@ extension DonorsCapability: PersonalDataProvider {
         // The records that stand for the user as a donor, in any organization.
         .step("own-donor-records") { context in
             let page = try await context.snapshot.donorRecords(of: context.user, recordPage(context))
-            let donors = context.registry[DonorDirectory.self].context
-            for record in page.items { try await donors.eraseMentions(of: record) }
-            return try await delete(page, context)
+            for record in page.items { try await context.registry[DonorData.self].erase(record, during: context) }
+            return page.next
         },
         // The records of other people who have given to the user's personal organization.
         .step("donor-records") { context in
@@ -56,15 +54,6 @@ extension DonorsCapability: PersonalDataProvider {
 
     @Sendable private static func offlineGifts(of user: UserID) -> DomainKey {
         DonorKeys.rows(.offlineGifts, of: .personal(user))
-    }
-
-    @Sendable private static func row(_ contact: DonorRecord) -> ExportValue {
-        [
-            "id": .init(contact.id), "name": .text(contact.details.name), "email": .init(contact.details.email),
-            "address": .init(contact.details.address), "allowContact": .init(contact.details.allowsContact),
-            "firstName": .init(contact.details.firstName), "lastName": .init(contact.details.lastName),
-            "organizationId": .init(contact.organization), "language": .init(contact.details.language?.rawValue),
-        ]
     }
 
     @Sendable private static func row(ofMessage message: OrganizerMessage) -> ExportValue {

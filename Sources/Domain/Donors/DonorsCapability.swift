@@ -14,6 +14,7 @@ import KVStore
 /// - An ``OfflineGift`` is money that the platform never held, such as a cheque. ``OfflineGifts`` records it.
 /// - A ``ReceivedGift`` is an offline gift or one cause's share of an online donation. It is not stored:
 ///   ``GiftReader`` builds it from the ledger and the offline gifts. ``DonorLists`` lists gifts and donors.
+/// - ``DonorData`` exports and erases a donor.
 /// - An ``OrganizerMessage`` is an email to an organization's donors or ticket holders. ``OrganizerMessageJob`` queues
 ///   its emails, one page of recipients at a time.
 ///
@@ -41,7 +42,9 @@ package enum DonorsCapability: NotificationProvider, SettingsProvider {
         let messages = OrganizerMessages(context: context)
         let receipts = OfflineReceiptJob.handler(Notifier(settings: context.notifications))
         registry.add(DonorLists(context: context, receipts: registry.giftReceipts))
-        registry.add(DonorContacts(context: context))
+        let eraser = DonorEraser(context: context, recurring: registry[RecurringGifts.self])
+        registry.add(DonorContacts(context: context, eraser: eraser))
+        registry.add(DonorData(context: context, eraser: eraser, receipts: registry.giftReceipts))
         registry.add(
             DonorDirectory(
                 context: context,

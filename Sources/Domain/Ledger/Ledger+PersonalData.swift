@@ -1,5 +1,5 @@
 package import DomainCore
-import KVStore
+package import KVStore
 
 extension LedgerCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
@@ -75,20 +75,28 @@ extension DomainError {
 }
 
 extension Ledger {
-    /// Removes the message from the recipient's entry of a posted transfer. The entry keeps its time.
+    /// Returns the write that removes the message from the recipient's entry of a posted transfer, or nil if there is
+    /// no message. The entry keeps its time.
     ///
     /// - Parameter home: See ``Transfer/home``.
-    package static func eraseMessage(of id: TransferID, in home: Home?, _ context: inout ErasureContext) async throws {
-        let snapshot = context.snapshot
-        guard let transfer = try await snapshot.record(Transfer.self, at: LedgerKeys.transfer(id, in: home))?.record
-        else { return }
+    package static func erasingMessage(
+        of id: TransferID,
+        in home: Home?,
+        _ view: some RecordView
+    ) async throws -> JobChanges? {
+        guard let transfer = try await view.record(Transfer.self, at: LedgerKeys.transfer(id, in: home))?.record else {
+            return nil
+        }
         let key = LedgerKeys.entry(of: transfer.credit, transfer.entry, in: transfer.causeHome)
-        guard let stored = try await snapshot.record(LedgerEntry.self, at: key), stored.record.message != nil else {
-            return
+        guard let stored = try await view.record(LedgerEntry.self, at: key), stored.record.message != nil else {
+            return nil
         }
         var entry = stored.record
         entry.message = nil
         entry.postedAt = stored.version
-        context.replace(key, version: stored.version, with: entry)
+        return { [entry] txn in
+            txn.check(key.bytes, .hasVersion(stored.version))
+            txn.put(entry, at: key)
+        }
     }
 }

@@ -1,7 +1,7 @@
 package import DomainCore
-import DomainDonations
+package import DomainDonations
 import DomainPayments
-import KVStore
+package import KVStore
 
 extension RecurringGiftsCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
@@ -24,12 +24,28 @@ extension RecurringGiftsCapability: PersonalDataProvider {
             try await context.registry[RecurringGifts.self].end(stored.record.id, by: context.user)
         },
         .each("recurring-details", under: RecurringGiftKeys.gifts(of:)) { (stored: Stored<RecurringGift>, context) in
-            var recurring = stored.record
-            recurring.gift.message = nil
-            recurring.card = nil
-            recurring.gift.options = recurring.gift.options.erased
+            let recurring = stored.record.withoutDetails
             guard recurring.status == .ended, recurring != stored.record else { return }
             context.replace(stored, with: recurring)
         },
     ]
+}
+
+extension RecurringGift {
+    fileprivate var withoutDetails: RecurringGift {
+        var erased = self
+        erased.gift.message = nil
+        erased.gift.options = gift.options.erased
+        erased.gift.guest = gift.guest?.withoutName
+        erased.card = nil
+        return erased
+    }
+}
+
+extension Transaction {
+    /// Deletes what the donor typed with a recurring gift, unless the gift goes on for other organizations.
+    package func eraseDetails(ofEnded id: RecurringGiftID, of donor: UserID) async throws {
+        guard let old = try await recurringGift(id, of: donor)?.record, old.status == .ended else { return }
+        if old.withoutDetails != old { try await save(old.withoutDetails, replacing: old) }
+    }
 }

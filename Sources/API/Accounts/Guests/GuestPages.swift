@@ -106,7 +106,13 @@ struct GuestPages: PlatformPageGroup {
     }
 
     @Sendable private func showData(_ call: PageCall) async throws -> PageReply {
-        call.isGuest ? .page("guest-data", title: tr("Your data")) : .redirect("/me/data")
+        guard call.isGuest else { return .redirect("/me/data") }
+        let guest = try Self.guest(call)
+        return .page(
+            "guest-data",
+            try await personalData.affected(byErasureOf: guest, for: guest),
+            title: tr("Your data")
+        )
     }
 
     @Sendable private func erase(_ call: PageCall) async throws -> PageReply {

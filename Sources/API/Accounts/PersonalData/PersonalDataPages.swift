@@ -41,14 +41,22 @@ struct PersonalDataPages: PageGroup {
         return .page("personal-data", title: tr("Your data"))
     }
 
-    /// The page for reviewing the API keys that outlive an admin's account; nil if there are none.
-    private struct Deletion { let keysPage: String? }
+    private struct Deletion {
+        let affects: ErasureAffectsView
+        /// The page for reviewing the API keys that outlive an admin's account; nil if there are none.
+        let keysPage: String?
+    }
 
     @Sendable private func showDeletion(_ call: PageCall) async throws -> PageReply {
         _ = try call.session()
         let actor = try call.actor()
         let keys = actor.isAdmin ? try await RemainingKeys.of(actor.user, in: accounts, actor) : nil
-        return .page("delete-account", Deletion(keysPage: keys?.page), title: tr("Delete your account"))
+        let affects = try await requests.affected(byErasureOf: actor.user, for: actor.user)
+        return .page(
+            "delete-account",
+            Deletion(affects: affects, keysPage: keys?.page),
+            title: tr("Delete your account")
+        )
     }
 
     @Sendable private func deleteOwn(_ call: PageCall) async throws -> PageReply {
@@ -86,23 +94,28 @@ struct PersonalDataPages: PageGroup {
     }
 
     @Sendable private func search(_ call: PageCall) async throws -> PageReply {
-        let text = try call.read { $0.required("user", "Username or ID", .text(1...64)) }
+        let label = "Username, email address or ID"
+        let text = try call.read { $0.required("user", label, .text(1...254)) }
         if let id = UserID(text), try await requests.isKnown(id) {
             return .redirect("/console/personal-data/\(id)")
         }
         if let name = Username(text), let found = try await accounts.user(named: name) {
             return .redirect("/console/personal-data/\(found.record.id)")
         }
+        if let id = try await requests.user(withAddress: text) { return .redirect("/console/personal-data/\(id)") }
         var form = call.form
-        form.refuse("user", "Username or ID", "There is no such user. An erased user can be found by ID only.")
+        form.refuse("user", label, "There is no such user. An erased user can be found by ID only.")
         throw FormRejection(form: form, status: 404)
     }
 
     private struct UserView {
         let id: String
-        let name: String
+        let who: String
         let username: String
         let email: String
+        let affects: ErasureAffectsView
+        /// Whether a guest's address has donors of several names.
+        let isShared: Bool
     }
 
     @Sendable private func showUser(_ call: PageCall) async throws -> PageReply {
@@ -119,11 +132,15 @@ struct PersonalDataPages: PageGroup {
             ).page()
         }
         let user = try await accounts.user(id).record
+        let affects = try await requests.affected(byErasureOf: id, for: call.user())
+        let names = id.isGuest ? Set(affects.donors.map(\.name)).sorted() : []
         let view = UserView(
             id: "\(id)",
-            name: user.profile.name,
+            who: names.isEmpty ? user.profile.name : names.joined(separator: ", "),
             username: "\(user.username)",
-            email: user.profile.email
+            email: user.profile.email,
+            affects: affects,
+            isShared: names.count > 1
         )
         return .page("console-personal-data-user", view, title: "Personal data")
     }

@@ -8,6 +8,7 @@ import NIOCore
 /// Exports and erases a user's data, for both the routes and the pages.
 package struct PersonalDataRequests: Sendable {
     let data: PersonalData
+    private let donors: DonorData
     private let users: UserAccounts
     private let sessions: Sessions
     /// An export reads all of a user's records and searches the list of events, so each caller gets few.
@@ -16,6 +17,7 @@ package struct PersonalDataRequests: Sendable {
     package init?(_ services: APIServices) {
         guard let platform = services.platform, let users = services.users else { return nil }
         data = platform.registry[PersonalData.self]
+        donors = platform.registry[DonorData.self]
         self.users = users
         sessions = services.sessions
     }
@@ -72,6 +74,11 @@ package struct PersonalDataRequests: Sendable {
 
     // MARK: Erasure
 
+    /// Returns whom the erasure of a user would affect. The caller must check that `reader` is the user or an admin.
+    func affected(byErasureOf user: UserID, for reader: UserID) async throws -> ErasureAffectsView {
+        ErasureAffectsView(try await donors.previewErasure(of: user, for: reader))
+    }
+
     /// Erases the caller.
     ///
     /// - Returns: Whether the first pass over the account's data has ended. The account is deleted either way, and jobs
@@ -103,23 +110,23 @@ package struct PersonalDataRequests: Sendable {
         return try await snapshot.isErased(user)
     }
 
+    /// Returns the account that has confirmed an email address, or else the address's guest user. A guest who has only
+    /// given anonymously is not found, because that would connect the address with such a gift.
+    func user(withAddress text: String) async throws -> UserID? {
+        let snapshot = try await users.accounts.services.database.snapshot()
+        let address = FoldedAddress(text)
+        if let account = try await snapshot.userID(confirmed: address) { return account }
+        guard let guest = try await snapshot.record(GuestEntry.self, at: GuestEntry.key(of: address))?.record.user
+        else { return nil }
+        for try await gift in snapshot.all(Donation.self, under: DonationKeys.history(of: guest)) {
+            if !gift.record.isAnonymous { return guest }
+        }
+        return try await snapshot.reservations(heldBy: guest, PageRequest(limit: 1)).items.isEmpty ? nil : guest
+    }
+
     private func finish(_ user: UserID, _ revocation: Revocation?) async -> Bool {
         if let revocation { users.revocations.note(revocation) }
         // The erasure is committed, so no error may be reported as a failure.
         return (try? await data.continueErasure(of: user)) ?? false
-    }
-}
-
-extension JSON {
-    fileprivate init(_ value: ExportValue) {
-        switch value {
-        case .null: self = .null
-        case .flag(let flag): self = .bool(flag)
-        case .integer(let number): self = .int(Int(number))
-        case .number(let text): self = .number(text)
-        case .text(let text): self = .string(text)
-        case .list(let values): self = .array(values.map(JSON.init))
-        case .object(let members): self = .object(members.map { ($0.name, JSON($0.value)) })
-        }
     }
 }

@@ -11,11 +11,10 @@ struct PersonalDataRoutes: RouteGroup {
         Users can download their data and delete their account, and admins can do both for any user. Some records \
         outlast an erasure, such as the books, paid payouts and issued receipts.
         """
-    static let problems = [balanceRemains, debtRemains, openPayment, unfulfilledSales]
+    static let problems = [balanceRemains, debtRemains, .openPayment, unfulfilledSales]
 
     private static let balanceRemains = ProblemKind("balance-remains", 409, "The account still has money.")
     private static let debtRemains = ProblemKind("debt-remains", 409, "The account has a debt.")
-    private static let openPayment = ProblemKind("open-payment", 409, "A payment of the account has not finished.")
     private static let unfulfilledSales = ProblemKind("unfulfilled-sales", 409, "An event with sold tickets is ahead.")
     private static let obstacles = problems + [OrganizationRoutes.lastOwner, .openOrders]
 

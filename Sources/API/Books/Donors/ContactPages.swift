@@ -3,8 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// Adds and deletes contacts (the donors whom staff have entered), and corrects the details of any donor. The offline
-/// gifts of a deleted contact stay, without a donor.
+/// Adds contacts (the donors whom staff have entered), and corrects the details of any donor.
 struct ContactPages: SimplePageGroup {
     private static let path = "/organizations/{organization}/contacts"
 
@@ -15,14 +14,12 @@ struct ContactPages: SimplePageGroup {
         [
             PageRoute(Self.path + "/new", for: .users, show: showNew, send: create),
             PageRoute(Self.path + "/{contact}", for: .users, show: show, send: change),
-            PageRoute(Self.path + "/{contact}/delete", for: .users, show: showDeleting, send: delete),
         ]
     }
 
     private struct View {
         /// Nil for a new contact.
         var link: String?
-        var who: String?
         /// Whether the donor is a user or a guest, and not a contact.
         var isUser = false
     }
@@ -51,7 +48,7 @@ struct ContactPages: SimplePageGroup {
         let id = try call.id("contact", as: DonorID.self).rawValue
         let donor = try await platform.donorLists.donor(id, of: visit.organization, for: visit.user).whole
         let view = View(
-            link: "\(visit.root)/contacts/\(donor.id)",
+            link: "\(visit.root)/donors/\(donor.id)",
             isUser: donor.kind != .contact
         )
         let form = call.form.editing { $0.suggest(donor.details) }
@@ -79,26 +76,6 @@ struct ContactPages: SimplePageGroup {
                 }
             }
             return .redirect("/organizations/\(organization)/donors/\(id)")
-        }
-    }
-
-    @Sendable private func showDeleting(_ call: PageCall) async throws -> PageReply {
-        let visit = try await DonorsVisit(call, platform)
-        let contact = try await contacts.contact(call.id("contact"), of: visit.organization, for: visit.user).record
-        guard contact.kind == .contact else { throw Problem.notFound() }
-        let view = View(
-            link: "\(visit.root)/contacts/\(contact.id)",
-            who: contact.details.name
-        )
-        return .page("delete-contact", view, title: "Delete this contact?")
-    }
-
-    @Sendable private func delete(_ call: PageCall) async throws -> PageReply {
-        let id: DonorID = try call.id("contact")
-        let organization: OrganizationID = try call.id("organization")
-        return try await call.confirming("We are deleting the contact") {
-            try await call.repeating { try await contacts.delete(id, of: organization, by: call.user()) }
-            return .redirect("/organizations/\(organization)/donors?deleted")
         }
     }
 }

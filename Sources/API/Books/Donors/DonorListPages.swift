@@ -296,7 +296,7 @@ struct DonorRow: Sendable {
     init(_ row: DonorSummary, under root: String) {
         id = "\(row.donor.id)"
         link = "\(root)/donors/\(id)"
-        name = row.donor.name ?? ReceivedGift.erasedDonorText
+        name = row.donor.label
         email = row.donor.email
         mailto = email.map { "mailto:" + URLText.encoded($0).replacing("%40", with: "@") }
         postal = row.donor.address

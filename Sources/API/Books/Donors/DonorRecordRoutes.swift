@@ -13,7 +13,7 @@ struct DonorRecordRoutes: SimpleRouteGroup {
         """
     static let problems = [donorErased, mergeLimit]
 
-    private static let donorErased = ProblemKind("donor-erased", 409, "The donor's account is deleted.")
+    private static let donorErased = ProblemKind("donor-erased", 409, "The donor is erased.")
     private static let mergeLimit = ProblemKind("merge-limit", 409, "A donor has too many records.")
     private static let path = "/v1/organizations/{id}"
 

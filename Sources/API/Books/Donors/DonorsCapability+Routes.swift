@@ -4,13 +4,14 @@ package import APISiteServices
 extension DonorsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         DonorListRoutes.self, OfflineGiftRoutes.self, GiftImportRoutes.self, OrganizerMessageRoutes.self,
-        DonorRecordRoutes.self, OfflinePaymentRoutes.self,
+        DonorRecordRoutes.self, DonorDataRoutes.self, OfflinePaymentRoutes.self,
     ]
 }
 
 extension Platform {
     package var donorLists: DonorLists { registry[DonorLists.self] }
     package var donorContacts: DonorContacts { registry[DonorContacts.self] }
+    package var donorData: DonorData { registry[DonorData.self] }
     package var donorDirectory: DonorDirectory { registry[DonorDirectory.self] }
     package var offlineGifts: OfflineGifts { registry[OfflineGifts.self] }
     package var giftImports: GiftImports { registry[GiftImports.self] }

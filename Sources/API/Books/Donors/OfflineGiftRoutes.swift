@@ -195,7 +195,7 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
             },
             Route(
                 .delete(path),
-                "Deletes a contact. Their gifts stay, without a donor. Idempotent.",
+                "Deletes a contact. Their gifts stay, without a donor, a note or a reference. Idempotent.",
                 for: .users(foreign: 404),
                 reply: .nothing
             ) { call in

@@ -22,7 +22,7 @@ extension ReceivedGift {
     /// The donor's name as organizers see it, or a label that says why there is no name.
     package var donorText: String {
         guard let donor else { return isAnonymous ? "Anonymous" : "Deleted contact" }
-        return donor.name ?? (donor.isOperator ? "Operator" : ReceivedGift.erasedDonorText)
+        return donor.label
     }
 
     package var methodText: String { method == "other" ? "offline" : method }
@@ -38,6 +38,13 @@ extension ReceivedGift {
     /// The time of an online gift, or the day and method of an offline one.
     package func timeText(_ clock: EventTimeFormatter) -> String {
         source == .online ? clock.text(createdAt) : "\(DonorsText.day(date)), \(methodText)"
+    }
+}
+
+extension ListedDonor {
+    /// The donor's name, or why there is none.
+    package var label: String {
+        name ?? (isErased ? "Erased donor" : isOperator ? "Operator" : ReceivedGift.erasedDonorText)
     }
 }
 

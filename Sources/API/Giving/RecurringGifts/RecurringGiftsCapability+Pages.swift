@@ -53,7 +53,7 @@ extension RecurringGiftsCapability: GiftRepetitionProvider {
 
 extension GiftInterval {
     /// The display text, such as `every month`.
-    var words: String { tr(key: wordsKey) }
+    package var words: String { tr(key: wordsKey) }
 
     fileprivate var wordsKey: String {
         switch self {

@@ -68,6 +68,7 @@ package struct SensitiveAction: Sendable {
         secondFactorWaived,
         giftsExported, donorsExported, guestsExported, receiptsExported, booksExported, claimExported,
         commitmentsExported, lettersExported, reportExported, userExported,
+        donorExported, donorErased,
         userErased, accountDeleted,
         associateEngaged, reportRequested, reportScheduled, queryChanged, webhookSaved,
         addressChanged(withPassword: false),
@@ -153,6 +154,8 @@ package struct SensitiveAction: Sendable {
     package static let commitmentsExported = Self("commitments-exported", "exported the commitments").securityLogOnly
     package static let lettersExported = Self("letters-exported", "downloaded year-end letters").securityLogOnly
     package static let reportExported = Self("report-exported", "downloaded a report").securityLogOnly
+    package static let donorExported = Self("donor-exported", "exported a donor's data")
+    package static let donorErased = Self("donor-erased", "erased a donor")
     package static let userExported = Self("user-exported", "exported a user's data")
     package static let userErased = Self("user-erased", "erased a user")
     package static let accountDeleted = Self("account-deleted", "deleted their account", needs: .password)

@@ -46,7 +46,7 @@ extension PersonalDataPart {
 }
 
 extension GiftAidDeclaration {
-    fileprivate var exported: ExportValue {
+    var exported: ExportValue {
         let entries = history.map { entry -> ExportValue in
             [
                 "kind": .text(entry.kind.name), "at": .init(entry.at), "from": .init(entry.from?.description),

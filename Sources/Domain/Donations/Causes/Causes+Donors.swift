@@ -27,7 +27,7 @@ extension Snapshot {
         for (donation, user) in zip(shown, try await disclose(shown.map { .acting($0.donor) })) {
             // A donor whose erasure has begun has no record.
             guard let name = user.name, !blocked.contains(donation.donor) else { continue }
-            for leg in donation.legs { names[leg.transfer] = donation.guest?.name ?? name }
+            for leg in donation.legs where leg.erasedDonor == nil { names[leg.transfer] = donation.guest?.name ?? name }
         }
         return names
     }

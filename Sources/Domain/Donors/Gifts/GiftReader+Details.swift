@@ -39,6 +39,15 @@ package protocol GiftReceiptProvider: Capability {
         in snapshot: Snapshot
     ) async throws -> [UInt64]
 
+    /// Returns the members that a donor record's export has for the documents which name that donor.
+    ///
+    /// - Parameter gifts: The record's gifts.
+    static func exportedDocuments(
+        of record: DonorRecord,
+        gifts: [ReceivedGift],
+        in snapshot: Snapshot
+    ) async throws -> [(name: String, value: ExportValue)]
+
     /// Reads the organization's Gift Aid declarations once. Returns nil if it has none.
     static func giftAidLookup(of organization: OrganizationID, in snapshot: Snapshot) async throws -> GiftAidLookup?
 }

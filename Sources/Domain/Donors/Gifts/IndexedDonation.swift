@@ -75,6 +75,15 @@ extension IndexedDonation {
         if !stored.record.texts.isEmpty { context.replace(stored, with: record) }
     }
 
+    static func eraseTexts(of donation: Donation, in txn: Transaction) async throws {
+        guard let old = try await txn.record(Self.self, at: key(donation.id, of: donation.donor))?.record else {
+            return
+        }
+        var record = old
+        record.texts = []
+        if !old.texts.isEmpty { try await txn.save(record, replacing: old) }
+    }
+
     /// A record with texts is refused if the donor's erasure has begun since the record was made.
     func add(in txn: Transaction) async throws {
         if !texts.isEmpty { txn.requireNotErased(donor) }

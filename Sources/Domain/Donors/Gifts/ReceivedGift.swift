@@ -81,7 +81,7 @@ package struct ReceivedGift: Sendable {
     package var offline: OfflineGift? { if case .offline(let gift) = record { gift } else { nil } }
     package var isVoid: Bool { offline?.isVoid ?? false }
     package var reference: String? { offline?.reference }
-    package var tribute: String? { online?.options.tribute }
+    package var tribute: String? { record?.share?.erasedDonor == nil ? online?.options.tribute : nil }
     package var gatewayMethod: GatewayMethod? { online?.gatewayMethod }
     package var exactMethod: String { gatewayMethod?.name ?? method }
     package var fulfillsPledge: Bool { online?.options.fulfillsPledge ?? false }
@@ -120,7 +120,7 @@ package struct ReceivedGift: Sendable {
             date = zone.date(at: createdAt)
             method = donation.payment == nil ? "wallet" : "card"
             isAnonymous = donation.isAnonymous
-            message = donation.message
+            message = leg.erasedDonor == nil ? donation.message : nil
             refunded = leg.refunded
             fee = donation.payment == nil ? 0 : nil
         case .offline(let gift):

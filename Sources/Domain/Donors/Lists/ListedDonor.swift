@@ -11,7 +11,7 @@ package struct ListedDonor: Hashable, Sendable {
     /// See ``DonorID``.
     package let id: UInt64
     package let kind: Kind
-    /// Nil if the user is erased or is an operator account.
+    /// Nil if the donor or their user is erased, or the user is an operator account.
     package let name: String?
     package let email: String?
     package let address: String?
@@ -21,6 +21,8 @@ package struct ListedDonor: Hashable, Sendable {
     package internal(set) var allowsContact: Bool
     /// Distinguishes an operator account from an erased user. It is set only for the donor of a gift.
     package internal(set) var isOperator = false
+    /// Whether staff have erased the donor.
+    package let isErased: Bool
     /// The names, email addresses and postal addresses of all their records.
     let searchTexts: [String?]
 
@@ -31,6 +33,7 @@ package struct ListedDonor: Hashable, Sendable {
         email = donor.details.email
         address = donor.details.address
         allowsContact = donor.details.allowsContact
+        isErased = donor.records[0].isErased
         searchTexts = donor.records.flatMap(\.searchTexts)
     }
 }

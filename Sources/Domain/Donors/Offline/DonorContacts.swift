@@ -6,6 +6,7 @@ package import KVStore
 /// ``DonorRecord`` without a user. ``DonorLists`` lists them.
 package struct DonorContacts: Sendable {
     let context: DonorContext
+    let eraser: DonorEraser
 
     package func contact(
         _ id: DonorID,
@@ -71,20 +72,15 @@ package struct DonorContacts: Sendable {
             ? Stored(committed.value.record, version: committed.timestamp) : committed.value
     }
 
-    /// Deletes a contact's record. Their offline gifts stay, without a donor. Does nothing if the record is missing, or
-    /// is that of an account or a guest.
+    /// Erases a contact's record, but not the records that it is merged with. Its offline gifts stay, without a donor.
+    /// Does nothing if the record is missing, or is that of an account or a guest.
     package func delete(_ id: DonorID, of organization: OrganizationID, by user: UserID) async throws {
         let reader = DonorReader(of: organization, in: try await context.snapshot(for: user, of: organization))
         try await reader.load([id])
-        if let record = reader.records[id], record.kind == .contact { try await context.eraseMentions(of: record) }
+        guard let record = reader.records[id], record.kind == .contact else { return }
         _ = try await context.database.transact { txn in
             txn.allowDiskReserve()
             try await context.authorize(user, for: organization, in: txn)
-            let book = try await DonorBook(of: organization, in: txn, context)
-            try await book.reader.load([id])
-            guard book[id]?.kind == .contact else { return }
-            book.delete(id)
-            try await book.save()
             try await context.services.recordActivity(
                 .contactDeleted,
                 by: user,
@@ -93,6 +89,7 @@ package struct DonorContacts: Sendable {
                 in: txn
             )
         }
+        try await eraser.eraseForStaff([record])
     }
 }
 

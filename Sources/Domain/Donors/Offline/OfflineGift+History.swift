@@ -10,10 +10,12 @@ extension OfflineGift {
     /// Marks the gift as history if it is older than `firstDay`, and otherwise clears the mark. Nil clears it too.
     package mutating func observe(firstDay: CalendarDate?) { historyBefore = firstDay.flatMap { date < $0 ? $0 : nil } }
 
-    /// Whether the two gifts differ in more than the first day of the books.
+    /// Whether the two gifts differ in more than the first day of the books, the note and the reference.
     package func differsForDonor(from other: OfflineGift?) -> Bool {
         var same = self
         same.historyBefore = other?.historyBefore
+        same.note = other?.note
+        same.reference = other?.reference
         return same != other
     }
 }

@@ -56,7 +56,7 @@ extension DonorBook {
     /// email address.
     package func enroll(_ ids: [DonorID]) async throws {
         let all = enrolled(ids)
-        let new = all.filter { reader.stored[$0.id] == nil }
+        let new = all.filter { !$0.isErased && reader.stored[$0.id]?.isErased != false }
         try await loadCandidates(for: new.map(\.details))
         for record in all { keep(record.id) }
         for record in new { join(record.id) }
@@ -65,7 +65,7 @@ extension DonorBook {
     private func enrolled(_ ids: [DonorID]) -> [DonorRecord] {
         // A guest's first record determines the ids of their other records.
         let firsts = ids.compactMap { self[$0]?.user }.map { DonorID(user: $0) }
-        return Set(ids + firsts).sorted().compactMap { self[$0] }.filter { !$0.isNameless }
+        return Set(ids + firsts).sorted().compactMap { self[$0] }.filter { !$0.isNameless || $0.isErased }
     }
 
     /// Merges a record's donor with another donor who has the record's name and email address. Two accounts stay apart.

@@ -160,7 +160,7 @@ extension DonorBook {
     func prepare(_ donors: [Donor]) async throws {
         for donor in donors {
             guard donor.name != nil else {
-                throw DomainError(.conflict, "donor-erased", "The donor's account is deleted.")
+                throw DomainError(.conflict, "donor-erased", "The donor is erased.")
             }
             let ids = [donor.id, DonorID(user: donor.id.user)]
             try await reader.load(ids)

@@ -56,9 +56,9 @@ struct DonorEnrollment {
         let gifts: [Gift] = shares.compactMap { share in owners[share.leg.event].map { ($0, share) } }
             .filter { organizations?.contains($0.0) ?? true }
         let keys = gifts.map { DonorKeys.record(DonorID(user: $1.donation.donor), of: $0) }
-        let new = zip(gifts, try await snapshot.entries(at: keys)).filter { gift, record in
+        let new = zip(gifts, try await snapshot.optionalRecords(DonorRecord.self, at: keys)).filter { gift, record in
             let donation = gift.share.donation
-            return record == nil || donation.donor.isGuest || donation.options.allowsContact
+            return record?.isErased != false || donation.donor.isGuest || donation.options.allowsContact
                 || donation.options.taxDetails != nil
         }
         return new.map(\.0).sorted { ($0.organization, $0.share.givenAt) < ($1.organization, $1.share.givenAt) }

@@ -34,7 +34,8 @@ package struct DonorShare: Sendable {
 
     package var donation: Donation { stored.record }
     package var givenAt: Instant { stored.paidAt }
-    var nameHash: UInt64 { (donation.guest?.name ?? "").foldedWords.donorHash }
+    /// The payer's record, if staff have erased it since this gift.
+    var erasedDonor: DonorID? { leg.erasedDonor.map { DonorID($0) } }
 
     /// Returns nil if the donation is anonymous or not paid.
     init?(_ stored: Stored<Donation>, _ leg: Donation.Leg) {
@@ -46,6 +47,11 @@ package struct DonorShare: Sendable {
     static func all(of donations: [Stored<Donation>]) -> [DonorShare] {
         donations.flatMap { stored in stored.record.legs.compactMap { DonorShare(stored, $0) } }
     }
+}
+
+extension Donation {
+    /// Selects one of a guest user's donor records.
+    var guestNameHash: UInt64 { (guest?.name ?? "").foldedWords.donorHash }
 }
 
 extension DonorRecord {

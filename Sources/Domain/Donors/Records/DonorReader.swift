@@ -58,6 +58,11 @@ package final class DonorReader {
 
     /// Returns the id of each share's donor, after moves and merges.
     func roots(of shares: [DonorShare]) async throws -> [DonorID] {
+        try await recordIDs(of: shares).map { records[$0]?.root ?? $0 }
+    }
+
+    /// Returns the id of each share's record, after moves and regardless of merges.
+    func recordIDs(of shares: [DonorShare]) async throws -> [DonorID] {
         var ids = try await payers(of: shares)
         if !shares.isEmpty, try await hasMoves() {
             let keys = shares.map { MovedGift.key($0.leg.transfer, of: organization) }
@@ -65,7 +70,7 @@ package final class DonorReader {
             try await load(targets.compactMap(\.self))
             ids = zip(ids, targets).map { payer, target in target.flatMap { stored[$0]?.id } ?? payer }
         }
-        return ids.map { records[$0]?.root ?? $0 }
+        return ids
     }
 
     func hasMoves() async throws -> Bool {
@@ -110,11 +115,12 @@ package final class DonorReader {
     }
 
     /// Returns a record with the name and email address of its user's profile, unless staff have corrected them. A
-    /// guest's record keeps its typed name. The record of an erased user or an operator account loses all details.
+    /// guest's record keeps its typed name. An erased record has no details, and neither has that of an erased user
+    /// or an operator account.
     func followingOwner(_ record: DonorRecord) -> DonorRecord {
         guard let payer = record.user else { return record }
         var record = record
-        guard let owner = NamedUser.acting(payer).disclose({ owners[$0]?.record.profile }) else {
+        guard !record.isErased, let owner = NamedUser.acting(payer).disclose({ owners[$0]?.record.profile }) else {
             record.details = ContactDetails(name: "")
             return record
         }
@@ -137,8 +143,9 @@ package final class DonorReader {
         let users = shares.map(\.donation.donor)
         expectPayers(users)
         try await loadOwners(of: users)
-        try await load(users.map { DonorID(user: $0) })
-        let names = shares.filter(\.donation.donor.isGuest).map { (user: $0.donation.donor, hash: $0.nameHash) }
+        try await load(users.map { DonorID(user: $0) } + shares.compactMap(\.erasedDonor))
+        let guests = shares.filter { $0.donation.donor.isGuest && $0.erasedDonor == nil }
+        let names = guests.map { (user: $0.donation.donor, hash: $0.donation.guestNameHash) }
         try await load(names.compactMap { payer($0.user, $0.hash) })
         // A guest's record depends on which of their gifts came first.
         try await derive(names.filter { payer($0.user, $0.hash).flatMap { records[$0] } == nil }.map(\.user))
@@ -166,10 +173,12 @@ package final class DonorReader {
         return record(of: user, named: name, visit: nil, at: snapshot.timestamp.instant)
     }
 
-    private func payer(of share: DonorShare) -> DonorID? { payer(share.donation.donor, share.nameHash) }
+    private func payer(of share: DonorShare) -> DonorID? {
+        share.erasedDonor ?? payer(share.donation.donor, share.donation.guestNameHash)
+    }
 
     /// Returns the id of a payer's record, or nil if a guest has no record under this name yet.
-    private func payer(_ user: UserID, _ nameHash: UInt64) -> DonorID? {
+    func payer(_ user: UserID, _ nameHash: UInt64) -> DonorID? {
         guard user.isGuest else { return DonorID(user: user) }
         let names = records[DonorID(user: user)]?.guestNames ?? []
         let overflow = names.count == DonorID.maxGuestNames ? names.count - 1 : nil
@@ -186,6 +195,11 @@ package final class DonorReader {
             let details = ContactDetails(name: name)
             records[id] = followingOwner(DonorRecord(id, details, of: organization, user: user, at: time))
             records[id]?.visit = visit
+        } else if var renewed = records[id], renewed.isErased {
+            renewed.isErased = false
+            renewed.details.name = name
+            renewed.visit = visit
+            records[id] = followingOwner(renewed)
         }
         if known == nil { records[first]?.guestNames.append(nameHash) }
         return id
@@ -193,6 +207,12 @@ package final class DonorReader {
 
     private func learn(_ share: DonorShare) -> DonorID {
         let user = share.donation.donor
+        if let id = share.erasedDonor {
+            // The record is missing if its user has been erased since.
+            let nameless = DonorRecord(id, ContactDetails(name: ""), of: organization, user: user, at: share.givenAt)
+            if records[id] == nil { records[id] = nameless }
+            return id
+        }
         let guest = share.donation.guest
         let id = record(of: user, named: guest?.name ?? "", visit: guest?.visit, at: share.givenAt)
         if let owner = owners[user]?.record {

@@ -63,11 +63,14 @@ package struct DonorRecord: Record, Hashable {
     package internal(set) var distinctFrom: [DonorID] = []
     /// Whether the record is also stored as a ``DonorContact``. The record's next change deletes that row.
     var hasContactRow = false
+    /// Whether staff have erased the record of a user who still exists. The record stays without details, because it
+    /// would otherwise be derived from the user's gifts again. The user's next gift ends this state.
+    var isErased = false
     package var unknownFields = UnknownFields()
 
     package var kind: ListedDonor.Kind { user.map { $0.isGuest ? .guest : .user } ?? .contact }
 
-    /// Whether the user is erased, or is an operator account.
+    /// Whether the record or its user is erased, or the user is an operator account.
     var isNameless: Bool { details.name.isEmpty }
 
     init(_ id: DonorID, _ details: ContactDetails, of organization: OrganizationID, user: UserID?, at time: Instant) {
@@ -162,6 +165,7 @@ package struct DonorRecord: Record, Hashable {
         isAddressUnconfirmed = try reader.flag(ifPresent: 27) ?? false
         details.language = try reader.text(ifPresent: 40).flatMap(Language.init(rawValue:))
         revisions = try reader.records(45)
+        isErased = try reader.flag(ifPresent: 46) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -194,5 +198,6 @@ package struct DonorRecord: Record, Hashable {
         writer.flag(27, isAddressUnconfirmed ? true : nil)
         writer.text(40, details.language?.rawValue)
         writer.records(45, revisions)
+        writer.flag(46, isErased ? true : nil)
     }
 }

@@ -33,7 +33,8 @@ extension Snapshot {
     /// with a consent.
     package func listedDonors(of gifts: [DonorGift], in organization: OrganizationID) async throws -> [ListedDonor?] {
         let found = try await donors(of: gifts, in: organization)
-        let nameless = Set(found.compactMap { $0?.name == nil && $0?.kind == .user ? $0?.id : nil })
+        let accounts = found.compactMap(\.self).filter { $0.kind == .user && !$0.records[0].isErased }
+        let nameless = Set(accounts.filter { $0.name == nil }.map(\.id))
         var operators: Set<DonorID> = []
         for id in nameless.sorted() where try await !isErased(id.user) { operators.insert(id) }
         return zip(gifts, found).map { gift, donor in

@@ -57,6 +57,8 @@ import Testing
         user-unblocked admin | POST /users/{tom}/unblock | /console/moderation/users/{tom} step=unblock
         user-second-factor-reset admin | DELETE /users/{tom}/second-factor \
         | /console/moderation/users/{tom} step=remove-second-factor&sure=on
+        donor-exported owner | GET {org}/donors/{donors}/export | {org}/donors/{donors}/export.json
+        donor-erased owner | DELETE {org}/donors/{donors} | {org}/donors/{donors}/erase sure=on
         user-exported admin | GET /users/{tom}/export | /console/personal-data/{tom}/export.json
         user-erased admin | DELETE /users/{tom} | /console/personal-data/{tom} confirm=on
         recovery-codes-replaced owner | POST /users/me/second-factor/recovery-codes {"password": "password of olga"} \

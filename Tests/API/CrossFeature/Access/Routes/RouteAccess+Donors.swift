@@ -22,6 +22,7 @@ extension RouteAccess.Part {
             "DELETE messages/:message", "GET duplicate-donors", "GET donors/:donor/profile", "PATCH donors/:donor",
             "POST donors/:donor/merge", "POST donors/:donor/separate", "DELETE donors/:donor/recurring-gifts/:gift",
             "POST gifts/:gift/move", "PUT offline-gifts/:gift/tax-terms",
+            "GET donors/:donor/export", "DELETE donors/:donor",
         ].map { $0.replacing(" ", with: " /v1/organizations/:id/") } + [
             "GET /v1/imports/:import", "PATCH /v1/imports/:import", "DELETE /v1/imports/:import",
             "POST /v1/imports/:import/confirm", "POST /v1/imports/:import/undo", "GET /v1/imports/:import/rows",

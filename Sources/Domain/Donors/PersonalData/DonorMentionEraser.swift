@@ -6,9 +6,3 @@ package protocol DonorMentionEraser: Capability {
     /// Runs before the record is deleted, so that a retry still has the donor's name. It must be idempotent.
     static func eraseMentions(of donor: DonorRecord, in database: Database) async throws
 }
-
-extension DonorContext {
-    func eraseMentions(of donor: DonorRecord) async throws {
-        for eraser in mentionErasers { try await eraser.eraseMentions(of: donor, in: database) }
-    }
-}
