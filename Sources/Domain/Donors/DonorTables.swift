@@ -110,9 +110,9 @@ extension OfflineGift: TableRecord {
             "offline-gifts",
             key: "organization │ gift",
             value: .record(OfflineGift.self),
-            personalData: .erased("an organization's books; a user's own lose their references and notes")
+            personalData: .erased("an organization's books; those from or to the user lose their references and notes")
         ),
-        indexes: [byEvent, byContact, byWord, voidByDonor, refundedByHand],
+        indexes: [byEvent, byContact, byWord, unnamedByWord, voidByDonor, refundedByHand],
         key: { DonorKeys.gift($0.id, of: $0.organization) }
     )
 }

@@ -9,6 +9,7 @@ extension Table {
     static let lateDonations = Table.extended(123)
     static let offlineGiftWords = Table.extended(124)
     static let voidGifts = Table.extended(125)
+    static let unnamedGiftWords = Table.extended(410)
 }
 
 extension IndexedDonation: TableRecord {
@@ -99,11 +100,17 @@ extension OfflineGift {
         "offline-gift-words",
         key: "organization │ term │ gift",
         backfill: .giftSearch,
-        entries: { gift in
-            guard gift.contact != nil, let terms = gift.searchTerms else { return [] }
-            let scope = DonorKeys.rows(.offlineGiftWords, of: gift.organization)
-            return terms.entries(in: scope, position: gift.id.rawValue, limit: maxWordEntries)
-        },
+        entries: { $0.contact == nil ? [] : $0.wordEntries(in: .offlineGiftWords) },
+        record: key(endingIn:)
+    )
+
+    /// Like ``byWord``, for the gifts without a donor. The entries of a released index cannot change.
+    static let unnamedByWord = TableIndex<OfflineGift>(
+        .unnamedGiftWords,
+        "unnamed-offline-gift-words",
+        key: "organization │ term │ gift",
+        backfill: Backfill("unnamed-offline-gift-words", since: 9),
+        entries: { $0.contact == nil ? $0.wordEntries(in: .unnamedGiftWords) : [] },
         record: key(endingIn:)
     )
 
@@ -122,6 +129,11 @@ extension OfflineGift {
     )
 
     var wordCount: Int { searchTerms?.entryCount(limit: Self.maxWordEntries) ?? 0 }
+
+    private func wordEntries(in table: Table) -> [IndexEntry] {
+        let scope = DonorKeys.rows(table, of: organization)
+        return searchTerms?.entries(in: scope, position: id.rawValue, limit: Self.maxWordEntries) ?? []
+    }
 
     private var searchTerms: SearchTerms? {
         if reference == nil, note == nil { return nil }

@@ -5,10 +5,10 @@ import KVStore
 
 /// Finds gifts by one of their numbers, or by words.
 ///
-/// Words never find an anonymous gift. Each word must be in the donor's details or in the gift's own texts. So for any
-/// subset of the words, a result has one of those words in its texts, or all of them in its donor's details. The search
-/// takes the words that are rare in texts, and reads both groups of gifts from their indexes. If there are too many
-/// candidates, results are common enough for a scan to find them.
+/// Words never find an anonymous online gift. Each word must be in the donor's details or in the gift's own texts. So
+/// for any subset of the words, a result has one of those words in its texts, or all of them in its donor's details.
+/// The search takes the words that are rare in texts, and reads both groups of gifts from their indexes. If there are
+/// too many candidates, results are common enough for a scan to find them.
 struct GiftSearch {
     private static let rareWordGifts = 32
     private static let maxGifts = 2_000
@@ -35,7 +35,7 @@ struct GiftSearch {
 
     func matches(_ gift: ReceivedGift) -> Bool {
         if numbered.contains(where: { $0.id == gift.id }) { return true }
-        return !gift.isAnonymous
+        return (!gift.isAnonymous || gift.source == .offline)
             && words.matches((gift.donor?.searchTexts ?? []) + [gift.reference, gift.message, gift.tribute])
     }
 
@@ -46,6 +46,7 @@ struct GiftSearch {
     /// - Throws: `invalid` if a later page exceeds even that limit.
     func candidates(isContinued: Bool) async throws -> GiftCandidates? {
         if words.matchesNothing { return GiftCandidates([]) }
+        if !isContinued, try await !snapshot.isReadable(OfflineGift.unnamedByWord) { return nil }
         guard let indexed = try await indexedGifts(scale: isContinued ? 4 : 1) else {
             if isContinued { throw DomainError.invalid("/cursor", "out-of-range", "has expired; search again") }
             return nil
@@ -84,7 +85,8 @@ struct GiftSearch {
     /// Returns the ids of the donations and offline gifts whose texts may contain a word, or nil if there are more than
     /// `limit`.
     private func records(containing word: String, limit: Int) async throws -> [UInt64]? {
-        let scopes = [Table.donationWords, .offlineGiftWords].map { DonorKeys.rows($0, of: reader.organization) }
+        let tables = [Table.donationWords, .offlineGiftWords, .unnamedGiftWords]
+        let scopes = tables.map { DonorKeys.rows($0, of: reader.organization) }
         guard let index = try await WordSearch(TextSearch(word), scopes: scopes, in: snapshot) else { return nil }
         let found = try await ListCursor(pageSize: min(limit, 500)) { try await index.candidates($0) }.collect(
             limit: limit
