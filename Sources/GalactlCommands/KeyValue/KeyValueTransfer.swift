@@ -26,6 +26,10 @@ struct ExportFile {
 
     /// Checks the whole file.
     init(_ data: Data) throws {
+        // JSON has no zero bytes, but UTF-16 has one in each ASCII character. PowerShell redirects output in UTF-16.
+        guard !data.prefix(4).contains(0) else {
+            throw Failure.failed("the file must be in UTF-8, not UTF-16: convert it with iconv; nothing was imported")
+        }
         let all = Self.nonEmptyLines(of: data)
         let decoder = JSONDecoder()
         guard let header = try? decoder.decode(Header.self, from: all.first ?? Data()),

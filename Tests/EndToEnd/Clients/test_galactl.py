@@ -151,6 +151,7 @@ def test_export_import_revert_and_deletion_take_many_keys(cluster, app):
         return first["at"], [{name: value for name, value in item.items() if name != "version"} for item in found]
 
     app.run("head -n 2000 all.jsonl | galactl kv import -", code=1, words="truncated")
+    app.run("iconv -t UTF-16 all.jsonl | galactl kv import -", code=1, words="UTF-16")
     app.run("galactl kv import all.jsonl", words="not atomic")
     app.run("galactl kv put temporary 1 --ttl 3600")
     at, (*found, temporary) = exported()
