@@ -78,7 +78,9 @@ private struct TicketInvitations: InvitationSource {
                 return
             }
             guard ticket.holder == ticket.buyer else {
-                _ = try await holders.give(ticket, to: ticket.buyer, by: actor.user, in: txn)
+                // This is no transfer, so it does not matter whether the ticket is transferable.
+                let returned = try await txn.handOver(ticket, as: ticket.vacated(for: ticket.buyer), at: services.now)
+                try holders.announceTransfer(of: returned, by: actor.user, in: txn)
                 return
             }
             let id = RefundID(try await services.ids.mint(at: [Home(of: ticket.event)])[0])

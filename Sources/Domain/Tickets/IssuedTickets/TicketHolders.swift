@@ -91,11 +91,16 @@ public struct TicketHolders: Sendable {
     /// Transfers a ticket, and notifies both parties.
     func give(_ old: Ticket, to receiver: UserID, by giver: UserID, in txn: Transaction) async throws -> Ticket {
         let ticket = try await txn.handOver(old, as: transferred(old, to: receiver, in: txn), at: services.now)
+        try announceTransfer(of: ticket, by: giver, in: txn)
+        return ticket
+    }
+
+    /// Notifies the giver and the ticket's new holder.
+    func announceTransfer(of ticket: Ticket, by giver: UserID, in txn: Transaction) throws {
         for isForReceiver in [false, true] {
             let job = TicketTransferred(ticket, by: giver, isForReceiver: isForReceiver)
-            try txn.schedule(job, at: Home(of: isForReceiver ? receiver : giver), due: services.now)
+            try txn.schedule(job, at: Home(of: isForReceiver ? ticket.holder : giver), due: services.now)
         }
-        return ticket
     }
 
     /// Transfers a ticket to the guest user of an email address. The result does not reveal whether the address is
