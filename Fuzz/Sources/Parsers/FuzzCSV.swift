@@ -13,8 +13,10 @@ enum FuzzCSV: FuzzTarget {
 
     static func run(_ bytes: [UInt8]) throws {
         guard let size = bytes.first else { return }
-        let text = convert(bytes.dropFirst(), chunkBytes: .max)
-        try require(text == convert(bytes.dropFirst(), chunkBytes: Int(size) + 1), "the text depends on its chunks")
+        let whole = try? convert(bytes.dropFirst(), chunkBytes: .max)
+        let chunked = try? convert(bytes.dropFirst(), chunkBytes: Int(size) + 1)
+        try require(whole == chunked, "the text depends on its chunks")
+        guard let text = whole else { return }
         var rows = CSVRows(delimiter: 44)
         rows.append(text, isLast: true)
         while rows.position.offset < text.count {
@@ -26,12 +28,12 @@ enum FuzzCSV: FuzzTarget {
         }
     }
 
-    private static func convert(_ bytes: ArraySlice<UInt8>, chunkBytes: Int) -> [UInt8] {
+    private static func convert(_ bytes: ArraySlice<UInt8>, chunkBytes: Int) throws -> [UInt8] {
         var converter = SpreadsheetText()
         var rest = bytes
         var text = [UInt8]()
         repeat {
-            text += converter.convert(Array(rest.prefix(chunkBytes)), isLast: rest.count <= chunkBytes)
+            text += try converter.convert(Array(rest.prefix(chunkBytes)), isLast: rest.count <= chunkBytes)
             rest = rest.dropFirst(chunkBytes)
         } while !rest.isEmpty
         return text

@@ -213,6 +213,7 @@ struct ImportFile {
         let end = rows.position.offset + GiftImport.partBytes
         while found.count < limit, rows.position.offset < end {
             if let row = rows.next() {
+                if !row.legacyCells.isEmpty { try (upload.layout?.encoding ?? .western).requireModule() }
                 found.append(row)
                 continue
             }

@@ -41,6 +41,7 @@ package struct GiftImports: Sendable {
     /// - Parameters:
     ///   - key: Its fingerprint is replaced by that of the file and the event.
     ///   - reconciles: Whether it is a bank statement whose lines staff decide one by one.
+    ///   - encoding: The encoding of text that is not Unicode. If it is nil, the preview asks for it.
     ///   - nextChunk: Returns the file's next bytes, or nil at its end.
     /// - Throws: ``DomainError`` `invalid`, `event-closed` or `storage-quota-exceeded`.
     package func upload(
@@ -49,6 +50,7 @@ package struct GiftImports: Sendable {
         by user: UserID,
         once key: RequestKey?,
         reconciles: Bool = false,
+        encoding: LegacyEncoding? = nil,
         reading nextChunk: () async throws -> [UInt8]?,
         answer: (GiftImport) -> RecordedResponse
     ) async throws -> IdempotentResult {
@@ -60,15 +62,14 @@ package struct GiftImports: Sendable {
         var rules = ImportRules(timeZone: zone, isPlanned: true)
         rules.keepsDecisions = true
         rules.reconciles = reconciles
+        rules.dropsInvalidAddresses = context.database.level >= .chosenEncodings
+        try requireAvailable(encoding)
         // Use the organization's bucket, because each batch rewrites the import together with the organization's rows.
         let id: GiftImportID = try await context.services.mint(near: Bucket(of: organization))
         var upload = GiftImport(id, to: event, of: organization, in: cause.currency, at: snapshot.timestamp.instant)
         do {
-            try await stage(&upload, rules, by: user, nextChunk)
-            var known: KnownLayout?
-            if let key = KnownLayout.key(of: upload) {
-                known = try await context.database.snapshot().record(KnownLayout.self, at: key)?.record
-            }
+            try await stage(&upload, rules, as: encoding, by: user, nextChunk)
+            let known = try await applyKnownLayout(to: &upload)
             let links = try await analyze(&upload, known: known)
             let result = try await publish(upload, links, by: user, once: key, answer)
             if result.isReplay { await discardStaged(upload) }
@@ -203,6 +204,7 @@ package struct GiftImports: Sendable {
         var upload = found.record
         if upload.status == .running || upload.status == .done { return upload }
         try Self.checkConfirmable(found, seen: version, total: await largestTotal(of: upload, txn))
+        try requireRecognizedRows(of: upload)
         if upload.isPlanned {
             upload.confirmedAt = try await txn.now()
             upload.layout?.rules?.asksFirst = version != nil

@@ -27,18 +27,23 @@ enum ReadOutcome: Equatable {
     ]
 
     /// Returns the gifts and errors, or else the questions. The bytes arrive in pieces of `size`.
-    static func read(_ file: some Sequence<UInt8>, size: Int = 7) async throws -> [ReadOutcome] {
+    static func read(
+        _ file: some Sequence<UInt8>,
+        size: Int = 7,
+        as encoding: LegacyEncoding? = nil
+    ) async throws -> [ReadOutcome] {
         let raw = Array(file)
         let currency = try require(Currency("EUR"))
         let now = try require(Instant(rfc3339: "2027-01-15T00:00:00Z"))
         var text = SpreadsheetText()
-        var bytes = stride(from: 0, to: raw.count, by: size).flatMap {
-            text.convert(Array(raw[$0...].prefix(size)), isLast: false)
+        var bytes = try stride(from: 0, to: raw.count, by: size).flatMap {
+            try text.convert(Array(raw[$0...].prefix(size)), isLast: false)
         }
-        bytes += text.convert([], isLast: true)
+        bytes += try text.convert([], isLast: true)
         let layout = try ImportLayout(
             detectingIn: bytes,
             isWhole: true,
+            as: encoding,
             rules: ImportRules(timeZone: "America/New_York", isPlanned: true)
         )
         var reader = CSVRows(delimiter: layout.delimiter, encoding: layout.encoding, at: layout.start)
@@ -69,27 +74,27 @@ enum ReadOutcome: Equatable {
         }
     }
 
-    /// The two encodings differ in most of these letters, and nothing in a file names its encoding.
-    @Test(arguments: [
-        ("Łukasz Wałęsa", true), ("Jiří Dvořák", true), ("Petra Nováková", true), ("Ivan Kovačić", true),
-        ("Győző Erdős", true), ("Ştefan Răducanu", true), ("Michał Kamiński", true), ("Tomáš Černý", true),
-        ("Jürgen Müller", false), ("Hélène Lefèvre", false), ("Søren Kjær", false), ("Begoña Muñoz", false),
-        ("João Simões", false), ("Niccolò Cantù", false), ("Sœur Agnès", false), ("Åsa Ångström", false),
-    ])
-    func aWindowsEncodingIsRecognizedByItsSpelling(name: String, isCentral: Bool) async throws {
-        let encoding = isCentral ? LegacyEncoding.centralEuropean : .western
-        let bytes = try "Name;Amount;Date\n\(name);5;2025-03-04\n".unicodeScalars.map { scalar in
-            try require((0...UInt8.max).first { encoding.character($0) == scalar })
+    /// The bytes are written out, so that the test does not depend on `iconv`.
+    @Test func eachEncodingGivesItsLetters() async throws {
+        let cases: [(LegacyEncoding, [UInt8], String)] = [
+            (.western, [0xC8, 0xF1, 0xBA, 0xF8, 0x80], "Èñºø€"), (.centralEuropean, [0xA3, 0xF8, 0x9D], "Łřť"),
+            (.latin9, [0xBD, 0xA6], "œŠ"), (.macRoman, [0x91, 0x9F], "ëü"), (.dos, [0x81, 0x82], "üé"),
+            (.baltic, [0xE0, 0xF0], "ąš"), (.turkish, [0xF0, 0xFD], "ğı"), (.cyrillic, [0xDF, 0xED], "Ян"),
+            (.greek, [0xC6, 0xF9], "Ζω"), (.hebrew, [0xE3, 0xEF], "דן"), (.arabic, [0xDA, 0xE1], "عل"),
+        ]
+        expectEqual(cases.map(\.0), LegacyEncoding.allCases)
+        for (encoding, bytes, letters) in cases {
+            let file = Array("Name;Amount;Date\nA".utf8) + bytes + Array("a;5;2025-03-04\n".utf8)
+            try await expectEqual(Self.read(file, as: encoding), [.gift(name: "A\(letters)a", amount: 500)])
         }
-        try await expectEqual(Self.read(bytes), [.gift(name: name, amount: 500)])
     }
 
-    @Test(arguments: [
-        ("Zoë Roy", "5,00 ¤", "Zoë Roy"), ("Ana Leb½uf", "5", "Ana Lebœuf"), ("Ana ¦ik", "¤5", "Ana Šik"),
-    ])
-    func latin9IsRecognized(latin1Name: String, amount: String, name: String) async throws {
-        let bytes = "Name;Amount;Date\n\(latin1Name);\(amount);2025-03-04\n".unicodeScalars.map { UInt8($0.value) }
-        try await expectEqual(Self.read(bytes), [.gift(name: name, amount: 500)])
+    @Test func aStatusThatOccursOnceIsAskedAbout() async throws {
+        for header in ["Stage", "Pipeline"] {
+            for rows in ["Ada,5,2025-03-04,Won\nBo,6,2025-03-04,Lost", "Bo,6,2025-03-04,Lost"] {
+                try await expectEqual(Self.read("Name,Amount,Date,\(header)\n\(rows)".utf8), [.question("values")])
+            }
+        }
     }
 
     @Test(arguments: [
@@ -142,9 +147,13 @@ enum ReadOutcome: Equatable {
     @Test func encodingsGiveTheSameGifts() async throws {
         let windows = Self.sample.unicodeScalars.map { $0 == "’" ? 0x92 : UInt8($0.value) }
         try await expectEqual(Self.read(windows), Self.gifts)
-        for text in [Self.sample, "\u{FEFF}" + Self.sample] {
-            try await expectEqual(Self.read(text.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }), Self.gifts)
-            try await expectEqual(Self.read(text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }), Self.gifts)
+        let marked = ("\u{FEFF}" + Self.sample).utf16
+        let littleEndian = marked.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
+        try await expectEqual(Self.read(littleEndian), Self.gifts)
+        try await expectEqual(Self.read(marked.flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }), Self.gifts)
+        // UTF-16 without its mark, with half a character, and with half a surrogate pair.
+        for refused in [Array(littleEndian.dropFirst(2)), littleEndian + [65], littleEndian + [0, 0xDC]] {
+            expectNil(try? await Self.read(refused))
         }
     }
 
@@ -161,7 +170,7 @@ enum ReadOutcome: Equatable {
 
     @Test(arguments: [
         "A,,1,250.00,2025-01-01", "A,,$5,2025-01-01", "A,,-5,2025-01-01", "A,,0,2025-01-01", "A,,5,2025-02-29",
-        "A,,5,2030-01-01", "A,,5,45658", "A,a@@b,5,2025-01-01", "Total,,1262.50,", "\"A,,5,2025-01-01",
+        "A,,5,2030-01-01", "A,,5,45658", ",a@@b,5,2025-01-01", "Total,,1262.50,", "\"A,,5,2025-01-01",
         "A,,1.23E+05,2025-01-01",
     ])
     func aBadRowSpoilsOnlyItself(row: String) async throws {

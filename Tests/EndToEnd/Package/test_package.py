@@ -81,6 +81,12 @@ def check_bundled_libraries(machine):
     say(f"bundled: {', '.join(bundled)}")
 
 
+def check_encodings(machine):
+    """Imports need modules of iconv, which no program links, so nothing makes the package depend on them."""
+    for encoding in ("windows-1250", "windows-1252", "iso-8859-15", "macintosh", "ibm850"):
+        assert do(machine, f"printf a | iconv -f {encoding} -t UTF-8").strip() == "a"
+
+
 def check_card_gift(host, site):
     """Adds secrets as docs/operating/setup-by-hand.md says. Gift and receipt use the system's curl, pango and cairo."""
     machine, etc = site.machine, site.machine.root / "etc/gala"
@@ -167,6 +173,7 @@ def test_one_node(own_host, options, cache, package, suite):
         say("a reboot, a removal and a new installation keep the data")
 
         check_bundled_libraries(machine)
+        check_encodings(machine)
         check_card_gift(own_host, site)
 
         do(machine, "apt-get purge --yes gala")

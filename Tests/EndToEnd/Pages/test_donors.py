@@ -106,6 +106,7 @@ def test_a_treasurer_imports_a_german_spreadsheet(scene):
 
         open_gifts(tess, organization)
         upload()
+        tess.sees("The file is not in Unicode", "Western European")
         tess.sees("Which day is “03.04.2025” in line 3?", "Line 4")
         scene.inspect(tess, "gift-import-question")
         tess.tick("3 April 2025")

@@ -31,6 +31,11 @@ struct GiftImportRoutes: SimpleRouteGroup {
     )
     private static let event = QueryParameter("eventId", .id(EventID.self), "The event that gets the gifts. Required.")
     private static let sheet = QueryParameter("sheet", .text(1...100), "Required if several sheets have gifts.")
+    private static let encoding = QueryParameter(
+        "encoding",
+        .choice(LegacyEncoding.self),
+        "The encoding of text that is not Unicode. Without it, the preview asks."
+    )
     private static let path = "/v1/imports/{import}"
 
     let platform: Platform
@@ -45,12 +50,12 @@ struct GiftImportRoutes: SimpleRouteGroup {
                 "Uploads a file of gifts, and returns its preview.",
                 details: """
                     The body is the file itself: up to 1,000,000 rows, separated by commas, semicolons or tabs, in \
-                    UTF-8, UTF-16, Windows-1252 or Windows-1250. Titles above the header and empty rows are \
-                    ignored. It may also be an .xlsx workbook of up to 25 MiB, which unpacks to at most 200 MiB.
+                    UTF-8, in UTF-16 with a byte order mark, or in an `encoding`. Titles above the header and empty \
+                    rows are ignored. It may also be an .xlsx workbook of up to 25 MiB, which unpacks to at most 200 MiB.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,
-                query: [Self.event.description, Self.sheet.description],
+                query: [Self.event.description, Self.sheet.description, Self.encoding.description],
                 streamedBody: Operation.BodyDescription(bytesLimit: GiftImport.maxBytes, mediaType: "text/csv") {
                     (.string(), .string("@gifts.csv"))
                 },
@@ -80,6 +85,7 @@ struct GiftImportRoutes: SimpleRouteGroup {
             of: call.id("id"),
             by: call.user(),
             once: call.key,
+            encoding: call.parameter(Self.encoding),
             reading: {
                 try await source.next {
                     guard let chunk = try await chunks.next(isolation: #isolation) else { return nil }

@@ -163,7 +163,7 @@ package enum GiftImportSchemas {
     ]
 
     private static let planning: [ResponseSchema<GiftImport>.Member] = [
-        .member("encoding", .choice(LegacyEncoding.allCases.map(\.name)), .orAbsent, "Absent for Unicode.") {
+        .member("encoding", .choice(LegacyEncoding.allCases.map(\.name)), .orAbsent, "Absent until it is chosen.") {
             $0.layout?.encoding?.name
         },
         .member("certifiedElsewhere", .flag, .orAbsent) { $0.layout?.rules?.certifiedElsewhere },

@@ -30,7 +30,8 @@ struct ImportLayoutView: Sendable {
         columnQuestion = upload.columnQuestion
         columns = uses.map { Self.column($0, of: upload, form) }
         questions = upload.preview.questions.filter { $0.topic != .columns && $0.topic != .values }.map { question in
-            let choices = question.choices.map { Self.option($0, chosen: form.text(question.topic.name)) }
+            let start = question.topic == .encoding ? question.choices.first?.answer : nil
+            let choices = question.choices.map { Self.option($0, chosen: form.text(question.topic.name) ?? start) }
             return Question(field: question.topic.name, text: question.text, choices: choices)
         }
         // A notation can be changed once it has been answered or derived.
@@ -52,15 +53,9 @@ struct ImportLayoutView: Sendable {
         }
         let encoding = upload.layout?.encoding
         encodings = (encoding == nil ? [] : LegacyEncoding.allCases).map {
-            let text =
-                switch $0 {
-                case .western: "Western European (è, ñ, ø)"
-                case .centralEuropean: "Central European (č, ł, ř)"
-                case .latin9: "Latin-9 (€, œ)"
-                }
-            return SelectOption(
+            SelectOption(
                 value: $0.name,
-                text: text,
+                text: $0.title,
                 isChosen: $0.name == Self.shown("encoding", stored: encoding?.name, form)
             )
         }
@@ -72,7 +67,10 @@ struct ImportLayoutView: Sendable {
     }
 
     private static func option(_ choice: ImportPreview.Choice, chosen: String?) -> SelectOption {
-        let text = CalendarDate(choice.meaning).map(DonorsText.day) ?? CountText.capital(choice.meaning)
+        let encoding = LegacyEncoding.allCases.first { $0.name == choice.answer }
+        let text =
+            encoding?.label(beside: choice.meaning) ?? CalendarDate(choice.meaning).map(DonorsText.day)
+            ?? CountText.capital(choice.meaning)
         return SelectOption(value: choice.answer, text: text, isChosen: choice.answer == chosen)
     }
 

@@ -5,6 +5,8 @@ enum CellFormat: Equatable {
     case number, date, time
     /// With leading zeros, as for a postal code.
     case padded(digits: Int)
+    /// With a currency's sign or code, which the stored number lacks.
+    case money(sign: String)
 
     init(builtIn id: Int) {
         switch id {
@@ -15,23 +17,44 @@ enum CellFormat: Equatable {
     }
 
     init(code: String) {
-        var rest = code.lowercased()[...]
+        var rest = code[...]
         var symbols = ""
+        // The text that the format prints as it is.
+        var literal = ""
         while let character = rest.popFirst() {
             switch character {
-            case "\"": rest = rest.drop { $0 != "\"" }.dropFirst()
-            case "[": rest = rest.drop { $0 != "]" }.dropFirst()
-            case "\\", "_", "*": rest = rest.dropFirst()
-            default: symbols.append(character)
+            case "\"":
+                literal += rest.prefix { $0 != "\"" }
+                rest = rest.drop { $0 != "\"" }.dropFirst()
+            case "[":
+                // `[$€-407]` is a sign and a locale. Other brackets hold colours and conditions.
+                if rest.first == "$" { literal += rest.dropFirst().prefix { $0 != "-" && $0 != "]" } }
+                rest = rest.drop { $0 != "]" }.dropFirst()
+            case "\\":
+                literal += rest.prefix(1)
+                rest = rest.dropFirst()
+            // The next character only gives the width of a gap, or fills the cell.
+            case "_", "*": rest = rest.dropFirst()
+            case _ where character.isCurrencySymbol: literal.append(character)
+            default:
+                symbols += character.lowercased()
+                literal.append(" ")
             }
         }
         if (2...15).contains(symbols.count), symbols.allSatisfy({ $0 == "0" }) {
             self = .padded(digits: symbols.count)
         } else if symbols.contains("#") || symbols.first == "0" {
-            self = .number
+            self = Self.currencySign(in: literal).map { .money(sign: $0) } ?? .number
         } else {
             self = symbols.contains(where: "dy".contains) ? .date : symbols.contains(":") ? .time : .number
         }
+    }
+
+    private static func currencySign(in literal: String) -> String? {
+        // The parser reports the sign of any other currency as such, so it does not matter which one it is given.
+        guard let currency = Currency("EUR") else { return nil }
+        return literal.split { !$0.isLetter && !$0.isCurrencySymbol }.map { String($0) }
+            .first { TypedAmount.parse("1 \($0)", in: currency) != .invalid(.malformed) }
     }
 
     /// Returns a stored number in a form that has one reading in every language.
@@ -47,6 +70,7 @@ enum CellFormat: Equatable {
             guard day >= epoch else { return stored }
             return "\(CalendarDate(daysSince1970: day - epoch))" + (second == 0 ? "" : " " + time)
         case .padded(let digits) where value >= 0 && value == value.rounded(): return Digits.text(Int(value), digits)
+        case .money(let sign) where value != 0: return Self.number.text(of: stored, epoch: epoch) + " " + sign
         default:
             // Six decimals drop the noise of binary fractions. Three could be taken for thousands.
             let (whole, fraction) = Int((abs(value) * 1e6).rounded()).quotientAndRemainder(dividingBy: 1_000_000)

@@ -17,13 +17,17 @@ package struct ImportSource {
 
     /// The name of the workbook's sheet to import. If nil, ``Workbook`` chooses one.
     private let sheet: String?
+    private let content: SheetContent
     /// The text that is still to be returned: the beginning of a CSV file, or a converted workbook. Nil before the
     /// first call.
     private var buffered: ArraySlice<UInt8>?
     private var hasEnded = false
     private var reservations: [MemoryBudget.Reservation] = []
 
-    package init(sheet: String?) { self.sheet = sheet }
+    package init(sheet: String?, listing content: SheetContent = .gifts) {
+        self.sheet = sheet
+        self.content = content
+    }
 
     /// Returns the next piece of CSV text, or nil at the end. `read` supplies the uploaded bytes in the same way.
     package mutating func next(from read: () async throws -> [UInt8]?) async throws -> [UInt8]? {
@@ -48,9 +52,9 @@ package struct ImportSource {
         }
         hasEnded = true
         guard bytes.count >= signature.count else { return bytes }
-        let text = try await Self.thread.runIfActive { [bytes, sheet] in
+        let text = try await Self.thread.runIfActive { [bytes, sheet, content] in
             var workbook = try Workbook(bytes)
-            return try workbook.csv(ofSheet: sheet)
+            return try workbook.csv(ofSheet: sheet, listing: content)
         }
         reservations = []
         try reserve(text.count)

@@ -20,9 +20,9 @@ struct MergedCells {
     }
 
     /// - Parameter csv: Has one line for each row of the sheet. Empty lines stay empty.
-    func fill(_ csv: [UInt8], limitBytes: Int) throws -> [UInt8] {
+    func fill(_ csv: [UInt8], listing content: SheetContent, limitBytes: Int) throws -> [UInt8] {
         if ranges.isEmpty { return csv }
-        let descriptive = ImportLayout.columnsWithoutAmounts(in: csv)
+        let descriptive = content.columnsWithoutAmounts(csv)
         var waiting = ranges.sorted { $0.rows.lowerBound < $1.rows.lowerBound }[...]
         var open: [Int: (lastRow: Int, value: ArraySlice<UInt8>)] = [:]
         var filled: [UInt8] = []

@@ -110,7 +110,7 @@ struct SheetText {
     }
 
     /// Gives all rows that have cells the same width, as a spreadsheet does.
-    func csv() throws -> [UInt8] {
+    func csv(listing content: SheetContent = .gifts) throws -> [UInt8] {
         var csv = [UInt8]()
         var start = 0
         for row in rows where start < bytes.count {
@@ -120,6 +120,6 @@ struct SheetText {
             start = row.end
             guard csv.count <= limitBytes else { throw DomainError.largeWorkbook(unpackingTo: Workbook.maxTextBytes) }
         }
-        return try merged.fill(csv, limitBytes: limitBytes)
+        return try merged.fill(csv, listing: content, limitBytes: limitBytes)
     }
 }

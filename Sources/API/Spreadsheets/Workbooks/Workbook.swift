@@ -48,20 +48,22 @@ struct Workbook {
     }
 
     /// Returns the named sheet as CSV. If `name` is nil, it returns the only visible sheet, or else the only one with
-    /// several columns, or else the only one whose header names an amount and a date.
+    /// enough columns, or else the only one with the expected header.
     ///
     /// - Throws: `invalid` with the names of the sheets, if the caller must choose one.
-    mutating func csv(ofSheet name: String?) throws -> [UInt8] {
+    mutating func csv(ofSheet name: String?, listing content: SheetContent) throws -> [UInt8] {
         let named = sheets.filter { name == nil || $0.name.searchWords == name?.searchWords }
         var found: [(name: String, text: [UInt8])] = []
         for (name, path) in named {
             var sheet = SheetText(tables, limitBytes: found.reduce(Self.maxTextBytes) { $0 - $1.text.count })
             try archive.parse(path) { try sheet.read($0) }
-            if sheet.width > 1 || named.count == 1 { found.append((name, try sheet.csv())) }
+            if sheet.width >= content.minColumns || named.count == 1 {
+                found.append((name, try sheet.csv(listing: content)))
+            }
         }
-        let withGifts = found.count > 1 ? found.filter { ImportLayout.hasGiftHeader($0.text) } : found
-        if withGifts.count == 1 { return withGifts[0].text }
-        let names = (withGifts.isEmpty ? sheets.map(\.name) : withGifts.map(\.name)).map { "“\($0)”" }
+        let fitting = found.count > 1 ? found.filter { content.hasHeader($0.text) } : found
+        if fitting.count == 1 { return fitting[0].text }
+        let names = (fitting.isEmpty ? sheets.map(\.name) : fitting.map(\.name)).map { "“\($0)”" }
         throw DomainError.invalid(
             "/sheet",
             "unknown-sheet",

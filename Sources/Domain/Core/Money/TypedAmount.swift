@@ -122,6 +122,12 @@ package enum TypedAmount: Hashable, Sendable {
         "MXN": ["$", "MX$"], "NOK": ["KR"], "NZD": ["$", "NZ$"], "PHP": ["₱"], "PLN": ["ZŁ"], "SEK": ["KR"],
         "SGD": ["$", "S$"], "THB": ["฿"], "TRY": ["₺", "TL"], "TWD": ["$", "NT$"], "UAH": ["₴"],
         "USD": ["$", "US$", "$US", "DOLLAR", "DOLLARS"], "VND": ["₫"], "ZAR": ["R"],
+        "AMD": ["֏"], "AZN": ["₼"], "BBD": ["$"], "BDT": ["৳"], "BMD": ["$"], "BND": ["$"], "BSD": ["$"],
+        "BZD": ["$", "BZ$"], "CRC": ["₡"], "DOP": ["$", "RD$"], "EGP": ["£", "E£"], "FJD": ["$"], "FKP": ["£"],
+        "GEL": ["₾"], "GHS": ["₵", "GH₵"], "GIP": ["£"], "GYD": ["$"], "JMD": ["$", "J$"], "KHR": ["៛"], "KYD": ["$"],
+        "KZT": ["₸"], "LAK": ["₭"], "LKR": ["RS"], "LRD": ["$"], "MNT": ["₮"], "MUR": ["RS"], "NAD": ["$", "N$"],
+        "NGN": ["₦"], "NIO": ["C$"], "NPR": ["RS"], "PKR": ["RS"], "PYG": ["₲"], "RUB": ["₽"], "SBD": ["$"],
+        "SRD": ["$"], "TTD": ["$", "TT$"], "UYU": ["$", "$U"], "XCD": ["$", "EC$"],
     ]
 
     /// Checks the text before or after the number.

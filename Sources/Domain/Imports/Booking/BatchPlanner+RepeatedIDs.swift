@@ -84,7 +84,7 @@ extension BatchPlanner {
         var best: (key: DonorDigest, gift: OfflineGift, rank: (Int, Int, Int))?
         for key in keys {
             guard let gift = gift(in: key, for: candidate), let source = self[key].source else { continue }
-            let sameDonor = source.donor == candidate.donor ? 1 : 0
+            let sameDonor = candidate.names(source.donor) ? 1 : 0
             let rank: (Int, Int, Int)
             if candidate.action == .deduct {
                 // Prefer the gift that already has this refund, and then the donor's latest gift before the refund.

@@ -355,7 +355,7 @@ struct BatchPlanner {
             // A row does not update the gift if it only repeats the amount that staff have since corrected.
             let earlier = source.amount ?? (old.isCorrected ? payment.entry.amount : nil)
             let isSameAmount = payment.entry.amount == old.money.amount || payment.entry.amount == earlier
-            let isSame = isSameAmount && source.donor == candidate.donor && source.writtenDate == payment.writtenDate
+            let isSame = isSameAmount && candidate.names(source.donor) && source.writtenDate == payment.writtenDate
             return candidate.action == .book && !isSame ? source : nil
         }
         if candidate.action == .void || contradicted != nil, !mayVoid(for: candidate) { return }
@@ -365,7 +365,7 @@ struct BatchPlanner {
             gift.row = nil
             self[key].booked -= 1
         } else if let source = contradicted, upload.keepsDecisions, old.method.account == .hand, old.refunds.isEmpty,
-            source.donor == candidate.donor, source.writtenDate == payment.writtenDate
+            candidate.names(source.donor), source.writtenDate == payment.writtenDate
         {
             // Correct a cheque or cash gift in place, so that it keeps its id and its place in a deposit.
             gift.setAmount(payment.entry.amount)
@@ -374,7 +374,7 @@ struct BatchPlanner {
         } else if let source = contradicted {
             gift.voidedAt = now
             gift.row = nil
-            let contact = source.donor == candidate.donor ? old.contact : nil
+            let contact = candidate.names(source.donor) ? old.contact : nil
             var replacement = newGift(payment.entry, from: contact, to: old.event)
             replacement.certifiedElsewhere = replacement.certifiedElsewhere ?? old.certifiedElsewhere
             if replacement.terms.isPlain { replacement.terms = old.terms }

@@ -2,7 +2,7 @@ import DomainCore
 
 /// Finds the columns that may show that a row is not a gift: by their header, by known values, or by their shape.
 ///
-/// Judging the shape needs no vocabulary. Under an unknown header, a few words that repeat may be a status, and amounts
+/// Judging the shape needs no vocabulary. Under an unknown header, a few different words may be a status, and amounts
 /// that only some rows have may be refunds.
 ///
 /// ``ImportAnalysis`` passes each row to `note` in its first pass. `conclude` then makes each such column an
@@ -158,7 +158,8 @@ struct ColumnSurvey {
         else { return nil }
         if isForeign || values.contains(where: { ImportVocabulary.meaning(of: $0) == .refund }) { return .type }
         let isFlag = values.allSatisfy { ImportVocabulary.yes.union(ImportVocabulary.no).contains($0.joined()) }
-        return !isFlag && (2..<max(2, column.filled)).contains(Set(values).count) ? .type : nil
+        // A short file may have each of its statuses only once, and a file with one row has only one.
+        return !isFlag && (Set(values).count > 1 || rows == 1) ? .type : nil
     }
 
     /// Whether even the amount's header is unknown. In such a file, a column with an unknown header may be important.

@@ -37,7 +37,10 @@ enum HeaderHint: Equatable {
         """
     )
     private static let statuses = ImportVocabulary.set(
-        "status state result outcome statut etat estado situacion stato esito situacao stan stav tila durum статус"
+        """
+        status state stage phase result outcome statut etat estado situacion stato esito situacao stan stav tila durum \
+        статус
+        """
     )
     private static let types = ImportVocabulary.set(
         """

@@ -68,8 +68,11 @@ extension ImportColumn {
         case .houseNumber: "housenumber housenameornumber hausnummer hausnr huisnummer"
         case .addressLine2: "addressline2 address2 street2 supplementaladdress1 adresszusatz"
         case .town: "city town towncity ort stadt wohnort ville ciudad localidad citta plaats woonplaats"
-        case .region: "stateprovince state province county bundesland provincia"
-        case .postalCode: "postalcode postcode zip zipcode zippostalcode plz postleitzahl codepostal codigopostal cap"
+        case .region: "stateprovince provincestate state province county bundesland provincia"
+        case .postalCode:
+            """
+            postalcode postcode zip zipcode zippostalcode postalzipcode plz postleitzahl codepostal codigopostal cap
+            """
         case .country: "country land pays pais paese"
         }
     }
@@ -104,13 +107,19 @@ extension ImportColumn {
         let party = title.split(separator: "/").compactMap { further[String($0).searchWords.joined()] }.first {
             $0.column == .name
         }
-        guard let found = further[rest.joined()] ?? part ?? party ?? recognizing(rest.joined()),
+        guard let found = further[rest.joined()] ?? part ?? party ?? recognizing(rest.joined()) ?? synonyms(title),
             details.contains(found.column)
         else { return nil }
         return (found.column, found.rank + 100)
     }
 
-    static func recognizingAny(_ header: String) -> ImportColumn? { recognizingFurther(header)?.column }
+    /// Recognizes a header that lists names for one column, such as `County/State`.
+    private static func synonyms(_ title: String) -> (column: ImportColumn, rank: Int)? {
+        let found = title.split(separator: "/").map { further[String($0).searchWords.joined()] }
+        return Set(found.map { $0?.column }).count == 1 ? found[0] : nil
+    }
+
+    package static func recognizingAny(_ header: String) -> ImportColumn? { recognizingFurther(header)?.column }
 
     /// Returns the columns that ``detect(in:)`` finds, and those that further headers add.
     static func detectAll(in headers: [String]) -> [ImportColumn: Int] {

@@ -28,8 +28,8 @@ package struct ImportLayout: Record, Hashable {
     package internal(set) var decimalMark: DecimalMark?
     /// Nil if the import was stored below level 4. Its file is then read in the basic way.
     package internal(set) var rules: ImportRules?
-    /// The encoding of cells that are not valid UTF-8. Nil means Windows-1252, and is the value if the file begins in
-    /// UTF-8 or the import is not planned (``ImportRules/isPlanned``).
+    /// The encoding that staff have chosen for cells that are not valid UTF-8. While it is nil, such cells are read as
+    /// Windows-1252, and the preview of a planned import (``ImportRules/isPlanned``) asks for it.
     package internal(set) var encoding: LegacyEncoding?
     /// The columns of text that staff chose for a statement. See ``textColumns``.
     var chosenTextColumns: TextColumns?
@@ -68,79 +68,41 @@ package struct ImportLayout: Record, Hashable {
         return (try? ImportLayout(detectingIn: head, isWhole: true, rules: rules))?.columns ?? [:]
     }
 
-    /// Finds the delimiter and the header, which may follow titles and empty rows.
+    /// Finds the delimiter, the header and the columns.
     ///
     /// - Parameter head: The beginning of the file.
     /// - Throws: `invalid` if it is not a table.
-    @inline(never) init(detectingIn head: [UInt8], isWhole: Bool, rules: ImportRules) throws {
-        // Workbooks are ZIP or OLE containers.
-        let isBinary = [[0x50, 0x4B, 3, 4], [0xD0, 0xCF, 0x11, 0xE0], Array("%PDF".utf8)].contains {
-            head.starts(with: $0)
-        }
-        guard !isBinary, !head.prefix(4_096).dropLast(4).contains(0) else {
-            throw DomainError.invalid(
-                "/file",
-                "not-csv",
-                "must be a CSV file, or an .xlsx workbook without a password: save it as one of these"
-            )
-        }
-        let legacy = LegacyEncoding(detectingIn: head)
-        let candidates = ",;\t|".utf8.compactMap { Candidate(head, isWhole: isWhole, delimiter: $0, legacy) }
-        guard let best = candidates.max(by: { $0.score < $1.score }), best.headers.count <= Self.maxColumns else {
+    @inline(never) init(
+        detectingIn head: [UInt8],
+        isWhole: Bool,
+        as encoding: LegacyEncoding? = nil,
+        rules: ImportRules
+    ) throws {
+        let table = try TableHead(head, isWhole: isWhole, encoding: encoding, knownHeaders: Self.knownHeaders)
+        guard let first = table.header ?? table.typicalRow, first.cells.count <= Self.maxColumns else {
             let rule = "must be a table of 2 to \(Self.maxColumns) columns, separated by commas, semicolons or tabs"
             throw DomainError.invalid("/file", "not-csv", rule)
         }
-        delimiter = best.delimiter
-        start = best.start
-        headers = best.headers.map { String($0.unicodeScalars.prefix(100)) }
-        columns = ImportColumn.detectAll(in: headers, checking: best.sample)
+        let isData = table.header == nil && first.cells.contains { ImportDate($0) != nil }
+        delimiter = table.delimiter
+        start = isData ? first.start : first.end
+        headers = first.cells.map { isData ? "" : String($0.unicodeScalars.prefix(100)) }
+        let sample = table.rows.filter { $0.start.offset > first.start.offset }.map(\.cells)
+        columns = ImportColumn.detectAll(in: headers, checking: sample)
         ImportColumn.detectPlanned(in: headers, &columns)
         self.rules = rules
-        encoding = legacy
+        self.encoding = encoding
     }
 
-    /// The reading of a file with one delimiter.
-    private struct Candidate {
-        let delimiter: UInt8
-        let headers: [String]
-        /// The first rows below the header.
-        let sample: [[String]]
-        let start: CSVRows.Position
-        /// The number of known headers, and then the number of cells in rows as wide as the header.
-        let score: (Int, Int)
-
-        init?(_ head: [UInt8], isWhole: Bool, delimiter: UInt8, _ encoding: LegacyEncoding?) {
-            var reader = CSVRows(delimiter: delimiter, encoding: encoding)
-            reader.append(head, isLast: isWhole)
-            var rows: [(cells: [String], start: CSVRows.Position, end: CSVRows.Position)] = []
-            while rows.count < 40 {
-                let start = reader.position
-                guard let row = reader.next() else { break }
-                if let cells = row.cells, cells.count(where: { !$0.isEmpty }) > 1 {
-                    rows.append((cells, start, reader.position))
-                }
-            }
-            // A header comes before the first gift. A title with a date or a sum may come before the header.
-            let known = rows.map { row in
-                let cells = row.cells.prefix(maxColumns + 1)
-                let basic = Set(cells.compactMap { ImportColumn.recognizing($0)?.column }).count
-                // In a row with a date, a further header such as `Credit` is more likely a value.
-                return cells.contains { ImportDate($0) != nil }
-                    ? basic : max(basic, Set(cells.compactMap(ImportColumn.recognizingAny)).count)
-            }
-            let widths = rows.map(\.cells.count)
-            guard let most = known.max(),
-                let width = widths.max(by: { a, b in (widths.count { $0 == a }, a) < (widths.count { $0 == b }, b) }),
-                let index = most > 1 ? known.firstIndex(of: most) : widths.firstIndex(of: width)
-            else { return nil }
-            let row = rows[index]
-            let isData = most < 2 && row.cells.contains { ImportDate($0) != nil }
-            self.delimiter = delimiter
-            headers = isData ? row.cells.map { _ in "" } : row.cells
-            sample = rows.dropFirst(index + 1).map(\.cells)
-            start = isData ? row.start : row.end
-            score = (most > 1 ? most : 0, widths.count { $0 == row.cells.count } * row.cells.count)
+    /// Counts a row's known headers. One alone does not count, because a title may have a word such as `Date`.
+    private static func knownHeaders(in row: [String]) -> Int {
+        let cells = row.prefix(maxColumns + 1)
+        var count = Set(cells.compactMap { ImportColumn.recognizing($0)?.column }).count
+        // In a row with a date, a further header such as `Credit` is more likely a value.
+        if !row.contains(where: { ImportDate($0) != nil }) {
+            count = max(count, Set(cells.compactMap(ImportColumn.recognizingAny)).count)
         }
+        return count > 1 ? count : 0
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {

@@ -47,6 +47,9 @@ package struct ImportRules: Record, Hashable {
     var donors: [UInt64: DonorChoice] = [:]
     /// Whether confirming only stores the lines, for staff to decide.
     var reconciles = false
+    /// Whether a row whose email address is not valid is booked without it. False if the import was stored below level
+    /// 9, whose preview has listed such a row as an error.
+    var dropsInvalidAddresses = false
     package var unknownFields = UnknownFields()
 
     init(timeZone: String?, isPlanned: Bool = false) {
@@ -93,6 +96,7 @@ package struct ImportRules: Record, Hashable {
             donors[payer] = donor
         }
         reconciles = try reader.flag(ifPresent: 22) ?? false
+        dropsInvalidAddresses = try reader.flag(ifPresent: 30) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -120,6 +124,7 @@ package struct ImportRules: Record, Hashable {
         writer.numbers(20, named.map(\.key))
         writer.records(21, named.map(\.value))
         writer.flag(22, reconciles ? true : nil)
+        writer.flag(30, dropsInvalidAddresses ? true : nil)
     }
 }
 

@@ -8,6 +8,7 @@ import KVStore
 struct LineCounter {
     /// This limit keeps the plan within one stored value. Lines after the limit is reached have no ``LineID``.
     private static let maxRepetitions = 16_000
+    private static let maxEarlierDigests = 8_000
     private static let maxEqualLinesByBalance = 100
 
     struct Result {
@@ -24,7 +25,7 @@ struct LineCounter {
     private struct Line {
         let number: Int
         let hash: UInt64
-        let id: LineID
+        var id: LineID
         let balance: Int64?
     }
 
@@ -34,6 +35,8 @@ struct LineCounter {
     /// The occurrence of each line, by line number. An occurrence of 0 is omitted.
     private(set) var occurrences: [Int: Int] = [:]
     private(set) var firstUncountedLine: Int?
+    /// The digests of the lines that an earlier import has decided in another encoding, by line number.
+    private(set) var earlierDigests: [Int: UInt64] = [:]
 
     init(of organization: OrganizationID) { self.organization = organization }
 
@@ -43,7 +46,8 @@ struct LineCounter {
         _ key: LineKey?,
         _ snapshot: Snapshot
     ) async throws -> Result {
-        let lines = count(rows, reader, key)
+        var lines = count(rows, reader, key)
+        if let key { try await findInOtherEncodings(&lines, rows, reader, key, snapshot) }
         var result = Result(decisions: try await snapshot.decisions(lines.map(\.id), of: organization))
         for line in lines { result.ids[line.number] = line.id }
         let contradicted = lines.filter { Self.differs($0, from: result.decisions[$0.id]) }
@@ -78,6 +82,31 @@ struct LineCounter {
             lines.append(Line(number: row.line, hash: hash, id: id, balance: reading.payment?.balance))
         }
         return lines
+    }
+
+    /// Gives a line the id that it has in another encoding, if only that id has a decision.
+    private mutating func findInOtherEncodings(
+        _ lines: inout [Line],
+        _ rows: [ImportAnalysis.ReadRow],
+        _ reader: ImportRowReader,
+        _ key: LineKey,
+        _ snapshot: Snapshot
+    ) async throws {
+        let contents = reader.contentsInOtherEncodings(of: rows)
+        if contents.isEmpty { return }
+        let ids = lines.map { line -> [LineID] in
+            guard let others = contents[line.number] else { return [] }
+            return [line.id] + others.map { LineID(digest: key.digest(of: $0), occurrence: line.id.occurrence) }
+        }
+        let decisions = try await snapshot.decisions(Array(ids.joined()), of: organization)
+        for index in lines.indices {
+            guard let id = ids[index].first(where: { decisions[$0] != nil }), id != lines[index].id else { continue }
+            lines[index].id = id
+            earlierDigests[lines[index].number] = id.digest
+        }
+        guard earlierDigests.count > Self.maxEarlierDigests else { return }
+        let rule = "has too many lines that an earlier import has read in another encoding: divide it by month"
+        throw DomainError.invalid("/file", "too-many-rows", rule)
     }
 
     private static func differs(_ line: Line, from decision: LineDecision?) -> Bool {

@@ -40,9 +40,25 @@ struct LineKey {
 extension ImportRowReader {
     /// Returns the facts that identify a row, or nil if the row cannot be read. Stored digests depend on this format.
     ///
-    /// The facts do not depend on the cause, the file's encoding and notations, or the order of its columns.
+    /// The facts do not depend on the cause, the file's notations, or the order of its columns.
     func content(of reading: RowClassifier.Reading, _ cells: [String]) -> [UInt8]? {
         reading.content ?? reading.payment.map { content(of: $0, isUnpaid: reading.role == .unpaid, cells) }
+    }
+
+    /// Returns the facts that rows have in other encodings, by line number. Rows in Unicode have no entry.
+    func contentsInOtherEncodings(of rows: [ImportAnalysis.ReadRow]) -> [Int: [[UInt8]]] {
+        var classifier = RowClassifier(self)
+        var contents: [Int: [[UInt8]]] = [:]
+        for (row, reading) in rows {
+            for other in row.otherReadings {
+                guard var misread = classifier.read(other) else { continue }
+                // Staff's answers about values apply only to the spelling that they have seen.
+                misread.role = reading.role
+                misread.payment?.isNegative = reading.payment?.isNegative == true
+                if let found = content(of: misread, other.cells ?? []) { contents[row.line, default: []].append(found) }
+            }
+        }
+        return contents
     }
 
     func content(of payment: ImportedPayment, isUnpaid: Bool, _ cells: [String]) -> [UInt8] {

@@ -10,8 +10,27 @@ package struct CSVRows {
         package let cells: [String]?
         /// The start of the next row.
         let end: Position
+        let legacyCells: [LegacyCell]
 
         package var isBlank: Bool { cells?.allSatisfy(\.isEmpty) ?? false }
+
+        /// The distinct ways in which an import with another encoding may have read the row. Empty for Unicode.
+        var otherReadings: [Row] {
+            guard let cells, !legacyCells.isEmpty else { return [] }
+            var seen: Set = [cells]
+            return LegacyEncoding.allCases.compactMap { encoding in
+                guard encoding.predatesLevel9 || encoding.decodes(legacyCells.flatMap(\.bytes)) else { return nil }
+                var other = cells
+                for cell in legacyCells { other[cell.column] = SpreadsheetText.cell(cell.bytes[...], encoding).text }
+                return seen.insert(other).inserted ? Row(line: line, cells: other, end: end, legacyCells: []) : nil
+            }
+        }
+    }
+
+    /// A cell that is not valid UTF-8, as the file has it.
+    struct LegacyCell: Equatable {
+        let column: Int
+        let bytes: [UInt8]
     }
 
     /// The start of a row.
@@ -63,7 +82,7 @@ package struct CSVRows {
         }
         position.offset += end - start
         start = end
-        return Row(line: line, cells: parsed?.cells, end: position)
+        return Row(line: line, cells: parsed?.cells, end: position, legacyCells: parsed?.legacy ?? [])
     }
 
     private static func endsLine(_ byte: UInt8) -> Bool { byte == 10 || byte == 13 }
@@ -72,8 +91,9 @@ package struct CSVRows {
 
     /// Parses the row at `start`. Returns nil if its quotation marks do not match, or if it does not end within the
     /// limit.
-    private func cells(upTo limit: Int) -> (cells: [String], end: Int)? {
+    private func cells(upTo limit: Int) -> (cells: [String], legacy: [LegacyCell], end: Int)? {
         var cells: [String] = []
+        var legacy: [LegacyCell] = []
         var index = start
         while true {
             while index < limit, buffer[index] == 32 { index += 1 }
@@ -86,9 +106,12 @@ package struct CSVRows {
             while index < limit, !endsCell(buffer[index]) { index += 1 }
             let rest = buffer[first..<index]
             if let quoted, quoted.contains(where: Self.endsLine), rest.contains(where: { $0 != 32 }) { return nil }
-            cells.append(SpreadsheetText.cell(quoted.map { ($0 + rest)[...] } ?? rest, encoding))
-            if index == limit { return limit == buffer.count ? (cells, index) : nil }
-            guard buffer[index] == delimiter else { return (cells, index) }
+            let bytes = quoted.map { ($0 + rest)[...] } ?? rest
+            let (text, isUnicode) = SpreadsheetText.cell(bytes, encoding)
+            if !isUnicode { legacy.append(LegacyCell(column: cells.count, bytes: Array(bytes))) }
+            cells.append(text)
+            if index == limit { return limit == buffer.count ? (cells, legacy, index) : nil }
+            guard buffer[index] == delimiter else { return (cells, legacy, index) }
             index += 1
         }
     }

@@ -61,6 +61,8 @@ extension GiftImports {
         let found = try await giftImport(id, for: user)
         var upload = found.record
         guard upload.status == .preview else { throw upload.illegalTransition }
+        var known: KnownLayout?
+        if let encoding = correction.encoding { known = try await choose(encoding, for: &upload) }
         try upload.layout?.apply(correction, listed: found.record.preview.values)
         if correction.reconciles {
             guard upload.keepsDecisions else { throw ImportLayout.notAvailable("/file") }
@@ -71,7 +73,7 @@ extension GiftImports {
         let stored = try await context.database.snapshot().record(ImportLinks.self, at: upload.linksKey)
         let questions = stored?.record.plan.questions ?? [:]
         if correction.plannedMember != nil { try await answer(correction, questions, &upload) }
-        let links = try await analyze(&upload, shown: questions)
+        let links = try await analyze(&upload, known: known, shown: questions)
         let analyzed = upload
         let committed = try await context.database.transact { txn in
             let current = try await find(id, user, txn)
@@ -120,10 +122,6 @@ extension GiftImports {
         }
         try errors.finish()
         rules.certifiedElsewhere = correction.certifiedElsewhere ?? rules.certifiedElsewhere
-        if let encoding = correction.encoding {
-            if let old = layout.encoding { layout.headers = layout.headers.map { old.reread($0, as: encoding) } }
-            layout.encoding = encoding
-        }
         layout.rules = rules
         upload.layout = layout
     }

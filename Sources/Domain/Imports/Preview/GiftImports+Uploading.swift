@@ -15,6 +15,7 @@ extension GiftImports {
     func stage(
         _ upload: inout GiftImport,
         _ rules: ImportRules,
+        as encoding: LegacyEncoding?,
         by user: UserID,
         _ nextChunk: () async throws -> [UInt8]?
     ) async throws {
@@ -24,12 +25,12 @@ extension GiftImports {
         while !isLast {
             let chunk = try await nextChunk()
             isLast = chunk == nil
-            pending += text.convert(chunk ?? [], isLast: isLast)
+            pending += try text.convert(chunk ?? [], isLast: isLast)
             while pending.count >= GiftImport.partBytes || isLast && !pending.isEmpty {
                 let part = Array(pending.prefix(GiftImport.partBytes))
                 pending.removeFirst(part.count)
                 let old = upload.size > 0 ? upload : nil
-                try accept(part, into: &upload, rules, isWhole: isLast && pending.isEmpty)
+                try accept(part, into: &upload, rules, as: encoding, isWhole: isLast && pending.isEmpty)
                 upload.digest = context.secrets.donorDigest(of: part, after: upload.digest)
                 try await store(part, lastOf: upload, replacing: old, by: user)
             }
@@ -40,10 +41,11 @@ extension GiftImports {
         _ part: [UInt8],
         into upload: inout GiftImport,
         _ rules: ImportRules,
+        as encoding: LegacyEncoding?,
         isWhole: Bool
     ) throws {
         if upload.layout == nil {
-            upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole, rules: rules)
+            upload.layout = try ImportLayout(detectingIn: part, isWhole: isWhole, as: encoding, rules: rules)
             if upload.isReconciled { upload.layout?.prepareAsStatement(head: part) }
         }
         guard upload.size + part.count <= GiftImport.maxBytes else {
@@ -77,8 +79,18 @@ extension GiftImports {
         }
     }
 
-    /// Completes the layout and the preview. The caller stores the links in the same commit. `known` has the answers
-    /// for earlier files with the same headers.
+    /// Applies the answers for earlier files with the same headers, and returns them.
+    func applyKnownLayout(to upload: inout GiftImport) async throws -> KnownLayout? {
+        guard let key = KnownLayout.key(of: upload), var layout = upload.layout,
+            let known = try await context.database.snapshot().record(KnownLayout.self, at: key)?.record
+        else { return nil }
+        known.apply(to: &layout)
+        upload.layout = layout
+        return known
+    }
+
+    /// Completes the layout and the preview. The caller stores the links in the same commit. `known` supplies the
+    /// notations of earlier files with the same headers.
     ///
     /// Earlier decisions become answers, and the file is read again with them.
     ///
@@ -89,14 +101,18 @@ extension GiftImports {
         shown: [Int: ImportPlan.Question] = [:]
     ) async throws -> ImportLinks {
         guard var layout = upload.layout else { throw DomainError.invalid("/file", "empty", "must not be empty") }
-        known?.apply(to: &layout)
         if upload.isReconciled { layout.rules?.isBank = true }
         var links = ImportLinks()
+        let nameColumns = [ImportColumn.name, .firstName, .lastName].compactMap { layout.columns[$0] }
+        var survey = EncodingSurvey(nameColumns: Set(nameColumns))
         for _ in 0..<Self.maxAnalyses {
             let books = upload.isPlanned ? ImportComparison(upload, context) : nil
             let analysis = try await ImportAnalysis(layout, in: upload.currency, at: upload.createdAt, against: books) {
-                [upload, layout] in
-                try await visit(upload, layout, $0)
+                [upload, layout] read in
+                try await visit(upload, layout) { rows in
+                    for row in rows { survey.note(row) }
+                    try await read(rows)
+                }
             }
             upload.layout = analysis.layout
             upload.preview = analysis.preview
@@ -107,6 +123,7 @@ extension GiftImports {
             known?.answer(analysis.preview.questions, in: &layout)
             if layout == analysis.layout { break }
         }
+        try await conclude(survey, for: &upload)
         return links
     }
 

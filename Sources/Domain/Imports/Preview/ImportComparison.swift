@@ -281,6 +281,7 @@ final class ImportComparison {
         if proposals.lines.count >= ProposalList.maxCount { forecast.open[.size] = 1 }
         forecast.known += forecast.ownCharges
         plan.occurrences = counter.occurrences
+        plan.earlierDigests = counter.earlierDigests
         plan.firstUncountedLine = counter.firstUncountedLine
         let identified = try await boundary.identify(in: upload, snapshot)
         for (line, occurrence) in identified.occurrences { plan.occurrences[line] = occurrence > 0 ? occurrence : nil }

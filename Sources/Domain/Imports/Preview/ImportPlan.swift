@@ -171,6 +171,7 @@ struct ImportPlan: Record, Hashable {
     /// The results of ``LineCounter``.
     var occurrences: [Int: Int] = [:]
     var firstUncountedLine: Int?
+    var earlierDigests: [Int: UInt64] = [:]
     /// The donors that earlier decisions have established, by ``Question/payer``.
     var donors: [UInt64: DonorID] = [:]
     var unknownFields = UnknownFields()
@@ -179,6 +180,7 @@ struct ImportPlan: Record, Hashable {
 
     var isEmpty: Bool {
         questions.isEmpty && known.bytes.isEmpty && ownCharges.bytes.isEmpty && occurrences.isEmpty && donors.isEmpty
+            && earlierDigests.isEmpty
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -190,6 +192,9 @@ struct ImportPlan: Record, Hashable {
         }
         firstUncountedLine = try reader.number(ifPresent: 6).map { Int(clamping: $0) }
         for (payer, donor) in zip(try reader.numbers(7), try reader.numbers(8)) { donors[payer] = DonorID(donor) }
+        for (line, digest) in zip(try reader.numbers(20), try reader.numbers(21)) {
+            earlierDigests[Int(clamping: line)] = digest
+        }
     }
 
     func write(to writer: inout RecordWriter) {
@@ -203,5 +208,8 @@ struct ImportPlan: Record, Hashable {
         let payers = donors.sorted { $0.key < $1.key }
         writer.numbers(7, payers.map(\.key))
         writer.numbers(8, payers.map(\.value.rawValue))
+        let earlier = earlierDigests.sorted { $0.key < $1.key }
+        writer.numbers(20, earlier.map { UInt64($0.key) })
+        writer.numbers(21, earlier.map(\.value))
     }
 }

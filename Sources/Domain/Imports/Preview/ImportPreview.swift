@@ -86,7 +86,7 @@ package struct ImportPreview: Record, Hashable {
         sum = try reader.signed(2)
         errorCount = try reader.tally(3)
         errors = try reader.records(4)
-        questions = try reader.records(5)
+        questions = try reader.records(14, as: Question.self) + reader.records(5, as: Question.self)
         samples = try reader.records(6)
         firstRow = try reader.texts(7)
         leftOut = try reader.tally(8)
@@ -102,7 +102,7 @@ package struct ImportPreview: Record, Hashable {
         writer.signed(2, sum)
         writer.tally(3, errorCount)
         writer.records(4, errors)
-        writer.records(5, questions)
+        writer.records(5, questions.filter { $0.topic != .encoding })
         writer.records(6, samples)
         writer.texts(7, firstRow)
         writer.tally(8, leftOut)
@@ -111,6 +111,8 @@ package struct ImportPreview: Record, Hashable {
         writer.tally(11, refusalCount)
         writer.records(12, refusals)
         writer.record(13, forecast)
+        // A node of level 8 could not read this topic among the others.
+        writer.records(14, questions.filter { $0.topic == .encoding })
     }
 }
 
@@ -152,6 +154,7 @@ extension ImportPreview {
             case dateOrder = 2
             case decimalMark = 3
             case values = 4
+            case encoding = 5
 
             package var name: String { "\(self)" }
         }
@@ -168,6 +171,7 @@ extension ImportPreview {
             switch topic {
             case .columns: "Which column holds \(value)?"
             case .values: "Which of these belong in the import: \(value)?"
+            case .encoding: "The file is not in Unicode. Which of these is spelled correctly?"
             case .dateOrder: "Which day is “\(value)” in line \(line)?"
             case .decimalMark: "How much is “\(value)” in line \(line)?"
             }

@@ -21,6 +21,8 @@ struct ImportCandidate {
     var refunds: [ImportLinks.Refund]
     /// The digest of the donor as the row names them, or zero if the row names nobody.
     let donor: DonorDigest
+    /// The digests that the donor has in other encodings of the file.
+    let donorsInOtherEncodings: [DonorDigest]
     /// The key of the row's slot, given by the row's position among the file's gifts with the same id.
     var transaction: DonorDigest?
     /// For a gateway's id, the key of its slot within the event. An import without a plan uses this slot, and so does a
@@ -72,17 +74,27 @@ struct ImportCandidate {
     /// The id in a row of this platform's own export.
     var exportedGift: UInt64? { payment.transactionID.flatMap { $0.first == "#" ? UInt64($0.dropFirst()) : nil } }
 
+    /// Returns whether the row names the donor that an earlier import has read, in whichever encoding.
+    func names(_ earlier: DonorDigest) -> Bool { earlier == donor || donorsInOtherEncodings.contains(earlier) }
+
     /// Returns whether the row is about the gift that was booked under the row's id.
     ///
     /// An id that can repeat must also have the same day. A refund is exempt, because it has its own day. But two
     /// platforms may both count from 1, so a refund with a short id must have the same donor.
     func matches(_ source: ImportedRow.Source) -> Bool {
         guard let id = repeatableID, source.writtenDate != payment.writtenDate else { return true }
-        return action == .deduct && (id.utf8.count >= 8 || source.donor == donor || donor == .zero)
+        return action == .deduct && (id.utf8.count >= 8 || names(source.donor) || donor == .zero)
     }
 
     /// Reads the candidates of one file.
     struct Reader {
+        /// A row as the file has it, in one encoding.
+        private struct WrittenRow {
+            let cells: [String]
+            let payment: ImportedPayment
+            let donor: DonorDigest
+        }
+
         private let reader: ImportRowReader
         private let plan: ImportPlan
         private let event: EventID
@@ -138,7 +150,8 @@ struct ImportCandidate {
             guard let key, row.line < plan.firstUncountedLine ?? .max,
                 let content = reader.content(of: reading, row.cells ?? [])
             else { return nil }
-            return LineID(digest: key.digest(of: content), occurrence: plan.occurrences[row.line] ?? 0)
+            let digest = plan.earlierDigests[row.line] ?? key.digest(of: content)
+            return LineID(digest: digest, occurrence: plan.occurrences[row.line] ?? 0)
         }
 
         /// Returns nil for a row that neither books nor changes a gift, and has no answer to store.
@@ -152,28 +165,19 @@ struct ImportCandidate {
             let id = action == .deduct ? payment.relatedID : payment.transactionID
             let written = reading.content == nil ? payment : (try? reader.payment(cells)) ?? payment
             let donor = written.entry.donor?.identity(secrets) ?? .zero
+            let others = row.otherReadings.compactMap { other -> WrittenRow? in
+                guard let cells = other.cells, let payment = try? reader.payment(cells) else { return nil }
+                return WrittenRow(
+                    cells: cells,
+                    payment: payment,
+                    donor: payment.entry.donor?.identity(secrets) ?? .zero
+                )
+            }
             var contents: [DonorDigest] = []
             if action != .deduct, !reading.link.hasTwin {
-                var own = written.entry
-                own.date = payment.writtenDate
-                contents = [digest(own, from: donor, to: event)]
-                contents += misread(cells, own.date, contents, event)
-                if own.donor == nil, let description = written.description {
-                    // An earlier import may have read the description as the name.
-                    contents.append(digest(own, from: ContactDetails(name: description).identity(secrets), to: event))
-                }
-                for entry in basicReaders.compactMap({ try? $0.basicEntry(cells) }) {
-                    let isSameDonor = entry.donor?.name == own.donor?.name && entry.donor?.email == own.donor?.email
-                    let isSameGift =
-                        (entry.date, entry.amount) == (own.date, own.amount)
-                        && (entry.reference ?? "").utf8.elementsEqual((own.reference ?? "").utf8)
-                    if isSameDonor, isSameGift { continue }
-                    let found = digest(
-                        entry,
-                        from: isSameDonor ? donor : entry.donor?.identity(secrets) ?? .zero,
-                        to: event
-                    )
-                    if !contents.contains(found) { contents.append(found) }
+                let own = WrittenRow(cells: cells, payment: written, donor: donor)
+                for found in ([own] + others).flatMap({ digests(of: $0, to: event) }) where !contents.contains(found) {
+                    contents.append(found)
                 }
             }
             let slot = id.map { TransactionSlots.key(reading.link.repetition, of: $0, in: event, secrets) }
@@ -192,6 +196,7 @@ struct ImportCandidate {
                 payment: payment,
                 refunds: action == .deduct ? [.init(payment)] : reading.link.refunds,
                 donor: donor,
+                donorsInOtherEncodings: others.map(\.donor),
                 transaction: shared ?? slot,
                 eventSlot: shared == nil ? nil : slot,
                 repeatableID: gatewayID == nil ? id : nil,
@@ -225,21 +230,25 @@ struct ImportCandidate {
             }
         }
 
-        /// Returns the digest that the row got if an earlier import read it as Windows-1252, unless that digest is
-        /// known.
-        private func misread(
-            _ cells: [String],
-            _ day: CalendarDate,
-            _ known: [DonorDigest],
-            _ event: EventID
-        ) -> [DonorDigest] {
-            guard let encoding = reader.layout.encoding, encoding != .western else { return [] }
-            let western = cells.map { encoding.reread($0, as: .western) }
-            guard western != cells, var entry = try? reader.payment(western).entry else { return [] }
-            entry.date = day
-            return [digest(entry, from: entry.donor?.identity(secrets) ?? .zero, to: event)].filter {
-                !known.contains($0)
+        /// Returns the digest of a row's content, and then the digests that earlier imports may have given the row.
+        private func digests(of row: WrittenRow, to event: EventID) -> [DonorDigest] {
+            var own = row.payment.entry
+            own.date = row.payment.writtenDate
+            var found = [digest(own, from: row.donor, to: event)]
+            if own.donor == nil, let description = row.payment.description {
+                // An earlier import may have read the description as the name.
+                found.append(digest(own, from: ContactDetails(name: description).identity(secrets), to: event))
             }
+            for entry in basicReaders.compactMap({ try? $0.basicEntry(row.cells) }) {
+                let isSameDonor = entry.donor?.name == own.donor?.name && entry.donor?.email == own.donor?.email
+                let isSameGift =
+                    (entry.date, entry.amount) == (own.date, own.amount)
+                    && (entry.reference ?? "").utf8.elementsEqual((own.reference ?? "").utf8)
+                if isSameDonor, isSameGift { continue }
+                let donor = isSameDonor ? row.donor : entry.donor?.identity(secrets) ?? .zero
+                found.append(digest(entry, from: donor, to: event))
+            }
+            return found
         }
 
         private func digest(_ entry: OfflineGiftEntry, from donor: DonorDigest, to event: EventID) -> DonorDigest {

@@ -177,7 +177,7 @@ extension ImportRowReader {
         {
             return nil
         }
-        let email = try email(cell(.email, cells))
+        let email = try email(cell(.email, cells), isOnlyDetail: Self.blanks.contains(folded))
         if Self.blanks.contains(folded) { name = email ?? "" }
         guard let name = try text(.name, name, limit: ContactDetails.nameCharacters) else { return nil }
         let address = try text(.address, postalAddress(cells), limit: ContactDetails.addressCharacters)

@@ -188,16 +188,12 @@ struct ImportRowReader {
         )
     }
 
-    /// Returns nil for a blank cell. An invalid address is an error, except in a reconciled statement, which ignores
-    /// it.
-    func email(_ text: String) throws -> String? {
-        var address = text
-        if address.utf8.last == UInt8(ascii: ">"), let start = address.lastIndex(of: "<") {
-            address = String(address[start...].dropFirst().dropLast())
-        }
-        if address.hasPrefix("mailto:") { address.removeFirst(7) }
+    /// Returns nil for a blank cell. An invalid address is ignored, unless it is all that a row says about its donor.
+    func email(_ text: String, isOnlyDetail: Bool = false) throws -> String? {
+        guard let address = SpreadsheetText.address(in: text) else { return nil }
         guard Profile.violatedRule(ofNewAddress: address) != nil else { return address }
-        if Self.blanks.contains(text.lowercased()) || text == "NA" || layout.rules?.reconciles == true { return nil }
+        if layout.rules?.reconciles == true { return nil }
+        if layout.rules?.dropsInvalidAddresses == true, !(isOnlyDetail && text.contains("@")) { return nil }
         throw invalid(.email, text, "is not valid")
     }
 

@@ -140,7 +140,7 @@ struct RowClassifier {
         }
     }
 
-    private static let totals = ImportVocabulary.set(
+    static let totals = ImportVocabulary.set(
         "total totals subtotal grandtotal sum summe gesamt gesamtsumme zwischensumme suma totale totaal balance saldo solde"
     )
     private static let services = ImportVocabulary.set(

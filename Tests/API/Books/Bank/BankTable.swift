@@ -55,8 +55,8 @@ struct BankTable {
         show(try await browser.open(Browser.unescaped(link)))
     }
 
-    /// - Parameter layout: The answers about how to read the file. Without them, it accepts the suggested columns, and
-    ///   fails if the page asks anything else.
+    /// - Parameter layout: The answers about how to read the file. Without them, it accepts the suggested columns and
+    ///   encoding, and fails if the page asks anything else.
     mutating func upload(
         _ file: some Sequence<UInt8>,
         to cause: String,
@@ -67,7 +67,8 @@ struct BankTable {
         show(try await browser.send(form, fields.merging(["event": cause]) { $1 }, file: Array(file)))
         // Repeated lines are asked about once the dates can be read.
         for _ in 1...2 where page.address.contains("/statements/") {
-            guard layout != nil || !page.html.contains("<fieldset") else { break }
+            let encodingQuestions = page.text.contains("not in Unicode") ? 1 : 0
+            guard layout != nil || page.html.ranges(of: "<fieldset").count == encodingQuestions else { break }
             show(try await browser.send(page.form(), layout ?? [:]))
         }
         try require(page.address.contains("?uploaded="), "\(page.text)")

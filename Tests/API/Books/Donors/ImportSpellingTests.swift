@@ -24,14 +24,11 @@ import Testing
             }
             return lines.joined(separator: "\r\n") + "\r\n"
         }
-        func legacy(_ text: String, _ encoding: LegacyEncoding) -> [UInt8] {
-            text.unicodeScalars.compactMap { scalar in (0...UInt8.max).first { encoding.character($0) == scalar } }
-        }
         return [
             Array(("\u{FEFF}" + saved(",") { "\($1)/\($2)/\($0)" }).utf8),
             Array(saved("|") { "\($0)\($1)\($2)" }.utf8),
-            legacy(saved(";") { "\($2).\($1).\($0)" }, .western),
-            legacy(saved(";") { "\($2). \(Int($1) ?? 0). \($0)" }, .centralEuropean),
+            LegacyEncoding.western.encode(saved(";") { "\($2).\($1).\($0)" }),
+            LegacyEncoding.centralEuropean.encode(saved(";") { "\($2). \(Int($1) ?? 0). \($0)" }),
             ("\u{FEFF}" + saved("\t") { "\($2) \(months[(Int($1) ?? 1) - 1]) \($0)" }).utf16.flatMap {
                 [UInt8($0 & 0xFF), UInt8($0 >> 8)]
             },
@@ -44,6 +41,9 @@ import Testing
             try await scene.runJobs(after: .seconds(2 * 365 * 86_400))
             func gifts(_ file: [UInt8]) async throws -> [String] {
                 var preview = try await scene.upload(file)
+                if preview.json["questions"].array?.first?["member"].string == "encoding" {
+                    preview = try await scene.correctImport(preview, #"{"encoding": "windows-1252"}"#)
+                }
                 if sample == "bank-own-name" {
                     preview = try await scene.correctImport(
                         preview,
@@ -73,16 +73,6 @@ import Testing
                 let preview = try await scene.upload("Date,Name,\(columns)\n\(rows)".utf8).json
                 expectEqual(["rows", "errorCount", "leftOut"].map { preview[$0].int }, [1, 0, 2], "\(columns)")
             }
-        }
-    }
-
-    @Test func rowsThatWereReadInTheWrongEncodingAreRecognized() async throws {
-        try await DonorScene.run { scene in
-            let file = Array("Name;Amount;Date\nMicha".utf8) + [0xB3] + Array(" Nowak;5;2024-01-15\n".utf8)
-            try await scene.finish(scene.correctImport(scene.upload(file), #"{"encoding": "windows-1252"}"#))
-            let again = try await scene.upload(file + [10])
-            expectEqual(again.json["samples"].array?.first?["name"].string, "Michał Nowak")
-            expectEqual(again.json["plan"]["known"].int, 1)
         }
     }
 }

@@ -70,7 +70,7 @@ import Testing
         Sample(
             file: "sparkasse.csv",
             currency: "EUR",
-            answer: #"{"dateOrder": "day-month-year"}"#,
+            answer: #"{"dateOrder": "day-month-year", "encoding": "windows-1252"}"#,
             ticks: ["GUTSCHR.", "Money that went out"],
             gifts: [NetGift(donor: "Ada Erle", amount: 5_000), NetGift(donor: "Jürgen Birke", amount: 125_000)]
         ),

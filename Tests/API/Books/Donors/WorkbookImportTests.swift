@@ -37,6 +37,24 @@ import Testing
         }
     }
 
+    @Test func aFormatKeepsItsCurrencySign() {
+        let formats = [
+            "[$€-407]#,##0.00": "100 €", #"#,##0.00\ "€";\-#,##0.00\ "€""#: "100 €", "$#,##0_);[Red]($#,##0)": "100 $",
+            #"[$CHF]\ 0.00"#: "100 CHF", #"#,##0\ \K\č"#: "100 Kč", #"_-"£"* #,##0_-;_-* "-"??_-"#: "100 £",
+            #"#,##0.00\ _€"#: "100", "[$-409]0.00": "100", #"0.0 "points""#: "100", "General": "100",
+        ]
+        for (code, text) in formats { expectEqual(CellFormat(code: code).text(of: "100", epoch: 0), text, "\(code)") }
+    }
+
+    @Test func anAmountThatShowsAnotherCurrencyIsAnError() async throws {
+        try await DonorScene.run { scene in
+            let book = Book(Self.header, Self.gift(amount: Book.number("100", style: 3)))
+            let preview = try await scene.upload(book.bytes, to: scene.causeInNewYork(currency: "GBP")).json
+            expectEqual(preview["rows"].int, 0)
+            expectContains(preview["errors"].array?.first?["detail"].string ?? "", "another currency")
+        }
+    }
+
     @Test func ordinaryVariantsGiveTheSameGifts() async throws {
         let header = Self.header
         let plain = Self.plain
