@@ -179,7 +179,7 @@ let api: [Target] = [
     .web("Spreadsheets", on: ["SiteServices"], uses: ["Commitments", "Queries"], ["CArchive", "CLibXML"]),
     .pages("PageFramework", on: ["SiteServices"], [.mustache]),
     .pages("Giving", on: ["PageFramework"], uses: ["Commitments", "Dispatch", "Documents"], ["CCmark"]),
-    .pages("Tickets", on: ["Giving"], uses: ["Queries"]),
+    .pages("Tickets", on: ["Giving", "Spreadsheets"], uses: ["Queries"]),
     .pages("Accounts", on: ["Giving"], uses: ["PersonalData"]),
     .pages("Books", on: ["Giving", "Spreadsheets"]),
     .pages("Organizers", on: ["Accounts", "Books", "Tickets"], uses: ["Analytics"]),

@@ -221,10 +221,12 @@ def add_guests(scene, dinner, olga):
         olga.press("Add the guest")
         olga.sees("The guest is added.")
     dinner.money["tickets", "offline"] += TABLE
-    with at_most(3, olga, "ten names with meals"):
+    with at_most(4, olga, "ten names with meals"):
         olga.follow("Paste names")
         olga.fill("Names", "\n".join(f"{name}, Fish" for name in ACME))
         scene.inspect(olga, "dinner-paste")
+        olga.press("Show the preview")
+        scene.inspect(olga, "dinner-paste-preview")
         olga.press("Save the guests")
     olga.sees("Saved: 10 guests.", "Unpaid", *ACME)
 

@@ -55,6 +55,71 @@ extension GuestList {
         if !paddles.isEmpty { try await Seating(context: context).setPaddles(paddles, at: scope.event.id, by: user) }
     }
 
+    /// Checks changes as ``change(_:as:by:)`` would, and saves nothing. Organizers call it before they add guests.
+    ///
+    /// - Parameter newGuests: The details of guests who are to get a ticket of `type`. Their ticket ids are ignored.
+    ///   Errors number them after the changes.
+    /// - Throws: The errors of ``change(_:as:by:)``, except that a paddle that is taken is `invalid`; or `sold-out`.
+    package func check(
+        _ changes: [GuestChange],
+        adding newGuests: [GuestChange],
+        as type: TicketTypeID?,
+        at event: EventID,
+        by user: UserID
+    ) async throws {
+        let snapshot = try await context.services.database.snapshot().remembering()
+        let scope = try await GuestEditing(.staff(of: event), user, context, in: snapshot)
+        guard scope.role == .organizer else { throw DomainError.notFound }
+        _ = try await scope.checked(
+            changes,
+            adding: type.map { type in newGuests.map { ($0, type) } } ?? [],
+            in: snapshot
+        )
+        try await checkPaddles(of: changes, adding: newGuests, at: event)
+        guard !newGuests.isEmpty else { return }
+        let types = try await TicketTypes(context).availability(of: scope.event, in: snapshot).types
+        guard let places = types.first(where: { $0.type.id == type })?.places else { throw DomainError.notFound }
+        // Guests whom staff add take the blocked places first.
+        if let left = places.available.map({ $0 + places.blocked }), left < newGuests.count {
+            let detail = "The list has \(newGuests.count) new guests, but only \(left) of these tickets are left."
+            throw DomainError(.conflict, "sold-out", detail)
+        }
+    }
+
+    private func checkPaddles(
+        of changes: [GuestChange],
+        adding newGuests: [GuestChange],
+        at event: EventID
+    ) async throws {
+        let leaving = Set(changes.filter { $0.paddle != nil }.map(\.ticket))
+        let all = changes + newGuests
+        let numbers = all.enumerated().compactMap { index, change in (change.paddle ?? nil).map { (index, $0) } }
+        var errors = ValidationErrorCollector()
+        for start in stride(from: 0, to: numbers.count, by: Self.changesPerCommit) {
+            let taken = try await context.services.database.transact { txn in
+                var taken: [Int] = []
+                for (index, number) in numbers[start...].prefix(Self.changesPerCommit) {
+                    let ticket = index < changes.count ? try await txn.storedTicket(all[index].ticket, of: event) : nil
+                    if try await Paddles(in: txn).isTaken(number, for: ticket?.record, leaving: leaving, at: event) {
+                        taken.append(index)
+                    }
+                }
+                return taken
+            }
+            for index in taken.value {
+                errors.add(
+                    "/guests/\(index)/paddle",
+                    "paddle-taken",
+                    "must not be one with which somebody has promised"
+                )
+            }
+        }
+        for (index, number) in numbers where numbers.count(where: { $0.1 == number }) > Paddle.sharersLimit {
+            errors.add("/guests/\(index)/paddle", "out-of-range", "can be shared by \(Paddle.sharersLimit) guests")
+        }
+        try errors.finish()
+    }
+
     /// Emails tickets again, with their current codes. Organizers and hosts may do so, but door staff may not. A buyer
     /// gets one email for all the tickets of a sale that they hold.
     ///
@@ -143,7 +208,11 @@ private struct GuestEditing {
     // MARK: Validation
 
     /// Returns the changes with each choice spelled as the organizer wrote it.
-    func checked(_ changes: [GuestChange], in snapshot: Snapshot) async throws -> [GuestChange] {
+    func checked(
+        _ changes: [GuestChange],
+        adding newGuests: [(details: GuestChange, type: TicketTypeID)] = [],
+        in snapshot: Snapshot
+    ) async throws -> [GuestChange] {
         guard changes.count <= GuestChange.limit, Set(changes.map(\.ticket)).count == changes.count else {
             let rule = "must be at most \(GuestChange.limit) guests, each named once"
             throw DomainError.invalid("/guests", "out-of-range", rule)
@@ -154,22 +223,29 @@ private struct GuestEditing {
         let questions = sales?.questions ?? TicketQuestions()
         let plan = try await SeatingPlan.read(of: event.id, snapshot)
         var errors = ValidationErrorCollector()
-        var result = changes
-        for (index, change) in changes.enumerated() {
+        func checkedAnswers(_ change: GuestChange, _ type: TicketTypeID, at index: Int) -> [TicketAttendee.Answer] {
             let pointer = "/guests/\(index)"
-            guard let ticket = try await ticket(change.ticket, in: snapshot) else {
-                errors.add(pointer + "/ticketId", "unknown-ticket", ticketRule)
-                continue
-            }
-            _ = try admit(change, of: ticket)
             change.validate(at: pointer, &errors)
-            result[index].answers = questions.checked(changed: change.answers, ticket.type, at: pointer, &errors)
+            let answers = questions.checked(changed: change.answers, type, at: pointer, &errors)
             if let number = change.table ?? nil, !plan.has(number) {
                 errors.add(pointer + "/table", "unknown-table", Self.tableRule)
             }
             if let number = change.paddle ?? nil, !Paddle.numbers.contains(number) {
                 errors.add(pointer + "/paddle", "out-of-range", "must be from 1 to \(Paddle.numbers.upperBound)")
             }
+            return answers
+        }
+        var result = changes
+        for (index, change) in changes.enumerated() {
+            guard let ticket = try await ticket(change.ticket, in: snapshot) else {
+                errors.add("/guests/\(index)/ticketId", "unknown-ticket", ticketRule)
+                continue
+            }
+            _ = try admit(change, of: ticket)
+            result[index].answers = checkedAnswers(change, ticket.type, at: index)
+        }
+        for (index, guest) in newGuests.enumerated() {
+            _ = checkedAnswers(guest.details, guest.type, at: changes.count + index)
         }
         try errors.finish()
         return result

@@ -154,8 +154,7 @@ package struct Paddles {
         if let known, try await !isFree(known) {
             paddle = known
             if known.isReplaced || known.isForGuests && known.tickets.isEmpty {
-                let own = try await txn.promiser(on: old, newID: PromiserID(old.id.rawValue)).id
-                guard own == known.promisers.last ?? PromiserID(buyerOf: known.party) else {
+                guard try await hasPromised(with: known, old) else {
                     let reason = "Somebody else has promised with paddle \(number). Choose another number."
                     throw DomainError(.conflict, "paddle-taken", reason)
                 }
@@ -171,6 +170,25 @@ package struct Paddles {
         }
         if paddle != known { try await txn.save(paddle, replacing: known) }
         try await txn.save(ticket, replacing: old)
+    }
+
+    /// Returns whether ``set(_:at:)`` would refuse a number because somebody else has promised with it.
+    ///
+    /// - Parameters:
+    ///   - ticket: Nil for a guest who has no ticket yet.
+    ///   - leaving: The guests who give up their paddles in the same call.
+    func isTaken(_ number: Int64, for ticket: Ticket?, leaving: Set<TicketID>, at event: EventID) async throws -> Bool {
+        guard let known = try await txn.paddle(number, at: event),
+            known.isReplaced || known.isForGuests && known.tickets.allSatisfy(leaving.contains), try await isUsed(known)
+        else { return false }
+        guard let ticket else { return true }
+        if known.tickets.contains(ticket.id) { return false }
+        return try await !hasPromised(with: known, ticket)
+    }
+
+    private func hasPromised(with paddle: Paddle, _ ticket: Ticket) async throws -> Bool {
+        let own = try await txn.promiser(on: ticket, newID: PromiserID(ticket.id.rawValue)).id
+        return own == paddle.promisers.last ?? PromiserID(buyerOf: paddle.party)
     }
 
     /// Returns whether the number may go to anybody: nobody has the paddle, and nobody has made a promise with it.

@@ -151,11 +151,12 @@ import Testing
             let list = "/organize/\(scene.id)/guests"
             let form = try await office.open(list + "/names?order=\(party.id)").form()
             let refused = try await office.send(form, ["names": "Ada Zorn\nBo Young, Beef"])
-            expectEqual(refused.status, 422, "\(refused.text)")
-            expectContains(refused.text, "Line 2")
+            expectNil(refused.confirmation)
+            expectContains(refused.text, "Line 2: “Beef”")
             let names = "Ada Zorn\tvegan\nHugh\tBell\thugh@example.org"
             for saved in ["2 guests", "0 guests"] {
-                expect(try await office.send(refused.form(), ["names": names]).text.contains(saved))
+                let preview = try await office.send(refused.form(), ["names": names])
+                expectContains(try await office.confirm(preview).text, "Saved: " + saved)
             }
             let seated = try await office.send(office.open(list).form(), ["all": "yes", "step": "seat", "seat": "3"])
             expectContains(seated.text, "Saved: 10 guests.")
@@ -207,7 +208,8 @@ import Testing
             try await scene.change(party.tickets[1], #""firstName": "Ana", "lastName": "Ruiz Gil", "note": "=VIP""#)
             let file = try await scene.must(.get, scene.event + "/guests/export").text
             let office = try await scene.browser()
-            let saved = try await office.send(office.open("/organize/\(scene.id)/guests/names").form(), ["names": file])
+            let form = try await office.open("/organize/\(scene.id)/guests/names").form()
+            let saved = try await office.confirm(office.send(form, file: Array(file.utf8)))
             expectContains(saved.text, "Saved: 0 guests.")
         }
     }
