@@ -21,7 +21,7 @@ let capabilities: [Target] = [
     ),
     .capability(
         "Guests",
-        uses: ["Accounts", "Donations", "Ledger", "Notifications", "Payments", "RecurringGifts", "Tickets"]
+        uses: ["Accounts", "Donations", "Donors", "Ledger", "Notifications", "Payments", "RecurringGifts", "Tickets"]
     ),
     .capability(
         "Donors",

@@ -13,6 +13,7 @@ import Testing
         let required: Set = [
             "gifts", "top-ups", "refunds", "refusals", "verifications", "callbacks", "recurring gifts",
             "changes of recurring gifts", "gifts in slices",
+            "changes of address", "mails to changed addresses",
         ]
         let seeds = stride(from: 401 as UInt64, to: 800, by: 2)
         runner.run(seeds: seeds, atLeast: TestTier.choose(short: 6, long: 30), seconds: 6, covering: required)

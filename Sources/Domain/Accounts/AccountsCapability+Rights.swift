@@ -9,6 +9,6 @@ extension AccountsCapability: RightsProvider {
     package static let unconditionalJobs: [JobKind] = [
         EmailConfirmationRequested.kind, EmailWasChanged.kind, FormerAddressExpired.kind, ResetByAddressRequested.kind,
         RoleChanged.kind, RightsChanged.kind, SecondFactorAdded.kind, SecondFactorRemoved.kind,
-        PasswordResetRequested.kind, UserSignedUp.kind, PasswordWasChanged.kind, SecurityChange.kind,
+        PasswordResetRequested.kind, UserSignedUp.kind, PasswordWasChanged.kind, SecurityChange.kind, AddressTaken.kind,
     ]
 }

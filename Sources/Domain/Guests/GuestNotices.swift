@@ -63,6 +63,7 @@ extension Notices {
         fr: "Voir vos dons et billets"
     )
     .exempt(.recipient)
+    .ignoringBounces()
 
     /// The lines before the link to an email's subject, and before the address of the sign-in page.
     static func guestLinkIntroductions(to kind: GuestObject.Kind?, in language: Language) -> (one: String, all: String)

@@ -1,6 +1,7 @@
 package import DomainAccounts
 package import DomainCore
 import DomainDonations
+import DomainDonors
 import DomainLedger
 import DomainNotifications
 import DomainPayments
@@ -40,13 +41,16 @@ package struct GuestOrigin: Sendable {
 
 extension Snapshot {
     /// Returns whether a valid pass gives access to an object.
-    package func opens(_ pass: GuestPass, _ object: GuestObject) async throws(TransactionError) -> Bool {
+    package func opens(_ pass: GuestPass, _ object: GuestObject) async throws -> Bool {
         guard let origin = try await origin(of: object, guest: pass.user) else { return false }
         switch pass.scope {
         case .visit: return origin.mark?.visit == pass.mark.visit
-        case .object(let root): return origin.root == root
-        case .address: return true
+        case .object(let root): if origin.root != root { return false }
+        case .address: if pass.isOfAccount { return true }
         }
+        // The pass comes from an email, which staff may since have found to have gone to the wrong address.
+        let subject = NoticeSubject(origin.root.kind.name, origin.root.id)
+        return try await correctedAddress(for: subject, of: pass.user) == nil
     }
 
     /// Returns nil unless the object belongs to the guest user.

@@ -1,5 +1,6 @@
 package import DomainAccounts
 package import DomainCore
+import DomainDonors
 package import DomainNotifications
 import KVStore
 
@@ -11,6 +12,7 @@ package struct GuestVisits: Sendable {
     package let services: Services
     @Boxed var settings: NotificationSettings
     let secrets: any SecretMaker
+    @Boxed var bounces: Bounces
 
     var tokens: MailTokens { MailTokens(settings, secrets: secrets) }
 
@@ -85,8 +87,8 @@ package struct GuestVisits: Sendable {
     /// Returns the pass for the token of a link to one object, and the object to show. It changes nothing. The link
     /// does not expire, and each use yields a new pass for a day.
     ///
-    /// - Returns: Nil if the token is not such a link, its object is no longer the guest user's, or that user is
-    ///   blocked or erased.
+    /// - Returns: Nil if the token is not such a link, its object is no longer the guest user's, that user is blocked
+    ///   or erased, or the address that got the link is no longer theirs.
     package func openLink(_ token: String) async throws -> (pass: GuestPass, shown: GuestObject)? {
         guard let numbers = tokens.verify(Self.linkPurpose, token), numbers.count == 3,
             let kind = GuestObject.Kind(rawValue: numbers[1])
@@ -96,18 +98,73 @@ package struct GuestVisits: Sendable {
         guard let origin = try await snapshot.origin(of: GuestObject(kind, numbers[2]), guest: user) else { return nil }
         let mark = GuestMark(visit: origin.root.id, isConfirmed: true)
         let pass = GuestPass(user, .object(origin.root), mark, from: snapshot.timestamp.instant)
-        return try await snapshot.isValid(pass) ? (pass, origin.shown) : nil
+        guard try await snapshot.isValid(pass), try await snapshot.opens(pass, origin.root) else { return nil }
+        return (pass, origin.shown)
+    }
+
+    /// Removes the records that a guest's pass does not open from a page. Without a pass, it returns the whole page.
+    package func keeping<Item>(
+        _ page: Page<Item>,
+        openTo pass: GuestPass?,
+        _ kind: GuestObject.Kind,
+        _ id: (Item) -> some Identifier
+    ) async throws -> Page<Item> {
+        guard let pass else { return page }
+        let snapshot = try await services.database.snapshot().remembering()
+        if try await snapshot.organizationsCorrecting(guest: pass.user).isEmpty { return page }
+        var opened: Set<UInt64> = []
+        for item in page.items where try await snapshot.opens(pass, GuestObject(kind, id(item).rawValue)) {
+            opened.insert(id(item).rawValue)
+        }
+        return page.keeping { opened.contains(id($0).rawValue) }
+    }
+
+    // MARK: Personal data
+
+    package static let addressCorrected = DomainError(
+        .conflict,
+        "address-corrected",
+        "A charity has corrected this address, so it no longer proves whose data this is. Please contact the people who "
+            + "run this site."
+    )
+
+    /// Checks that the holder of a sign-in link may export and erase all data of the guest user.
+    ///
+    /// - Throws: ``addressCorrected``, or a store error.
+    package func requireOwnAddress(of guest: UserID) async throws {
+        let correctors = try await services.database.snapshot().organizationsCorrecting(guest: guest)
+        guard correctors.isEmpty else { throw Self.addressCorrected }
     }
 }
 
 extension MailContext {
-    /// The URL that opens the email's subject, or nil unless the recipient is a guest user and the subject is a kind of
-    /// `GuestObject`. Whether the object is theirs is checked when the link is opened.
-    var guestLink: String? {
-        guard let user, user.isGuest, let object = GuestObject(subject) else { return nil }
+    /// Whether the email goes to an account that has claimed its guest user.
+    func isToClaimedGuest() async throws -> Bool {
+        guard let user else { return false }
+        return try await snapshot.user(user)?.claimedBy != nil
+    }
+
+    /// Returns the URL that opens the email's subject. Whether the object is theirs is checked when the link is opened.
+    ///
+    /// - Returns: Nil unless the recipient is a guest user and the subject is a kind of `GuestObject`. Also nil if staff
+    ///   have redirected the email.
+    func guestLink() async throws -> String? {
+        guard let user, user.isGuest, !isRedirected, let object = GuestObject(subject) else { return nil }
+        if try await isToClaimedGuest() {
+            // The account signs in as usual, because a token would bypass its password and its second factor.
+            let shown = try await snapshot.origin(of: object, guest: user)?.shown
+            return shown.map { settings.siteURL + $0.path(toPage: text("page")) }
+        }
         // An email can lead to a page below its subject's.
         let page = text("page").map { "&page=\($0)" } ?? ""
         return tokens.sign(GuestVisits.linkPurpose, [user.rawValue, object.kind.rawValue, object.id])
             .map { "\(settings.siteURL)/guest/open?token=\($0)\(page)" }
+    }
+}
+
+extension GuestObject {
+    /// Returns the path of the object's page or, for the `page` of a link, that of a page below it.
+    package func path(toPage page: String?) -> String {
+        pagePath + (kind == .reservation && page == "commitments" ? "/commitments" : "")
     }
 }

@@ -17,7 +17,8 @@ package import KVStore
 ///     used a sign-in link          all records of the address
 ///
 /// Typing an address proves nothing, so a visit must not reveal whether the address has been used before. An account
-/// that confirms the address gets access to the guest user's records.
+/// that confirms the address gets access to the guest user's records. If that account changes its address, the guest
+/// user's emails follow it, and all passes and links end. If a charity corrects the address, they end for its gifts.
 ///
 /// A pass is not stored, and lasts for a day. The links are added to an email when it is sent. A sign-in link works
 /// once, within an hour. A link to one record does not expire, and issues a new pass each time. An ``UnusedGuestCheck``
@@ -27,7 +28,8 @@ package enum GuestsCapability: NotificationProvider {
         let visits = GuestVisits(
             services: registry.services,
             settings: registry[NotificationSettings.self],
-            secrets: registry[(any SecretMaker).self]
+            secrets: registry[(any SecretMaker).self],
+            bounces: registry[Notifications.self].bounces
         )
         registry.add(
             visits,
@@ -51,7 +53,7 @@ package enum GuestsCapability: NotificationProvider {
             content.arguments["link"] = mail.tokens.sign(GuestVisits.signInPurpose, [user.rawValue, mail.subject.id])
                 .map { "\(mail.settings.siteURL)/guest/sign-in?token=\($0)" }
         } else if mail.notice.rawValue == Notices.confirmTickets.rawValue {
-            content.arguments["link"] = mail.guestLink
+            content.arguments["link"] = try await mail.guestLink()
         }
         return content
     }
@@ -59,18 +61,20 @@ package enum GuestsCapability: NotificationProvider {
 
 extension GuestsCapability: MailDecorator {
     package static func decorate(_ content: inout MailContent, for mail: MailContext) async throws {
-        guard mail.user?.isGuest == true,
+        guard mail.user?.isGuest == true, !mail.isRedirected,
             ![Notices.guestSignIn.rawValue, Notices.confirmTickets.rawValue].contains(mail.notice.rawValue)
         else { return }
         let words = Notices.guestLinkIntroductions(to: GuestObject(mail.subject)?.kind, in: mail.language)
-        if let link = mail.guestLink, let label = TicketMail.paymentLabel(in: mail) {
+        let link = try await mail.guestLink()
+        if let link, let label = TicketMail.paymentLabel(in: mail) {
             content.paragraphs.insert("\(label)\n\(link)", at: 0)
-        } else if let link = mail.guestLink {
+        } else if let link {
             // The first link is the email's button, which must not be the event's public page.
             let index = content.paragraphs.firstIndex { $0.contains("\n\(mail.settings.siteURL)/events/") }
             content.paragraphs.insert("\(words.one)\n\(link)", at: index ?? content.paragraphs.endIndex)
         }
-        content.paragraphs.append("\(words.all)\n\(mail.settings.siteURL)/guest")
+        let overview = try await mail.isToClaimedGuest() ? "/me" : "/guest"
+        content.paragraphs.append("\(words.all)\n\(mail.settings.siteURL)\(overview)")
     }
 }
 

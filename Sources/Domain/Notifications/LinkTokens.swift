@@ -75,12 +75,8 @@ struct LinkTokens: Sendable {
 
     // MARK: Bounces
 
-    /// Returns the proof that authenticates a bounce: the delivery id and a MAC over that id and the address.
-    func proof(of delivery: DeliveryID, to address: String) -> String {
-        guard let key = keys.first else { preconditionFailure("no link key is configured") }
-        let payload = Self.bytes(delivery.rawValue)
-        return Base64.encodeForAddresses(payload + digest("proof", payload + address.utf8, key))
-    }
+    // Releases up to feature level 8 proved an email to a user with the delivery id and a MAC over that id and the
+    // address. See `BounceProof` for the present form.
 
     /// Returns the unverified delivery id in a proof, or nil if the proof is malformed.
     static func delivery(in proof: String) -> DeliveryID? {

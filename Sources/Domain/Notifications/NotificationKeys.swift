@@ -26,6 +26,10 @@ package enum NotificationKeys {
         deliveries(at: Home(namedBy: id)).appendingNewestFirst(id)
     }
 
+    static func deliveries(toAddress hash: UInt64, at home: Home) -> DomainKey {
+        DomainKey(.addressDeliveries, in: home.firstBucket).appending(hash)
+    }
+
     static func webhooks(of organization: OrganizationID) -> DomainKey {
         DomainKey(.webhooks, in: Bucket(of: organization)).appending(organization)
     }

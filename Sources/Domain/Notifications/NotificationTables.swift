@@ -18,6 +18,7 @@ extension Table {
     static let mailboxStatuses = Table(0x90)
     static let mailStatuses = Table.extended(60)
     static let delayedMail = Table.extended(61)
+    static let addressDeliveries = Table.extended(64)
 }
 
 extension NotificationsCapability {
@@ -101,10 +102,26 @@ extension Delivery: TableRecord {
             "deliveries",
             key: "newest delivery first",
             value: .record(Delivery.self),
-            personalData: .erased("the user's are deleted; a capability that quotes a user in others removes the quote")
+            personalData: .erased(
+                "the user's are deleted; a capability that quotes a user in others removes the quote; one to an address "
+                    + "keeps only a hash of it, once it is delivered or has failed"
+            )
         ),
-        indexes: [ofWebhook],
+        indexes: [ofWebhook, toAddress],
         key: { NotificationKeys.delivery($0.id) }
+    )
+
+    /// Each entry is in its delivery's home, so that a batch of emails is written to one partition.
+    static let toAddress = TableIndex<Delivery>(
+        .addressDeliveries,
+        "address-deliveries",
+        key: "hash of an address │ newest delivery first",
+        entries: { delivery in
+            guard case .address(let hash) = delivery.target else { return [] }
+            let list = NotificationKeys.deliveries(toAddress: hash, at: Home(namedBy: delivery.id))
+            return [IndexEntry(list.appendingNewestFirst(delivery.id))]
+        },
+        record: { NotificationKeys.delivery(DeliveryID(~(try $0.number(at: 8)))) }
     )
 
     static let ofWebhook = TableIndex<Delivery>(

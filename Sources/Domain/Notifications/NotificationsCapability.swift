@@ -12,14 +12,15 @@ package import KVStore
 /// - A ``Notification`` is one use of a template for one user. It stores the template's number and arguments, and is
 ///   rendered in the reader's language when it is read or sent.
 /// - A ``Delivery`` tracks the attempts to send one message to one address, device or ``Webhook``.
-/// - An ``AddressMail`` is an email to an address, which need not belong to a user. It exists only as a job.
+/// - An ``AddressMail`` is an email to an address, which need not belong to a user. It has a delivery too.
 /// - A ``MailCause`` says whose quota an email counts against. A ``MailAdmission`` holds the email until there is room.
 ///
 /// An operation commits a job with its change, and does not wait for any message. That job writes the notification and
 /// its deliveries exactly once. A ``DeliveryJob`` then sends each delivery outside any transaction. It retries if no
 /// response arrives, so a recipient may get a message twice.
 ///
-/// An email's ``MailContent``, such as links and attachments, is added before each attempt and is never stored.
+/// An email's ``MailContent``, such as links and attachments, is added before each attempt and is never stored. Each
+/// attempt also finds the recipient's current address, whose ``MailboxStatus`` has its bounce mark and opt-outs.
 /// ``Bounces`` processes the failures that mail servers report later.
 package enum NotificationsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
@@ -114,11 +115,13 @@ package final class TemplateCatalog: Sendable {
     private let decorators: [any MailDecorator.Type]
     let origins: [any NoticeOriginProvider.Type]
     let prefetchers: [any MailPrefetcher.Type]
+    let addressBook: (any AddressBook.Type)?
     let guestLanguages: (any GuestLanguageProvider.Type)?
 
     package init(_ capabilities: [any Capability.Type]) {
         providers = capabilities.compactMap { $0 as? any NotificationProvider.Type }
         decorators = capabilities.compactMap { $0 as? any MailDecorator.Type }
+        addressBook = capabilities.compactMap { $0 as? any AddressBook.Type }.first
         origins = capabilities.compactMap { $0 as? any NoticeOriginProvider.Type }
         prefetchers = capabilities.compactMap { $0 as? any MailPrefetcher.Type }
         guestLanguages = capabilities.compactMap { $0 as? any GuestLanguageProvider.Type }.first

@@ -107,7 +107,7 @@ package final class Notifier: Sendable {
         var resolved = try await recipients([message.user], keys[...], found[...], of: topic, run.snapshot)
         if message.notice.isPhoneCode, resolved[message.user] != nil {
             resolved[message.user] = Recipient(isListed: false, targets: [Target(channel: .sms)])
-        } else if settings.queuesMail, message.mailbox != nil || message.notice.ignoresBounces {
+        } else if settings.queuesMail, message.mailbox != nil || message.notice.isPasswordReset {
             resolved[message.user]?.includeMail(to: message.mailbox)
         }
         return try await notify([message], resolved, run.group)
@@ -190,7 +190,7 @@ package final class Notifier: Sendable {
             recipients[user] = Recipient(
                 isListed: channels.contains(.inbox),
                 targets: try await targets(record, channels, preferences, snapshot),
-                unmailed: settings.queuesMail ? (channels.contains(.email) ? .blocked : .optedOut) : nil
+                unmailed: settings.queuesMail ? .optedOut : nil
             )
         }
         return recipients
@@ -203,7 +203,7 @@ package final class Notifier: Sendable {
         _ snapshot: Snapshot
     ) async throws -> [Target] {
         var targets: [Target] = []
-        if settings.queuesMail, channels.contains(.email), !preferences.isBounced(user.profile.email) {
+        if settings.queuesMail, channels.contains(.email) {
             let isLimited = Mailbox(of: user).isLimited
             targets.append(Target(channel: .email, limited: isLimited ? user.profile.email : nil))
         }

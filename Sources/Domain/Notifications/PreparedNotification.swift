@@ -101,7 +101,7 @@ struct PreparedNotification: Sendable {
             delivery.isWebPush = target.isWebPush
             if target.channel == .email {
                 delivery.tracking = message.tracking
-                delivery.sender = message.cause.payer?.user
+                delivery.sender = message.cause.payer
                 if let admission = MailAdmission(deliveryID, message.cause, at: createdAt) {
                     try await txn.insert(delivery)
                     try admission.schedule(at: createdAt, in: txn)

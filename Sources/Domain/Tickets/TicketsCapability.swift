@@ -140,6 +140,7 @@ extension TicketsCapability: EventObserver {
 
 extension TicketsCapability: ProfileObserver {
     package static func profileChanged(from old: User, to new: User, in txn: Transaction) async throws {
+        guard new.profile != old.profile else { return }
         try await RelistTickets(naming: new.id).schedule(at: Home(of: new.id), due: txn.now(), in: txn)
     }
 }

@@ -98,20 +98,29 @@ struct MailRetry: AsyncParsableCommand {
 struct MailClearBounce: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "clear-bounce",
-        abstract: "Send mail to a user's bounced address again.",
+        abstract: "Send mail to a bounced address again.",
         discussion: """
             Mail that was suppressed in the meantime is not sent.
 
-            EXAMPLE
+            EXAMPLES
               galactl mail clear-bounce amelie
+              galactl mail clear-bounce gus@example.org
             """
     )
 
-    @Argument(help: "The username or numeric user ID.")
+    @Argument(help: "The username, numeric user ID or email address.")
     var user: String
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
+        if user.contains("@") {
+            let body = [UInt8](try JSONEncoder().encode(["address": user]))
+            let headers = [("Content-Type", "application/json")]
+            _ = try await connection.withCluster {
+                try await $0.request(.POST, "/v1/mail/clear-bounce", headers: headers, body: body)
+            }
+            return try Done(done: "\(user) is not marked as bounced").write(connection.output)
+        }
         let found = try await connection.withCluster { try await $0.request(.DELETE, "bounce", ofUser: user) }
         try Done(done: "\(found.username) (id \(found.id)) is not marked as bounced").write(connection.output)
     }

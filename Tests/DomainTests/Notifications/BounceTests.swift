@@ -97,11 +97,11 @@ import Testing
         }
         expect(try await !welcomed.isBounced)
         // The report is about the previous address.
-        expect(try await !welcomed.take(report))
+        expect(try await welcomed.take(report))
         expect(try await !welcomed.isBounced)
     }
 
-    private static func complaint(_ returned: String, type: String = "abuse") -> String {
+    static func complaint(_ returned: String, type: String = "abuse") -> String {
         report(returned).replacing("delivery-status", with: "feedback-report")
             .replacing("Reporting-MTA: dns; mx.example.org", with: "Feedback-Type: \(type)")
     }
@@ -168,6 +168,20 @@ import Testing
         expect(try await welcomed.take(report.replacing("\r\n", with: "\n")))
     }
 
+    /// Returns the proof that feature level 8 put into an email to Ada.
+    private static func earlierProof(of delivery: DeliveryID, key: [UInt8]) -> String {
+        let payload = LinkTokens.bytes(delivery.rawValue)
+        let mac = SeededSecrets().digest(Array("proof".utf8) + payload + Array("ada@example.org".utf8), key: key)
+        return Base64.encodeForAddresses(payload + mac.prefix(16))
+    }
+
+    @Test func aLateBounceOfAnEarlierReleasesMailIsAccepted() async throws {
+        let welcomed = try await WelcomeFixture()
+        let proof = Self.earlierProof(of: try await welcomed.delivery.id, key: TestDomain.linkKey)
+        expect(try await welcomed.take(Self.report("Gala-Proof: \(proof)", type: "text/rfc822-headers")))
+        expect(try await welcomed.isBounced)
+    }
+
     /// The bounce address accepts mail from any sender.
     @Test func aBounceRequiresTheProofFromTheOriginalMail() async throws {
         let welcomed = try await WelcomeFixture()
@@ -175,10 +189,9 @@ import Testing
         try await welcomed.jobs.runJobs()
         let foreign = try require(await welcomed.jobs.outside.messages.last)
         let delivery = try await welcomed.delivery.id
-        let tokens = LinkTokens([[9]], SeededSecrets())
         let forged = "Message-ID: <\(delivery)@localhost>\r\nGala-Proof: "
         for returned in [
-            forged, forged + "x", forged + tokens.proof(of: delivery, to: "ada@example.org"), "", "Gala-Proof",
+            forged, forged + "x", forged + Self.earlierProof(of: delivery, key: [9]), "", "Gala-Proof",
         ] {
             expect(try await !welcomed.take(Self.report(returned)), "\(returned)")
         }

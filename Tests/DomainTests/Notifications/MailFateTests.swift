@@ -19,9 +19,8 @@ import Testing
         try await expectEqual(world.failures(), 1)
         try await expectEqual(world.send(2, to: to), .blocked)
         try await expectEqual(world.failures(), 2)
-        try await expectEqual(bounces.isBlocked("Gus@example.org", in: world.database.snapshot()), to == .address)
-        try await bounces.clear(for: world.rita)
-        _ = try await world.database.transact { try await bounces.unblock("gus@example.org", in: $0) }
+        expect(try await bounces.isBlocked(to.email.uppercased(), in: world.database.snapshot()))
+        try await bounces.clear(to.email)
         try await expectEqual(world.send(3, to: to), .sent)
         try await world.verify()
     }

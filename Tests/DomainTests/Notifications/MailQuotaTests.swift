@@ -59,6 +59,8 @@ import Testing
         ([.cardPayment], ["ticket-order-paid"]),
         // It goes to managers, once for each due date that one of them has set.
         ([.recipient], ["ticket-order-overdue"]),
+        // Only a reader of the recipient's mailbox can cause it.
+        ([.recipient], ["address-taken"]),
         // It goes to a sender about their own quota, once a day.
         ([.recipient], ["mail-delayed"]),
         // It is the receipt for a gift.

@@ -98,11 +98,11 @@ import Testing
         }
     }
 
-    @Test func bulkMailToAnAddressHasItsOwnLane() async throws {
+    @Test func bulkMailToAnAddressTakesTheBulkLane() async throws {
         let world = MailingFixture()
         try await world.queue(invitation, 0..<1)
         let jobs = try await world.services.database.snapshot().entries(under: JobKeys.jobs(at: Home(0)), PageRequest())
-        try expectEqual(jobs.items.map { try JobPosition($0.key).place.kind }, [BulkAddressMailLane.kind.rawValue])
+        try expectEqual(jobs.items.map { try JobPosition($0.key).place.kind }, [BulkMailLane.kind.rawValue])
     }
 
     @Test func aSignInLinkGoesBeforeABacklogOfReceipts() {

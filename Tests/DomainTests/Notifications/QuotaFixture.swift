@@ -16,7 +16,8 @@ struct QuotaFixture: DomainFixture {
         static let tables: [any DeclaredTables] = []
         static let templates = [
             Notice(254, "raffle", .receipts, [.english: .init("You have won", "")])
-                .exempt(.recipient, .cardPayment, .walletPayment)
+                .exempt(.recipient, .cardPayment, .walletPayment),
+            Notice(253, "raffle-news", .events, [.english: .init("The draw is near", "")]),
         ]
         static let failures = Array("failures".utf8)
 
@@ -27,11 +28,16 @@ struct QuotaFixture: DomainFixture {
         }
     }
 
-    enum Addressee: CaseIterable { case user, address }
+    enum Addressee: CaseIterable {
+        case user, guest, address
+
+        var email: String { [.user: "rita", .guest: "gia"][self, default: "gus"] + "@example.org" }
+    }
 
     let jobs: TestDomain
     let sam: UserID
     let rita: UserID
+    let gia = UserID.guest(1)
 
     init(mailsPerDay: Int = 2) async throws {
         var settings = NotificationSettings(hasMail: true, linkKeys: [TestDomain.linkKey])
@@ -40,6 +46,7 @@ struct QuotaFixture: DomainFixture {
         sam = try await jobs.user("sam").record.id
         rita = try await jobs.user("rita").record.id
         try await jobs.accounts.confirm(FoldedAddress("rita@example.org"), of: rita)
+        _ = try await database.transact { try await $0.insertGuest(gia, at: FoldedAddress(Addressee.guest.email)) }
         try await runJobs()
     }
 
@@ -65,19 +72,20 @@ struct QuotaFixture: DomainFixture {
         switch addressee {
         case .address:
             let mail = AddressMail(
-                to: "gus@example.org",
+                to: addressee.email,
                 notice: notice,
                 subject: subject,
                 cause: cause,
                 tracking: tracking
             )
             changes = try await notifier.notify([mail], group)
-        case .user:
-            let keys = Notifier.keys(of: [rita])
+        case .user, .guest:
+            let user = addressee == .user ? rita : gia
+            let keys = Notifier.keys(of: [user])
             let found = try await snapshot.entries(at: keys)
-            let recipients = try await notifier.recipients([rita], keys[...], found[...], of: notice.topic, snapshot)
+            let recipients = try await notifier.recipients([user], keys[...], found[...], of: notice.topic, snapshot)
             let message = Notifier.Message(
-                user: rita,
+                user: user,
                 notice: notice,
                 subject: subject,
                 cause: cause,

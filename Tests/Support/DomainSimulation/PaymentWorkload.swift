@@ -29,6 +29,8 @@ package final class PaymentWorkload: SplittingWorkload {
     private let deductsFees: Bool
     private let isRush: Bool
     private let splitHomes: SplitHomes
+    /// Set in the seeds that record email.
+    private let mailServer: SimulatedOutbound?
     private let state: NIOLockedValueBox<State>
 
     private struct State {
@@ -61,6 +63,7 @@ package final class PaymentWorkload: SplittingWorkload {
         users = (1...(isRush ? 14 : 2) + generator.next() % 3).map { UserID($0) }
         splitHomes = SplitHomes(of: users, seed: seed)
         deductsFees = seed % 4 == 3
+        mailServer = seed % 4 == 1 ? SimulatedOutbound(seed: seed) : nil
         state = NIOLockedValueBox(State(generator: generator))
     }
 
@@ -79,6 +82,7 @@ package final class PaymentWorkload: SplittingWorkload {
             node,
             RecordingIDs(source: source, minted: minted),
             gateway: gateway,
+            outside: mailServer,
             notifications: isRush ? NotificationSettings(hasMail: true, linkKeys: [[1]]) : NotificationSettings(),
             pacer: isRush ? node.busyPacer { self.state.withLockedValue { $0.pauses += 1 } } : nil,
             sleep: { try await node.sleep($0) }

@@ -35,6 +35,7 @@ struct AddressPages: PlatformPageGroup {
         let username: String
         let email: String
         var needsPassword = false
+        var isHeldByAnother = false
     }
 
     private static func token(_ call: PageCall) -> String { call.form.text("code") ?? call.query["token"] ?? "" }
@@ -69,7 +70,8 @@ struct AddressPages: PlatformPageGroup {
             code: Self.token(call),
             username: user.username.description,
             email: user.profile.email,
-            needsPassword: !Self.isSignedIn(call, as: user)
+            needsPassword: !Self.isSignedIn(call, as: user),
+            isHeldByAnother: try await users.accounts.isAddressHeldByAnother(than: user)
         )
         return PageReply.page("confirm-email", view, title: tr("Confirm your address")).uncached
     }

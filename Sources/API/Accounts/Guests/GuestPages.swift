@@ -30,7 +30,7 @@ struct GuestPages: PlatformPageGroup {
             },
             PageRoute("/guest/data", for: .users, guests: .address, show: showData, send: erase),
             PageRoute("/guest/data/export.json", for: .users, guests: .address) { call in
-                .other(try await personalData.export(of: Self.guest(call), for: call.user()))
+                .other(try await personalData.export(of: guest(call), for: call.user()))
             },
         ]
     }
@@ -42,8 +42,7 @@ struct GuestPages: PlatformPageGroup {
         guard let (pass, shown) = try await guests.openLink(call.query["token"] ?? "") else {
             return Self.invalidLink(tr("It may be incomplete, or you may no longer have access."))
         }
-        let page = shown.kind == .reservation && call.query["page"] == "commitments" ? "/commitments" : ""
-        return sessions.adding(pass, to: .redirect(shown.pagePath + page), call.request)
+        return sessions.adding(pass, to: .redirect(shown.path(toPage: call.query["page"])), call.request)
     }
 
     private static func invalidLink(_ reason: String) -> PageReply {
@@ -100,8 +99,9 @@ struct GuestPages: PlatformPageGroup {
 
     // MARK: Personal data
 
-    private static func guest(_ call: PageCall) throws(Problem) -> UserID {
-        guard let pass = call.context.caller?.guest else { throw .notFound() }
+    private func guest(_ call: PageCall) async throws -> UserID {
+        guard let pass = call.context.caller?.guest else { throw Problem.notFound() }
+        try await guests.requireOwnAddress(of: pass.user)
         return pass.user
     }
 
@@ -116,7 +116,7 @@ struct GuestPages: PlatformPageGroup {
     }
 
     @Sendable private func erase(_ call: PageCall) async throws -> PageReply {
-        let guest = try Self.guest(call)
+        let guest = try await self.guest(call)
         try call.read { form in
             if !form.isTicked("sure") {
                 form.refuse("sure", tr("Erase my data"), tr("Please tick this box to continue."))

@@ -18,7 +18,7 @@ package struct GuestRoutes: PlatformRouteGroup {
         is not open to guests answers their token with 403. Free places stay `held` until they are paid, without a \
         source, with the token of the link that is mailed for them.
         """
-    package static let problems = [ProblemKind.addressNotConfirmed]
+    package static let problems = [ProblemKind.addressNotConfirmed, .addressCorrected]
 
     private let guests: GuestVisits
     private let tokens: GuestTokens
@@ -93,9 +93,10 @@ package struct GuestRoutes: PlatformRouteGroup {
                 "Returns all data about a guest's address. For the token of a sign-in link.",
                 for: .users,
                 guests: .address,
-                reply: PersonalDataRoutes.download(personalData)
+                reply: PersonalDataRoutes.download(personalData),
+                problems: [.addressCorrected]
             ) { call in
-                try await personalData.export(of: Self.guest(call), for: call.user())
+                try await personalData.export(of: guest(call), for: call.user())
             },
             Route(
                 .delete("/v1/guests/me"),
@@ -104,16 +105,17 @@ package struct GuestRoutes: PlatformRouteGroup {
                 for: .users,
                 guests: .address,
                 reply: PersonalDataRoutes.erased,
-                problems: PersonalDataRoutes.problems
+                problems: PersonalDataRoutes.problems + [.addressCorrected]
             ) { call in
-                try await personalData.erase(guest: Self.guest(call))
+                try await personalData.erase(guest: guest(call))
             },
         ]
     }
 
     /// Returns the calling guest. An account gets 403: it has its own routes, whose erasure asks for the password.
-    private static func guest(_ call: Call<Void>) throws(Problem) -> UserID {
-        guard let pass = call.context.caller?.guest else { throw .forbidden }
+    private func guest(_ call: Call<Void>) async throws -> UserID {
+        guard let pass = call.context.caller?.guest else { throw Problem.forbidden }
+        try await guests.requireOwnAddress(of: pass.user)
         return pass.user
     }
 

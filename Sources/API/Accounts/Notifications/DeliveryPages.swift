@@ -60,6 +60,8 @@ struct DeliveryPages: SimplePageGroup {
             }
             found += try await cursor.collect(limit: Self.pageSize).items
         }
+        let toAddress = ListCursor { try await platform.notifications.deliveries.list(toAddress: recipient, $0) }
+        found += try await toAddress.collect().filter(filter.matches)
         return Array(found.sorted { $0.id > $1.id }.prefix(Self.pageSize))
     }
 

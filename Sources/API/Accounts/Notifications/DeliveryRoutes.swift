@@ -8,7 +8,7 @@ struct DeliveryRoutes: SimpleRouteGroup {
     static let title = "Deliveries"
     static let about = """
         The log of mail, text message, push and webhook deliveries, without their content. Deliveries are kept for 90 \
-        days. Mail to an address rather than a user, such as a team invitation, is not listed.
+        days.
         """
     static let problems: [ProblemKind] = []
 
@@ -47,6 +47,7 @@ struct DeliveryRoutes: SimpleRouteGroup {
             Route(
                 .post("/v1/deliveries/{delivery}/redeliver"),
                 "Resends a delivery.",
+                details: "Mail to an address rather than a user, such as a team invitation, must be `dead`.",
                 for: .admins,
                 reply: .value(NotificationSchemas.delivery, status: .accepted),
                 problems: [.illegalTransition]

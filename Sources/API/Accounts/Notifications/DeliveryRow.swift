@@ -28,7 +28,7 @@ struct DeliveryRow: Sendable {
         (state, tone) = isUnconfirmed ? (text: "Sent, arrival unknown", tone: "wait") : delivery.status.badge
         failure = delivery.redactedTries.last?.error
         nextAttempt = delivery.status == .waiting ? delivery.nextTry?.consoleText : nil
-        canResend = delivery.status != .waiting && delivery.status != .sending
+        canResend = delivery.canBeRedelivered
     }
 
     /// Handles a row's button.

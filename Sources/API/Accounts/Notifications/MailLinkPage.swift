@@ -70,20 +70,26 @@ extension Reply where Result == MailLinkPage? {
 }
 
 extension MailLinkPage {
-    /// Asks the user to confirm unsubscribing. The form has no action, so it posts to the page's own URL.
-    static var unsubscribe: MailLinkPage { MailLinkPage("unsubscribe", title: tr("Unsubscribe from these emails?")) }
+    private struct TokenView { let token: String }
 
-    static var unsubscribed: MailLinkPage {
-        MailLinkPage(
-            "answer",
-            ResultView(
-                .lit,
-                tr("You have unsubscribed"),
-                tr("You will no longer receive emails of this kind."),
-                [.init("/", tr("Go to the home page"))]
-            ),
-            title: tr("You have unsubscribed")
-        )
+    /// Asks the user to confirm unsubscribing, or to undo it. The first form has no action, so it posts to the page's
+    /// own URL.
+    static func unsubscribe(_ token: String) -> MailLinkPage {
+        MailLinkPage("unsubscribe", TokenView(token: token), title: tr("Unsubscribe from these emails?"))
+    }
+
+    static func unsubscribed(_ token: String) -> MailLinkPage {
+        let undo = ResultView.Link("/v1/unsubscribe/\(token)", tr("Undo this"))
+        return result(tr("You have unsubscribed"), tr("You will no longer receive emails of this kind."), [undo])
+    }
+
+    static var resubscribed: MailLinkPage {
+        result(tr("You have subscribed again"), tr("You will receive emails of this kind again."), [])
+    }
+
+    private static func result(_ title: String, _ text: String, _ links: [ResultView.Link]) -> MailLinkPage {
+        let view = ResultView(.lit, title, text, [.init("/", tr("Go to the home page"))] + links)
+        return MailLinkPage("answer", view, title: title)
     }
 
     /// Prompts for a new password. The token is in the URL fragment, which browsers do not send to servers. A script,

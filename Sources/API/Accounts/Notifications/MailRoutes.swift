@@ -6,9 +6,9 @@ import HTTPTypes
 struct MailRoutes: PlatformRouteGroup {
     static let title = "Mail"
     static let about = """
-        An address is marked as bounced if the mail server names its mailbox as unknown. A mail fails without a mark \
-        if it is too large or cannot be delivered, for example to a full mailbox. After any other refusal, the mail \
-        waits for the operator's repair.
+        An address is marked as bounced if the mail server names its mailbox as unknown. For 30 days, it then \
+        gets only password resets and sign-in links. A mail fails without a mark if it is too large or cannot be \
+        delivered, for example to a full mailbox. After any other refusal, the mail waits for the operator's repair.
         """
     static let problems = [ProblemKind.noMailServer]
 
@@ -39,6 +39,16 @@ struct MailRoutes: PlatformRouteGroup {
                 reply: .nothing
             ) { call in
                 try await notifications.bounces.clear(for: call.id("id"))
+            },
+            Route(
+                .post("/v1/mail/clear-bounce"),
+                "Clears the bounce mark of an address, whether or not a user has it. Idempotent.",
+                details: "The response is the same whether or not the address is marked.",
+                for: .admins,
+                body: Self.address,
+                reply: .nothing
+            ) { call in
+                try await notifications.bounces.clear(call.body)
             },
             Route(
                 .post("/v1/mail/test"),

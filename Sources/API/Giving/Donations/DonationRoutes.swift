@@ -17,11 +17,13 @@ package struct DonationRoutes: PlatformRouteGroup {
     private let donations: Donations
     private let causes: Causes
     private let events: Events
+    private let guests: GuestVisits
     private let totals: TotalsBatcher
 
     init(_ services: APIServices, _ platform: Platform) {
         donations = platform.donations
         events = platform.events
+        guests = platform.guests
         let causes = platform.causes
         self.causes = causes
         totals = TotalsBatcher { events in try await causes.totals(of: events) }
@@ -97,7 +99,8 @@ package struct DonationRoutes: PlatformRouteGroup {
                 acceptsTimestamp: true,
                 reply: .page(DonationSchemas.donation.found())
             ) { call in
-                try await donations.history(of: call.user(), call.page, at: call.at)
+                let page = try await donations.history(of: call.user(), call.page, at: call.at)
+                return try await guests.keeping(page, openTo: call.context.caller?.guest, .donation, \.record.id)
             },
         ]
     }

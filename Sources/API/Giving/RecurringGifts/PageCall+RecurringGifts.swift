@@ -10,13 +10,16 @@ extension PageCall {
         var found: [Stored<RecurringGift>] = []
         guard let pass = context.caller?.guest else { return try await gifts.list(of: user(), page(limit: limit)) }
         switch pass.scope {
-        case .address: return try await gifts.list(of: pass.user, page(limit: limit))
+        case .address:
+            let all = try await gifts.list(of: pass.user, page(limit: limit))
+            return try await platform.guests.keeping(all, openTo: pass, .recurringGift, \.record.id)
         case .visit:
             found = try await ListCursor { try await gifts.list(of: pass.user, $0) }.collect()
                 .filter { $0.record.gift.guest?.visit == pass.mark.visit }
         case .object(let object) where object.kind == .recurringGift:
             let id = RecurringGiftID(object.id)
-            if let gift = try await platform.services.database.snapshot().recurringGift(id, of: pass.user),
+            let snapshot = try await platform.services.database.snapshot()
+            if let gift = try await snapshot.recurringGift(id, of: pass.user), try await snapshot.opens(pass, object),
                 gift.record.status != .ended, gift.record.status != .declined
             {
                 found = [gift]

@@ -53,7 +53,13 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 guests: .address,
                 reply: .page(RecurringGiftSchemas.gift.stored)
             ) { call in
-                try await gifts.list(of: call.user(), call.page)
+                let page = try await gifts.list(of: call.user(), call.page)
+                return try await platform.guests.keeping(
+                    page,
+                    openTo: call.context.caller?.guest,
+                    .recurringGift,
+                    \.record.id
+                )
             },
         ]
     }

@@ -12,17 +12,3 @@ package enum GuestPageAccess: Hashable, Sendable {
     /// Any pass. The page shows only what the pass opens.
     case filtered
 }
-
-extension GuestObject {
-    /// The path of the page that shows it.
-    package var pagePath: String {
-        switch kind {
-        case .donation: "/me/gifts/\(id)"
-        case .recurringGift: "/me/recurring"
-        case .reservation: "/reservations/\(id)"
-        case .ticket: "/tickets/\(id)"
-        case .promiser: "/promisers/\(id)/commitments"
-        case .payment, .refund, .transaction: "/guest"
-        }
-    }
-}

@@ -46,7 +46,13 @@ extension Accounts {
         }
     }
 
-    /// Marks a user's address as confirmed, and as unconfirmed for the user who held it before. Idempotent.
+    /// Returns whether confirming a user's address would take it from another account.
+    package func isAddressHeldByAnother(than user: User) async throws -> Bool {
+        try await services.database.snapshot().userID(confirmed: user.address).map { $0 != user.id } ?? false
+    }
+
+    /// Marks a user's address as confirmed. It becomes unconfirmed for the user who held it before, who is notified.
+    /// Idempotent.
     ///
     /// - Parameter address: The address that the link was sent to.
     /// - Throws: ``linkExpired`` if the user has another address by now, or a store error.
@@ -62,11 +68,14 @@ extension Accounts {
                 other.emailStatus = .unconfirmed
                 other.updatedAt = now
                 try await txn.save(other, replacing: previous)
+                try await schedule(AddressTaken.self, for: holder, txn)
             }
             var user = old
             user.emailStatus = .confirmed
+            user.addressConfirmedAt = now
             user.updatedAt = now
-            try await txn.save(user, replacing: old)
+            try await withholdCorrectedGuest(from: &user, txn)
+            try await saveProfile(of: &user, replacing: old, txn)
             let former = try await FormerAddresses.read(of: id, txn)
             AddressIndex.update(from: (old, former), to: (user, former), txn)
         }

@@ -40,6 +40,11 @@ package enum EmailWasChanged: AccountJobKind {
     package static let kind = JobKind(91, "email-changed")
 }
 
+/// Tells a user that another account has confirmed their address.
+package enum AddressTaken: AccountJobKind {
+    package static let kind = JobKind(102, "address-taken")
+}
+
 /// Deletes a former address. The revision is the id of the change.
 package enum FormerAddressExpired: AccountJobKind {
     package static let kind = JobKind(92, "former-address-expired")

@@ -25,3 +25,17 @@ package struct GuestObject: Hashable, Sendable {
         self.id = id
     }
 }
+
+extension GuestObject {
+    /// The path of the page that shows it.
+    package var pagePath: String {
+        switch kind {
+        case .donation: "/me/gifts/\(id)"
+        case .recurringGift: "/me/recurring"
+        case .reservation: "/reservations/\(id)"
+        case .ticket: "/tickets/\(id)"
+        case .promiser: "/promisers/\(id)/commitments"
+        case .payment, .refund, .transaction: "/guest"
+        }
+    }
+}

@@ -10,6 +10,8 @@ package struct GuestPass: Record, Hashable {
     /// Identifies the visit. The gifts and reservations that the pass creates store a copy.
     package let mark: GuestMark
     package let expiresAt: Instant
+    /// Whether an account acts as its guest user with this pass. Such a pass is never signed or handed out.
+    package fileprivate(set) var isOfAccount = false
     package var unknownFields = UnknownFields()
 
     package enum Scope: Hashable, Sendable {
@@ -60,17 +62,22 @@ package struct GuestPass: Record, Hashable {
 }
 
 extension Snapshot {
-    /// Returns false once a pass has expired or its guest user is erased or blocked.
+    /// Returns false once a pass has expired or its guest user is erased or blocked. Once an account has claimed the
+    /// guest user, only that account's passes are valid, because the guest's address is a former one.
     package func isValid(_ pass: GuestPass) async throws(TransactionError) -> Bool {
         guard timestamp.instant < pass.expiresAt else { return false }
         let found = try await entries(at: pass.validityKeys)
-        return found[0] == nil && found[1] != nil
+        guard found[0] == nil, let user = found[1] else { return false }
+        if pass.isOfAccount { return true }
+        return try Stored<User>(user, at: DomainKey.user(pass.user).bytes).record.claimedBy == nil
     }
 
     /// Returns the passes with which an account acts as its guest users.
     package func guestPasses(of account: UserID) async throws(TransactionError) -> [GuestPass] {
-        try await unblockedGuestUsers(of: account).map {
-            GuestPass($0, .address, GuestMark(visit: 0, isConfirmed: true), from: timestamp.instant)
+        try await unblockedGuestUsers(of: account).map { guest in
+            var pass = GuestPass(guest, .address, GuestMark(visit: 0, isConfirmed: true), from: timestamp.instant)
+            pass.isOfAccount = true
+            return pass
         }
     }
 }

@@ -22,6 +22,11 @@ public struct User: Record, Hashable {
     package internal(set) var claimedGuests: [UserID] = []
     /// For a guest user in an account's ``claimedGuests``, that account.
     package internal(set) var claimedBy: AccountID?
+    /// When the account last confirmed an address. Nil if that was before feature level 9.
+    package internal(set) var addressConfirmedAt: Instant?
+    /// The guest users whom the account has not gained by confirming their address, because a charity had corrected
+    /// that address by then. See ``AddressCorrector``.
+    var withheldGuests: [UserID] = []
     public var unknownFields = UnknownFields()
 
     init(id: UserID, username: Username, profile: Profile, roles: Roles, createdAt: Instant) {
@@ -52,6 +57,8 @@ public struct User: Record, Hashable {
         emailStatus = try reader.choice(ifPresent: 10)
         claimedGuests = try reader.numbers(11).map { UserID($0) }
         claimedBy = try reader.number(ifPresent: 12).flatMap { AccountID(UserID($0)) }
+        addressConfirmedAt = try reader.instant(ifPresent: 13)
+        withheldGuests = try reader.numbers(14).map { UserID($0) }
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -67,6 +74,8 @@ public struct User: Record, Hashable {
         writer.choice(10, emailStatus)
         writer.numbers(11, claimedGuests.map(\.rawValue))
         writer.id(12, claimedBy?.user)
+        writer.instant(13, addressConfirmedAt)
+        writer.numbers(14, withheldGuests.map(\.rawValue))
     }
 }
 

@@ -1,6 +1,7 @@
 import DomainAccounts
 package import DomainCore
 import DomainDonations
+import DomainDonors
 import KVStore
 
 /// Lets a user read and cancel their own Gift Aid declarations, including those made as a guest. A merge of donors
@@ -14,11 +15,14 @@ package struct OwnDeclarations: Sendable {
         self.user = user
     }
 
-    /// Returns a page of the declarations, newest first.
+    /// Returns a page of the declarations, newest first. A guest does not get those to a charity that has corrected
+    /// their address.
     package func page(_ request: PageRequest) async throws -> Page<GiftAidDeclaration> {
         let snapshot = try await database.snapshot()
         let lists = try await ([user] + snapshot.guestUsers(of: user)).map(Table.userDeclarations.rows(of:))
+        let closed = try await snapshot.organizationsCorrecting(guest: user)
         return try await snapshot.page(GiftAidDeclaration.byUser, under: lists, request).map(\.record)
+            .keeping { !closed.contains($0.organization) }
     }
 
     /// Cancels a declaration from today, with its donor's other declarations to that charity. If an account's
@@ -30,7 +34,9 @@ package struct OwnDeclarations: Sendable {
                 GiftAidKeys.declaration(id, ofUser: $0)
             }
             let found: [GiftAidReference?] = try await snapshot.optionalRecords(at: keys)
-            guard let charity = found.compactMap(\.self).first?.organization else { throw DomainError.notFound }
+            guard let charity = found.compactMap(\.self).first?.organization,
+                try await !snapshot.organizationsCorrecting(guest: user).contains(charity)
+            else { throw DomainError.notFound }
             return try await txn.cancel(txn.declaration(id, of: charity), from: nil, by: .donor, snapshot)
         }.value
     }

@@ -38,6 +38,7 @@ struct InvoiceMail: Job {
             let isReplaced = try await snapshot.replacement(of: invoice) != nil
             let mail = AddressMail(
                 to: buyer.email,
+                addressee: .user(buyer.user),
                 notice: Notices.invoiceCancelled,
                 subject: NoticeSubject("ticket-invoice", job.number),
                 facts: [
@@ -67,11 +68,10 @@ extension InvoiceMail {
 }
 
 extension Snapshot {
-    /// Returns nil if the buyer is erased or has no working address, or if staff keep the order for them.
+    /// Returns nil if the buyer is erased, or if staff keep the order for them.
     func buyer(of invoice: SaleInvoice) async throws -> (user: UserID, email: String)? {
         guard let sale = try await findReservation(invoice.reservation), !sale.isKeptByStaff,
-            let email = try await disclose(.acting(sale.holder)).email,
-            try await noticePreferences(of: sale.holder)?.isBounced(email) != true
+            let email = try await disclose(.acting(sale.holder)).email
         else { return nil }
         return (sale.holder, email)
     }

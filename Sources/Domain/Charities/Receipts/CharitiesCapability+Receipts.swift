@@ -23,27 +23,17 @@ extension CharitiesCapability: ReceivedGiftObserver {
     ) async throws -> JobChanges {
         let drafts = try await ReceiptDrafter(of: organization, snapshot).drafts(of: changes.map(\.donation))
         let own = Set(drafts.flatMap { $0.lines.map(\.gift) })
-        func gifts(settled: Bool) -> [DonorGift] {
-            changes.filter { $0.isSettlement == settled }.flatMap { change in
-                change.donation.record.legs.filter { own.contains($0.transfer.rawValue) }
-                    .map { DonorGift.online(change.donation, $0) }
-            }
+        let returned = changes.filter { !$0.isSettlement }.flatMap { change in
+            change.donation.record.legs.filter { own.contains($0.transfer.rawValue) }
+                .map { DonorGift.online(change.donation, $0) }
         }
-        let refunded = try await snapshot.donors(of: gifts(settled: false), in: organization).compactMap { $0?.id }
+        let refunded = try await snapshot.donors(of: returned, in: organization).compactMap { $0?.id }
         let targets = try await drafts.map { RegisterTarget($0) } + snapshot.wrongStatements(of: refunded, organization)
         let update = try await RegisterUpdate(targets, of: organization, snapshot)
-
-        // The gift's own email goes to an address that staff have corrected since, so send a copy to the new address.
-        let settled = notifier.settings.hasMail ? gifts(settled: true) : []
-        let donors = try await snapshot.donors(of: settled, in: organization)
-        let redirected = Set(zip(settled, donors).filter { $1?.isEmailCorrected == true }.map(\.0.id))
         let declare = try await GiftAidDeclaration.store(from: changes, to: organization, group.database)
         return { txn in
             try await declare(txn)
-            for case let receipt? in try await update.apply(in: txn)
-            where receipt.kind == .donation && redirected.contains(receipt.lines[0].gift) {
-                try await txn.schedule(ReceiptMail(.copy, receipt.issuedNumber, of: organization, by: nil))
-            }
+            _ = try await update.apply(in: txn)
         }
     }
 }

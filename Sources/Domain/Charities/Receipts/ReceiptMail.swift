@@ -153,8 +153,10 @@ struct ReceiptMail: Job {
             } else {
                 try await snapshot.language(of: holder.donor, in: organization)
             }
+        let buyer = receipt.kind == .tickets ? receipt.payer.map(AddressMail.Addressee.user) : nil
         let mail = AddressMail(
             to: address,
+            addressee: holder.proxy.map { .user($0) } ?? holder.donor?.addressee ?? buyer,
             notice: reason == .copy ? Notices.receiptCopy : Notices.receiptCancelled,
             subject: NoticeSubject("receipt", subject),
             facts: [

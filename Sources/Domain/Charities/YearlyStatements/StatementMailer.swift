@@ -72,6 +72,7 @@ struct StatementMailer {
         } else {
             let mail = AddressMail(
                 to: address,
+                addressee: donor.addressee,
                 notice: Notices.yearlyStatement,
                 subject: NoticeSubject("statement", donor.id.rawValue),
                 facts: facts,

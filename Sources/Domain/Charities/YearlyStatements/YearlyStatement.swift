@@ -65,6 +65,8 @@ extension Receipts {
         else { return nil }
         // Anyone can give under a contact's name and email address, and must not learn the contact's postal address
         // that way.
+        // The same holds for whoever reads a guest's address that staff have corrected.
+        if try await snapshot.organizationsCorrecting(guest: user).contains(id) { return nil }
         let payers = try await [user] + snapshot.guestUsers(of: user)
         guard donor.records.allSatisfy({ $0.user.map(payers.contains) == true }) else { return nil }
         let (draft, _) = try await builder.draft(for: donor, year: year)

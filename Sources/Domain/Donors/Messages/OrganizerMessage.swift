@@ -1,4 +1,5 @@
 package import DomainCore
+import KVStore
 
 package struct OrganizerMessageID: Identifier {
     package let rawValue: UInt64
@@ -24,7 +25,7 @@ package struct OrganizerMessage: Record, Hashable {
         case sending = 1
         /// The organization's daily limit is used up. Sending resumes automatically.
         case waiting = 2
-        /// All emails are in the mail queue.
+        /// All emails are in the mail queue, where they may still wait.
         case sent = 3
         /// Its author could no longer send it, or an organizer stopped it. It never resumes, and its queued emails are
         /// dropped.
@@ -117,5 +118,13 @@ package struct OrganizerMessage: Record, Hashable {
         writer.tally(10, recipients)
         writer.instant(11, resumesAt)
         writer.bytes(12, cursor)
+    }
+}
+
+extension Stored<OrganizerMessage> {
+    /// Returns whether some of the message's emails may be unsent. One waits for up to a week for its sender's quota, and
+    /// is then retried for three days.
+    package func mayHaveUnsentMail(at now: Instant) -> Bool {
+        record.status == .sent ? now.duration(since: version.instant) < .days(10) : record.status != .stopped
     }
 }

@@ -49,6 +49,7 @@ struct OrganizerMessageJob: Job {
 extension OrganizerMessages {
     private struct Recipient {
         let address: String
+        let addressee: AddressMail.Addressee?
         let language: Language
         /// Whether the address is known to be the person's own.
         let isConfirmed: Bool
@@ -124,7 +125,7 @@ extension OrganizerMessages {
         let next: [UInt8]?
         if message.draft.audience == .ticketHolders, let event = message.draft.event {
             let page = try await snapshot.ticketHolders(of: event, after: message.cursor)
-            found = try await recipients(page.holders, snapshot)
+            found = try await recipients(page.holders.map { ($0, .user($0)) }, snapshot)
             next = page.next
         } else {
             let gifts = try await GiftReader(
@@ -138,10 +139,17 @@ extension OrganizerMessages {
             let donors = try await snapshot.donors(ids, of: message.organization).compactMap(\.self)
                 .filter(\.details.allowsContact)
             let language = try await snapshot.language(ofUser: message.author)
-            found = try await recipients(donors.compactMap(\.recipient), snapshot)
+            let own = donors.compactMap { donor in donor.recipient.map { (user: $0, addressee: donor.addressee) } }
+            found = try await recipients(own, snapshot)
             found += donors.filter { $0.recipient == nil }.compactMap { donor in
                 donor.details.email.map {
-                    Recipient(address: $0, language: language, isConfirmed: false, tracking: donor.mailTracking)
+                    Recipient(
+                        address: $0,
+                        addressee: donor.addressee,
+                        language: language,
+                        isConfirmed: false,
+                        tracking: donor.mailTracking
+                    )
                 }
             }
             next = page.next
@@ -150,20 +158,28 @@ extension OrganizerMessages {
         return (found.filter { !unsubscribed.contains($0.address) }, next)
     }
 
-    /// Omits users who have turned off emails about events, and addresses that bounce.
-    private func recipients(_ users: [UserID], _ snapshot: Snapshot) async throws -> [Recipient] {
-        let accounts = try await snapshot.users(users)
-        let preferences = try await snapshot.noticePreferences(of: users)
-        return zip(accounts, preferences).compactMap { user, chosen in
+    /// Omits users who have turned off emails about events.
+    private func recipients(
+        _ people: [(user: UserID, addressee: AddressMail.Addressee?)],
+        _ snapshot: Snapshot
+    ) async throws -> [Recipient] {
+        let users = try await snapshot.users(people.map(\.user))
+        let preferences = try await snapshot.noticePreferences(of: people.map(\.user))
+        var found: [Recipient] = []
+        for (person, (user, chosen)) in zip(people, zip(users, preferences)) {
             guard let user, chosen?.channels(of: .events).contains(.email) ?? true,
-                chosen?.isBounced(user.profile.email) != true
-            else { return nil }
-            return Recipient(
-                address: user.profile.email,
-                language: chosen?.language ?? .english,
-                isConfirmed: user.isEmailConfirmed
+                let address = try await snapshot.currentAddress(of: user)
+            else { continue }
+            found.append(
+                Recipient(
+                    address: address,
+                    addressee: person.addressee,
+                    language: chosen?.language ?? .english,
+                    isConfirmed: user.isEmailConfirmed
+                )
             )
         }
+        return found
     }
 
     private func unsent(
@@ -199,6 +215,7 @@ extension OrganizerMessages {
         return recipients.map { recipient in
             var mail = AddressMail(
                 to: recipient.address,
+                addressee: recipient.addressee,
                 notice: message.draft.audience == .donors ? Notices.messageToDonors : Notices.messageToTicketHolders,
                 subject: NoticeSubject("organizer-message", message.id.rawValue),
                 facts: facts,

@@ -88,14 +88,13 @@ package struct OrganizerMessages: Sendable {
         throw DomainError.dailyLimitReached("The organization has used its \(what) for today. Try again tomorrow.")
     }
 
-    /// Stops a message that is sending or waiting, and drops its emails that the mail server has not accepted yet. Once
-    /// all its emails are queued, a message can no longer be stopped, and this does nothing. Idempotent.
+    /// Stops a message, and drops its emails that the mail server has not accepted yet. Idempotent.
     package func stop(_ id: OrganizerMessageID, of organization: OrganizationID, by user: UserID) async throws {
         _ = try await context.database.transact { txn in
             txn.allowDiskReserve()
             try await context.authorize(user, for: organization, in: txn)
             var message = try await txn.organizerMessage(id, of: organization)
-            guard !message.isOver else { return }
+            guard message.status != .stopped else { return }
             message.status = .stopped
             message.resumesAt = nil
             txn.put(message, at: message.key)

@@ -49,6 +49,7 @@ struct OfflineReceiptJob: Job {
             if let user = job.recipient { facts.append(NoticeArgument("proxy", .text(user.description))) }
             let mail = AddressMail(
                 to: address,
+                addressee: job.recipient.map { .user($0) } ?? donor.addressee,
                 notice: Notices.offlineGiftReceipt,
                 subject: NoticeSubject("offline-gift", job.gift.rawValue),
                 facts: facts,

@@ -52,8 +52,8 @@ package struct DonorDirectory: Sendable {
     /// is shown only after one of the organization's own emails to this donor has failed.
     package func isBounced(_ donor: Donor, _ snapshot: Snapshot) async throws -> Bool {
         guard let address = donor.details.email else { return false }
-        for user in donor.records.compactMap(\.user) {
-            if try await snapshot.noticePreferences(of: user)?.isBounced(address) == true { return true }
+        for record in donor.records where record.details.email == address && !record.isEmailCorrected {
+            if let user = record.user, try await bounces.isBlocked(address, of: user, in: snapshot) { return true }
         }
         guard try await snapshot.mailStatus(donor.mailTracking)?.fate.isFailure == true else { return false }
         return try await bounces.isBlocked(address, in: snapshot)

@@ -59,7 +59,7 @@ extension DonorRecord {
     ///
     /// A guest who has only typed the email address of an earlier donor changes neither that donor's consent nor their
     /// postal address. A recurring gift repeats old details, so it replaces nothing. A company's address is not copied,
-    /// because it is not the payer's own. Unsubscribing from emails is stored elsewhere, and no donation undoes it.
+    /// because it is not the payer's own. Unsubscribing from emails is stored elsewhere: see `renewConsents`.
     ///
     /// - Parameter isEmailConfirmed: If it is false, the details are marked as unconfirmed. The marks matter only if
     ///   the record is merged: ``Donor`` may then prefer the details of an older record.

@@ -125,7 +125,10 @@ package final class DonorReader {
             return record
         }
         if record.isNameless || !payer.isGuest && !record.isNameCorrected { record.details.name = owner.name }
-        if record.details.email == owner.email { record.isEmailCorrected = false }
+        if record.isEmailCorrected, let user = owners[payer]?.record, !record.correctsAddress(of: user) {
+            record.isEmailCorrected = false
+            record.emailCorrectedAt = nil
+        }
         if !record.isEmailCorrected { record.details.email = owner.email }
         return record
     }

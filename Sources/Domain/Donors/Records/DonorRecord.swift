@@ -53,6 +53,8 @@ package struct DonorRecord: Record, Hashable {
     /// A name or an email address that staff have corrected no longer follows the user's profile.
     var isNameCorrected = false
     package internal(set) var isEmailCorrected = false
+    /// When staff last replaced the email address, also that of a contact. Nil if that was before feature level 9.
+    var emailCorrectedAt: Instant?
     /// The record that this record was merged into.
     var parent: DonorID?
     /// The root of the record's tree, which may be the record itself.
@@ -118,6 +120,7 @@ package struct DonorRecord: Record, Hashable {
         if new.email != shown.email {
             details.email = new.email
             isEmailCorrected = user != nil && new.email != nil
+            emailCorrectedAt = new.email == nil ? nil : now
         }
         if new.address != shown.address {
             details.address = new.address
@@ -166,6 +169,7 @@ package struct DonorRecord: Record, Hashable {
         details.language = try reader.text(ifPresent: 40).flatMap(Language.init(rawValue:))
         revisions = try reader.records(45)
         isErased = try reader.flag(ifPresent: 46) ?? false
+        emailCorrectedAt = try reader.instant(ifPresent: 47)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -199,5 +203,6 @@ package struct DonorRecord: Record, Hashable {
         writer.text(40, details.language?.rawValue)
         writer.records(45, revisions)
         writer.flag(46, isErased ? true : nil)
+        writer.instant(47, emailCorrectedAt)
     }
 }

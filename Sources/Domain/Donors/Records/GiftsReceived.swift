@@ -134,6 +134,7 @@ struct GiftsReceived: Job {
                 try await enrollment.plan(donations, only: Set(changes.keys), snapshot, commitsAll: group.isRetry)
             ]
             for (id, changes) in ordered {
+                planned.append(try await context.renewConsents(in: changes, to: id, snapshot))
                 for observer in observers {
                     planned.append(try await observer.giftsReceived(changes, by: id, snapshot, group, notifier))
                 }

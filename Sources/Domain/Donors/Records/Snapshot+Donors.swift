@@ -96,7 +96,7 @@ extension RecordView {
 }
 
 extension Page {
-    func keeping(_ isIncluded: (Item) -> Bool) -> Page {
+    package func keeping(_ isIncluded: (Item) -> Bool) -> Page {
         let kept = items.indices.filter { isIncluded(items[$0]) }
         return Page(items: kept.map { items[$0] }, places: kept.map { places[$0] }, next: next)
     }

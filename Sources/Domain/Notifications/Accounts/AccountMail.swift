@@ -51,17 +51,6 @@ extension DeliveryService {
     }
 }
 
-extension Transaction {
-    /// Returns whether a delivery goes to the user's current address. A bounce from a former one says nothing about it.
-    func isToCurrentAddress(_ delivery: Delivery) async throws -> Bool {
-        guard case .user(let user, let id, _) = delivery.target,
-            let recipient = try await record(Notification.self, at: NotificationKeys.notification(id, of: user))?
-                .record.recipient
-        else { return true }
-        return try await self.user(user)?.address == FoldedAddress(recipient)
-    }
-}
-
 extension NotificationsCapability {
     /// Links the warnings about members to the team's page.
     package static func mailContent(for mail: MailContext) -> MailContent? {

@@ -5,8 +5,41 @@
 extension Notices {
     static let ofAccountSecurity = [
         confirmEmail, emailChanged, confirmPhone, secondFactorAdded, secondFactorRemoved, siteSecurity,
-        organizationSecurity,
+        organizationSecurity, addressTaken,
     ]
+
+    static let addressTaken = Notice(
+        100,
+        "address-taken",
+        .account,
+        [
+            .english: .init(
+                "Another account has confirmed your email address",
+                "The address is no longer confirmed for your account {username}. So this account no longer shows the "
+                    + "gifts and tickets of guests with that address, and has lower limits. In your settings, you can "
+                    + "confirm it again, or enter an address of your own."
+            ),
+            .german: .init(
+                "Ein anderes Konto hat Ihre E-Mail-Adresse bestätigt",
+                "Die Adresse ist für Ihr Konto {username} nicht mehr bestätigt. Dieses Konto zeigt deshalb nicht mehr, "
+                    + "was mit der Adresse ohne Konto gespendet oder gebucht wurde, und hat niedrigere Grenzen. In den "
+                    + "Einstellungen können Sie sie erneut bestätigen oder eine eigene Adresse eintragen."
+            ),
+            .spanish: .init(
+                "Otra cuenta ha confirmado su dirección de correo",
+                "La dirección ya no está confirmada para la cuenta {username}. Por eso, esta cuenta ya no muestra lo "
+                    + "donado o reservado sin cuenta con esa dirección, y tiene límites más bajos. En sus ajustes puede "
+                    + "confirmarla de nuevo o indicar una dirección propia."
+            ),
+            .french: .init(
+                "Un autre compte a confirmé votre adresse e-mail",
+                "L'adresse n'est plus confirmée pour votre compte {username}. Ce compte n'affiche donc plus ce qui a été "
+                    + "donné ou réservé sans compte avec cette adresse, et ses limites sont plus basses. Dans vos "
+                    + "paramètres, vous pouvez la confirmer de nouveau ou saisir une adresse personnelle."
+            ),
+        ]
+    )
+    .exempt(.recipient)
 
     static let confirmEmail = Notice(
         90,

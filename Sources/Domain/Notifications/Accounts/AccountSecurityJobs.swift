@@ -10,6 +10,12 @@ extension Notifier {
                 user.isEmailConfirmed ? nil : Self.confirmation(for: user)
             },
             handler(EmailWasChanged.self, Self.undoLink),
+            handler(AddressTaken.self) { user, _, _ in
+                var message = Message(about: user, Notices.addressTaken)
+                // Only a reader of the mailbox can cause this email, so the daily limit must not drop it.
+                message.mailbox = Mailbox(user.profile.email, isLimited: false)
+                return message
+            },
             handler(PhoneCodeRequested.self) { user, _, _ in Message(about: user, Notices.confirmPhone) },
             handler(SecondFactorAdded.self) { user, _, run in
                 Message(about: user, Notices.secondFactorAdded, at: run.writtenAt.instant)

@@ -1,3 +1,4 @@
+import DomainAccounts
 public import DomainCore
 import KVStore
 
@@ -56,6 +57,13 @@ public struct Deliveries: Sendable {
         return Page(items: items, places: places, next: next)
     }
 
+    /// Lists the emails that went to an address rather than to a user, newest first.
+    package func list(toAddress address: String, _ page: PageRequest) async throws -> Page<Delivery> {
+        let hash = FoldedAddress(address).logHash
+        let lists = Home.all.map { NotificationKeys.deliveries(toAddress: hash, at: $0) }
+        return try await services.database.snapshot().page(Delivery.toAddress, under: lists, page).map(\.record)
+    }
+
     private static func cursor(_ number: UInt64) -> [UInt8] {
         (0..<8).map { UInt8(truncatingIfNeeded: number >> (56 - 8 * UInt64($0))) }
     }
@@ -63,7 +71,7 @@ public struct Deliveries: Sendable {
     private static func number(_ cursor: [UInt8]) -> UInt64 { cursor.prefix(8).reduce(0) { $0 << 8 | UInt64($1) } }
 
     /// Sends a delivered, failed or dead delivery again. If `webhook` is set, a delivery to any other target is not
-    /// found.
+    /// found. An email to an address can be sent again only if it is dead.
     ///
     /// - Throws: ``DomainError`` (`not-found`, `illegal-transition`), or ``TransactionError``.
     public func redeliver(_ id: DeliveryID, of webhook: WebhookID? = nil) async throws -> Delivery {
@@ -79,6 +87,7 @@ public struct Deliveries: Sendable {
             if old.status == .waiting, old.isRepeat, let due = old.nextTry, due <= now { return old }
             var delivery = old
             try delivery.step(.redeliver)
+            guard old.canBeRedelivered else { throw DomainError.illegalTransition(from: old.status.name, possible: []) }
             delivery.isRepeat = true
             delivery.nextTry = now
             try await txn.save(delivery, replacing: old)

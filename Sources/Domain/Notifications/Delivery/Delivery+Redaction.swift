@@ -26,7 +26,7 @@ extension CallResult {
 
 extension String {
     /// Hides every address, quoted mailbox name and phone number, because a server may have rewritten the recipient.
-    fileprivate var withoutRecipient: String {
+    var withoutRecipient: String {
         split(separator: " ", omittingEmptySubsequences: false).map { word -> Substring in
             let isMailbox = word.contains("@") || word.hasPrefix("<") || word.hasPrefix("\"")
             let isPhoneNumber = word.drop { $0 != "+" }.dropFirst().first?.isNumber == true

@@ -12,7 +12,7 @@ public import DomainCore
 /// again. An attempt without a response may have arrived, which ``isRepeat`` records.
 ///
 /// Redelivery returns a delivered, failed or dead delivery to `waiting`. Only a webhook's delivery stores its ``body``.
-/// Other messages are rendered from their ``Notification`` at each attempt.
+/// Other messages are rendered at each attempt, from their ``Notification`` or their ``AddressMail``.
 public struct Delivery: Record, Hashable {
     public let id: DeliveryID
     public let channel: Channel
@@ -34,7 +34,10 @@ public struct Delivery: Record, Hashable {
     /// Set if a capability follows the email's fate in a ``MailStatus``.
     var tracking: MailTracking?
     /// The user who caused an email that its recipient did not ask for. It counts against that user's quota.
-    var sender: UserID?
+    var sender: MailPayer?
+    /// The email of a delivery to an address. It is removed once the delivery is delivered or has failed, so that the
+    /// address is not kept.
+    var mail: AddressMail?
     public var unknownFields = UnknownFields()
 
     /// The maximum number of attempts kept in ``tries``.
@@ -44,6 +47,8 @@ public struct Delivery: Record, Hashable {
     public enum Target: Hashable, Sendable {
         /// A user, or one of their devices if `device` is set.
         case user(UserID, NotificationID, device: UInt64?)
+        /// An email address, by its hash.
+        case address(UInt64)
         /// An organization's webhook.
         case webhook(WebhookID, OrganizationID)
     }
@@ -128,13 +133,6 @@ public struct Delivery: Record, Hashable {
         let device = try reader.number(ifPresent: 6)
         let webhook = try reader.id(ifPresent: 7, as: WebhookID.self)
         let organization = try reader.id(ifPresent: 8, as: OrganizationID.self)
-        if let user, let notification {
-            target = .user(user, notification, device: device)
-        } else if let webhook, let organization {
-            target = .webhook(webhook, organization)
-        } else {
-            throw RecordError("a delivery has no target")
-        }
         createdAt = try reader.instant(9)
         status = try reader.choice(10)
         isRepeat = try reader.flag(ifPresent: 11) ?? false
@@ -143,7 +141,18 @@ public struct Delivery: Record, Hashable {
         body = try reader.bytes(ifPresent: 14)
         isWebPush = try reader.flag(ifPresent: 15) ?? false
         tracking = try reader.record(ifPresent: 16)
-        sender = try reader.id(ifPresent: 17)
+        sender = try reader.payer(17, for: 18)
+        let hash = try reader.number(ifPresent: 19)
+        mail = try reader.record(ifPresent: 20)
+        if let user, let notification {
+            target = .user(user, notification, device: device)
+        } else if let webhook, let organization {
+            target = .webhook(webhook, organization)
+        } else if let hash {
+            target = .address(hash)
+        } else {
+            throw RecordError("a delivery has no target")
+        }
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -158,6 +167,7 @@ public struct Delivery: Record, Hashable {
         case .webhook(let webhook, let organization):
             writer.id(7, webhook)
             writer.id(8, organization)
+        case .address: break
         }
         writer.instant(9, createdAt)
         writer.choice(10, status)
@@ -167,7 +177,16 @@ public struct Delivery: Record, Hashable {
         writer.bytes(14, body)
         writer.flag(15, isWebPush ? true : nil)
         writer.record(16, tracking)
-        writer.id(17, sender)
+        writer.id(17, sender?.user)
+        writer.id(18, sender?.organization)
+        if case .address(let hash) = target { writer.number(19, hash) }
+        writer.record(20, mail)
+    }
+
+    /// False while the delivery is under way, and for an email to an address that is no longer stored.
+    package var canBeRedelivered: Bool {
+        if case .address = target, mail == nil { return false }
+        return status != .waiting && status != .sending
     }
 
     /// The browser subscription that the delivery goes to, if any.

@@ -33,7 +33,7 @@ public struct DeliveryGarbageCollector: Sendable {
                 now.duration(since: delivery.createdAt) > Deliveries.kept
             else { continue }
             old.append(item)
-            for key in Delivery.ofWebhook.entries(delivery).map(\.key.bytes) {
+            for key in (Delivery.ofWebhook.entries(delivery) + Delivery.toAddress.entries(delivery)).map(\.key.bytes) {
                 if let entry = try await snapshot.get(key) { old.append(EntryPage.Entry(key: key, entry: entry)) }
             }
         }

@@ -80,23 +80,9 @@ enum MailLane: DeliveryLane {
     static let mailPriority: MailPriority? = .transactional
 }
 
-/// Email that goes to many users at once.
+/// Email that goes to many people at once.
 enum BulkMailLane: DeliveryLane {
     static let kind = JobKind(21, "bulk-mail")
-    static let maxConcurrency = 16
-    static let mailPriority: MailPriority? = .bulk
-}
-
-/// Receipts and the like to addresses without an account.
-enum AddressMailLane: DeliveryLane {
-    static let kind = JobKind(125, "address-mail")
-    static let maxConcurrency = 8
-    static let mailPriority: MailPriority? = .transactional
-}
-
-/// Email that goes to many addresses without an account.
-enum BulkAddressMailLane: DeliveryLane {
-    static let kind = JobKind(22, "bulk-address-mail")
     static let maxConcurrency = 16
     static let mailPriority: MailPriority? = .bulk
 }

@@ -19,6 +19,7 @@ extension DeliveryService {
             or: content.organization,
             mail.snapshot
         )
+        if mail.isRedirected { content.paragraphs.append(Self.redirectionNote(in: mail.language)) }
         content.letterhead = sender.letterhead
         content.senderName = sender.displayName(or: settings.sender.name)
         content.replyTo = content.replyTo ?? sender.replyTo
@@ -39,6 +40,18 @@ extension DeliveryService {
         let note = await testModeNote.text(for: mail.notice, mail.facts, in: mail.language)
         text.mailText = note + (try await greeting(content.greeting, of: mail)) + text.mailText
         return (text, content)
+    }
+
+    private static func redirectionNote(in language: Language) -> String {
+        language.choose(
+            en: "The charity has entered this address for you. To change or end a gift, please contact the charity.",
+            de: "Die Organisation hat diese Adresse für Sie eingetragen. Um eine Spende zu ändern oder zu beenden, "
+                + "wenden Sie sich bitte an die Organisation.",
+            es: "La organización ha registrado esta dirección para usted. Para cambiar o cancelar una donación, "
+                + "póngase en contacto con la organización.",
+            fr: "L'organisation a enregistré cette adresse pour vous. Pour modifier ou arrêter un don, veuillez "
+                + "contacter l'organisation."
+        )
     }
 
     private func greeting(_ greeting: MailContent.Greeting, of mail: MailContext) async throws -> String {

@@ -20,6 +20,7 @@ final class DeliveryService: Sendable {
     let organizers: any Organizers
     let policy: SecurityPolicy
     let providers: ProviderMonitor
+    let mailTokens: MailTokens
     /// Refusals of the account open it too, because providers lock out a client that keeps logging in.
     let circuitBreaker = CircuitBreaker(openedBy: [.outage, .account])
 
@@ -47,6 +48,7 @@ final class DeliveryService: Sendable {
         self.organizers = organizers
         self.policy = policy
         self.providers = providers
+        mailTokens = MailTokens(settings, secrets: secrets)
     }
 
     var handlers: [JobHandler] {
@@ -57,8 +59,6 @@ final class DeliveryService: Sendable {
             handler(BulkMailLane.self), addressHandler(AddressMailLane.self), addressHandler(BulkAddressMailLane.self),
         ]
     }
-
-    var mailTokens: MailTokens { MailTokens(settings, secrets: secrets) }
 
     private func handler<Lane: DeliveryLane>(_ lane: Lane.Type) -> JobHandler {
         let handler = JobHandler.call(
@@ -93,7 +93,16 @@ final class DeliveryService: Sendable {
         else {
             return .refusedForGood(reason: "The delivery was removed.")
         }
+        return try await send(delivery, run)
+    }
+
+    func send(_ delivery: Delivery, _ run: JobRun) async throws -> CallResult {
         switch delivery.target {
+        case .address:
+            guard let mail = delivery.mail else { return .obsolete }
+            return try await ReadScope.run(on: services.database, from: run.snapshot) {
+                try await sendToAddress(delivery, mail, run)
+            }
         case .webhook(let webhook, let organization):
             return try await sendToWebhook(delivery, webhook, organization, run)
         case .user(let user, let notification, let device):
@@ -121,7 +130,6 @@ final class DeliveryService: Sendable {
         guard let userEntry = found[0], let notificationEntry = found[2] else {
             return .refusedForGood(reason: "The user or the notification is gone.")
         }
-        let profile = try Stored<User>(userEntry, at: keys[0].bytes).record.profile
         let preferences = try found[1].map { try Stored<NoticePreferences>($0, at: keys[1].bytes).record }
         let storedNotification = try Stored<Notification>(notificationEntry, at: keys[2].bytes).record
         let language =
@@ -135,37 +143,29 @@ final class DeliveryService: Sendable {
         guard let text = try await text(of: storedNotification, notice, in: language, snapshot) else {
             return .refusedForGood(reason: "The code is no longer valid.")
         }
-        let address = storedNotification.recipient ?? profile.email
         switch delivery.channel {
         case .email:
-            // If the mail server was removed from the settings, the link keys may be missing too.
-            guard settings.hasMail else { return .refusedForNow(reason: "No mail server is configured.") }
-            guard notice.ignoresBounces || preferences?.isBounced(address) != true else {
-                return .blockedAddress
-            }
-            let optOut = SenderOptOut(delivery, notice, to: address, mailTokens)
-            if try await optOut?.isChosen(in: run.snapshot) == true { return .optedOut }
+            let recipient = try Stored<User>(userEntry, at: keys[0].bytes).record
+            guard let (address, isRedirected) = try await address(of: recipient, storedNotification, delivery, snapshot)
+            else { return .obsolete }
             let context = MailContext(
                 notice: notice,
                 subject: storedNotification.subject,
                 facts: storedNotification.facts,
                 user: user,
                 address: address,
+                isRedirected: isRedirected,
                 language: language,
                 snapshot: snapshot,
                 settings: settings,
                 tokens: mailTokens,
                 siteAccess: .access(under: policy)
             )
-            let links = links(of: storedNotification, notice, in: language)
-            guard let (letter, content) = try await compose(context, links: links, attempt: run.attempt) else {
-                return .obsolete
-            }
-            var mail = mail(delivery, storedNotification, notice, letter, to: address, run)
-            mail.content = content
-            if let token = optOut?.token { offerOptOut(at: unsubscribeURL(token), in: language, &mail) }
-            return await outside.send(
-                OutgoingMail(sender: settings.sender.address, recipient: address, message: mail.message)
+            return try await sendMail(
+                delivery,
+                context,
+                links: links(of: storedNotification, notice, in: language),
+                run
             )
         case .sms:
             guard let phone = preferences?.phone else { return .refusedForGood(reason: "There is no phone number.") }
@@ -192,34 +192,6 @@ final class DeliveryService: Sendable {
         case .inbox, .webhook: return .refusedForGood(reason: "Nothing is sent by this channel.")
         }
     }
-
-    private func mail(
-        _ delivery: Delivery,
-        _ notification: Notification,
-        _ notice: Notice,
-        _ text: NoticeText,
-        to address: String,
-        _ run: JobRun
-    ) -> Mail {
-        var mail = Mail(
-            id: delivery.id,
-            from: settings.sender,
-            to: address,
-            date: delivery.createdAt,
-            subject: text.title,
-            text: text.mailText
-        )
-        let isRepeat = run.mayHaveHappened || delivery.isRepeat
-        mail.describe(notice, about: notification.subject, repeatedAttempt: isRepeat ? run.attempt : nil)
-        let tokens = LinkTokens(settings.linkKeys, secrets)
-        mail.fields.append((Bounces.proofField, tokens.proof(of: delivery.id, to: address)))
-        if !notice.topic.isAlwaysMailed {
-            mail.offerUnsubscribing(at: unsubscribeURL(tokens.unsubscribe(notification.user, notice.topic)))
-        }
-        return mail
-    }
-
-    func unsubscribeURL(_ token: String) -> String { "\(settings.siteURL)/v1/unsubscribe/\(token)" }
 
     private func post(
         _ body: [UInt8],
@@ -287,7 +259,8 @@ final class DeliveryService: Sendable {
         }
         let now = services.now
         var delivery = old
-        delivery.note(result, at: now)
+        // An error may quote the address, which a delivery to an address must not keep.
+        delivery.note(old.mail == nil ? result : result.redacted(from: .mail), at: now)
         var end = JobEnd.over
         switch result {
         case .done: try delivery.step(.accept)
@@ -304,6 +277,7 @@ final class DeliveryService: Sendable {
                 end = .again(after: delay)
             }
         }
+        if delivery.status == .delivered || delivery.status == .failed { delivery.mail = nil }
         try await txn.save(delivery, replacing: old)
         if end == .over {
             try await templates.record(result.mailFate, reason: result.reason, of: id, old.tracking, at: now, txn)
@@ -330,15 +304,13 @@ final class DeliveryService: Sendable {
         run.attempt >= Self.minAttempts && services.now.duration(since: run.firstTry) > Self.retryPeriod
     }
 
-    /// Suppresses further messages to an address that has refused a delivery for good.
+    /// Suppresses further messages to a browser or a phone number that has refused a delivery for good.
     private func stopSending(after delivery: Delivery, _ run: JobRun, _ txn: Transaction) async throws {
         guard case .user(let user, _, _) = delivery.target else { return }
         if let id = delivery.subscription {
             try await dropSubscription(id, of: user, run, txn)
         } else if delivery.channel == .sms {
             try await stopTexts(to: user, run, txn)
-        } else if delivery.channel == .email, try await txn.isToCurrentAddress(delivery) {
-            try await txn.stopMail(to: user)
         }
     }
 }

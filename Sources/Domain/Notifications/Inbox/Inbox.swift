@@ -171,6 +171,8 @@ public struct Inbox: Sendable {
 
     // MARK: Preferences
 
+    private var tokens: MailTokens { MailTokens(settings, secrets: secrets) }
+
     /// A user's notification preferences and bounce status.
     public struct Preferences: Sendable {
         /// The user's settings.
@@ -198,7 +200,7 @@ public struct Inbox: Sendable {
         let chosen = stored?.record ?? NoticePreferences()
         return Preferences(
             chosen: chosen,
-            isBounced: chosen.isBounced(account.record.profile.email),
+            isBounced: try await view.isBounced(account.record.profile.email, of: user, at: services.now, tokens),
             hasPhoneEnded: try await view.hasPhoneEnded(in: chosen, of: user),
             version: max(stored?.version ?? .zero, account.version)
         )
@@ -230,6 +232,7 @@ public struct Inbox: Sendable {
             for topic in Topic.allCases {
                 if let channels = change.topics[topic] { chosen.choose(channels, for: topic) }
             }
+            try await liftOptOuts(of: user, from: known.chosen, to: chosen, txn)
             txn.put(chosen, at: NotificationKeys.preferences(of: user))
             let hasPhoneEnded = try await txn.hasPhoneEnded(in: chosen, of: user)
             return (chosen, known.isBounced, hasPhoneEnded)
@@ -238,20 +241,64 @@ public struct Inbox: Sendable {
         return Preferences(chosen: chosen, isBounced: isBounced, hasPhoneEnded: hasEnded, version: committed.timestamp)
     }
 
-    /// Stops the email that an unsubscribe token names: a topic, or one sender's, for a user or an address. Idempotent.
-    ///
-    /// - Throws: ``DomainError`` `not-found` if the token is invalid, or ``TransactionError``.
-    public func unsubscribe(_ token: String) async throws {
-        if let numbers = MailTokens(settings, secrets: secrets).verify(MailboxStatus.optOutPurpose, token),
-            numbers.count == 2
-        {
-            _ = try await services.database.transact { try await $0.optOut(mailbox: numbers[0], of: numbers[1]) }
-            return
+    /// Lifts a confirmed address's opt-outs from the topics whose email its user turns on, as after a spam complaint.
+    private func liftOptOuts(
+        of id: UserID,
+        from old: NoticePreferences,
+        to new: NoticePreferences,
+        _ txn: Transaction
+    ) async throws {
+        let topics = Topic.allCases.filter { new.channels(of: $0).subtracting(old.channels(of: $0)).contains(.email) }
+        guard !topics.isEmpty, let user = try await txn.user(id), user.isEmailConfirmed else { return }
+        for fingerprint in MailboxID(user.profile.email, tokens).all {
+            try await txn.changeMailbox(fingerprint) { status in
+                for topic in topics { status.allow(topic.rawValue) }
+            }
+        }
+    }
+
+    // MARK: Links in emails
+
+    /// What the token of an unsubscribe link names.
+    private enum Subscription {
+        case mailbox(UInt64, scope: UInt64)
+        case user(UserID, Topic)
+    }
+
+    private func subscription(_ token: String) throws(DomainError) -> Subscription {
+        if let numbers = tokens.verify(MailboxStatus.optOutPurpose, token), numbers.count == 2 {
+            return .mailbox(numbers[0], scope: numbers[1])
         }
         guard let (user, topic) = LinkTokens(settings.linkKeys, secrets).subscription(token) else {
             throw DomainError.notFound
         }
-        _ = try await services.database.transact { try await $0.unsubscribe(user, from: topic) }
+        return .user(user, topic)
+    }
+
+    /// Stops the email that an unsubscribe token names: a topic, or one sender's, for a user or an address. Idempotent.
+    ///
+    /// - Throws: ``DomainError`` `not-found` if the token is invalid, or ``TransactionError``.
+    public func unsubscribe(_ token: String) async throws {
+        let subscription = try subscription(token)
+        _ = try await services.database.transact { txn in
+            switch subscription {
+            case .mailbox(let fingerprint, let scope): try await txn.changeMailbox(fingerprint) { $0.stop(scope) }
+            case .user(let user, let topic): try await txn.unsubscribe(user, from: topic)
+            }
+        }
+    }
+
+    /// Sends the email that an unsubscribe token names again, also after a spam complaint. Idempotent.
+    ///
+    /// - Throws: ``DomainError`` `not-found` if the token is invalid, or ``TransactionError``.
+    package func resubscribe(_ token: String) async throws {
+        let subscription = try subscription(token)
+        _ = try await services.database.transact { txn in
+            switch subscription {
+            case .mailbox(let fingerprint, let scope): try await txn.changeMailbox(fingerprint) { $0.allow(scope) }
+            case .user(let user, let topic): try await txn.subscribe(user, to: topic)
+            }
+        }
     }
 
     // MARK: Devices

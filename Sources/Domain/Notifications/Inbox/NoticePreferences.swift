@@ -12,7 +12,7 @@ public struct NoticePreferences: Record, Hashable {
     var phoneGrantedAt: Instant?
     /// Whether the number has opted out at the provider. It gets only codes until it is confirmed again or replaced.
     package internal(set) var hasStoppedTexts = false
-    /// The address to which email is suppressed because it bounced, if any.
+    /// The bounce mark of a release up to feature level 8. Nothing sets it: see ``MailboxStatus``.
     var bouncedAddress: String?
     /// The user's channels by topic. Other topics use ``usualChannels``.
     private(set) var chosen: [Topic: Set<Channel>] = [:]
@@ -32,9 +32,6 @@ public struct NoticePreferences: Record, Hashable {
         let channels = chosen[topic] ?? Self.usualChannels
         return topic.isAlwaysMailed ? channels.union([.email]) : channels
     }
-
-    /// Returns whether email to an address, other than password resets, is suppressed.
-    public func isBounced(_ address: String) -> Bool { bouncedAddress == address }
 
     package var isPhoneConfirmed: Bool { phoneStatus == .confirmed }
 

@@ -5,9 +5,12 @@ import KVStore
 /// An email to an address, such as that of a meeting's guest. If a user has the same address, as donors who get an
 /// organizer's message may, their preferences do not apply.
 ///
-/// It has no notification and no delivery record. Its job holds all of it, so the address is gone once it is sent.
-package struct AddressMail: Record {
+/// It has no notification, so its ``Delivery`` holds it until it is sent.
+package struct AddressMail: Record, Hashable {
+    /// The address at the time of queuing.
     let address: String
+    /// If set, the email goes to the address that this person has when it is sent.
+    let addressee: Addressee?
     let notice: UInt64
     let about: NoticeSubject
     let facts: [NoticeArgument]
@@ -16,22 +19,34 @@ package struct AddressMail: Record {
     let isLimited: Bool
     /// Whether the recipient can opt out of the email.
     let isOptional: Bool
-    /// If set, the link in the email opts out of this organization's emails, and not of the whole topic.
+    /// The organization whose message to its donors or ticket holders this is.
     package var sender: OrganizationID?
+    /// The user who caused the email, if its recipient did not ask for it.
+    let payer: MailPayer?
     /// Not stored: once the email is in a job, its quota has been decided.
     private(set) var cause = MailCause.reserved
     /// False if the template does not declare the cause's exemption. The ``Notifier`` then throws.
     private(set) var isCauseAllowed = true
     /// Not stored, because the kind of the job implies it.
     private(set) var priority = MailPriority.transactional
+    /// The name of the template. Not stored, because the delivery has it.
+    private(set) var kind = ""
     var tracking: MailTracking?
     package var unknownFields = UnknownFields()
+
+    /// A person whose address can change while an email waits.
+    package enum Addressee: Hashable, Sendable {
+        case user(UserID)
+        /// A record in an organization's ``AddressBook``.
+        case record(UInt64, of: OrganizationID)
+    }
 
     /// - Parameters:
     ///   - isLimited: Whether it counts against the daily limit of an unconfirmed address.
     ///   - isOptional: Whether the recipient can opt out of it. By default, if it is limited.
     package init(
         to address: String,
+        addressee: Addressee? = nil,
         notice: Notice,
         subject: NoticeSubject,
         facts: [NoticeArgument] = [],
@@ -42,12 +57,15 @@ package struct AddressMail: Record {
         tracking: MailTracking? = nil
     ) {
         self.address = address
+        self.addressee = addressee
         self.notice = notice.rawValue
+        kind = notice.name
         about = subject
         self.facts = facts
         self.language = language
         self.isLimited = isLimited
         self.isOptional = isOptional ?? isLimited
+        payer = cause.payer
         self.cause = cause
         isCauseAllowed = notice.allows(cause)
         priority = notice.mailPriority
@@ -66,6 +84,13 @@ package struct AddressMail: Record {
         isOptional = try reader.flag(8)
         sender = try reader.id(ifPresent: 20)
         tracking = try reader.record(ifPresent: 21)
+        payer = try reader.payer(22, for: 23)
+        let user = try reader.id(ifPresent: 24, as: UserID.self)
+        if let record = try reader.number(ifPresent: 25) {
+            addressee = .record(record, of: try reader.id(26))
+        } else {
+            addressee = user.map(Addressee.user)
+        }
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -79,47 +104,36 @@ package struct AddressMail: Record {
         writer.flag(8, isOptional)
         writer.id(20, sender)
         writer.record(21, tracking)
-    }
-}
-
-/// Sends one ``AddressMail``.
-struct AddressMailJob<Lane: DeliveryLane>: Job {
-    static var kind: JobKind { Lane.kind }
-    /// Makes the `Message-ID`.
-    let id: DeliveryID
-    let createdAt: Instant
-    let mail: AddressMail
-    var subject: UInt64 { id.rawValue }
-    var unknownFields = UnknownFields()
-
-    init(id: DeliveryID, createdAt: Instant, _ mail: AddressMail) {
-        self.id = id
-        self.createdAt = createdAt
-        self.mail = mail
-    }
-
-    init(from reader: inout RecordReader) throws(RecordError) {
-        id = try reader.id(1)
-        createdAt = try reader.instant(2)
-        mail = try reader.record(3)
-    }
-
-    func write(to writer: inout RecordWriter) {
-        writer.id(1, id)
-        writer.instant(2, createdAt)
-        writer.record(3, mail)
-    }
-}
-
-extension Transaction {
-    func schedule(_ mail: AddressMail, _ id: DeliveryID, _ priority: MailPriority, due: Instant) throws {
-        let home = Home(namedBy: id)
-        if priority == .bulk {
-            try schedule(AddressMailJob<BulkAddressMailLane>(id: id, createdAt: due, mail), at: home, due: due)
-        } else {
-            try schedule(AddressMailJob<AddressMailLane>(id: id, createdAt: due, mail), at: home, due: due)
+        writer.id(22, payer?.user)
+        writer.id(23, payer?.organization)
+        switch addressee {
+        case nil: break
+        case .user(let user): writer.id(24, user)
+        case .record(let record, let organization):
+            writer.number(25, record)
+            writer.id(26, organization)
         }
     }
+}
+
+extension FeatureLevel {
+    /// The level from which a ``Delivery`` can have an address as its target. Below it, an ``AddressMailJob`` holds the
+    /// email.
+    static let addressDeliveries: FeatureLevel = 9
+}
+
+extension Delivery {
+    init(_ id: DeliveryID, of mail: AddressMail, at time: Instant) {
+        self.init(id: id, .email, kind: mail.kind, to: .address(FoldedAddress(mail.address).logHash), at: time)
+        self.mail = mail
+        tracking = mail.tracking
+        sender = mail.payer
+    }
+}
+
+extension FoldedAddress {
+    /// The FNV-1a hash by which admins find the deliveries to an address. It is stored, so it must never change.
+    var logHash: UInt64 { text.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 } }
 }
 
 extension Notifier {
@@ -137,10 +151,17 @@ extension Notifier {
 
     private func queue(_ mail: AddressMail, _ id: DeliveryID, at now: Instant, _ txn: Transaction) async throws {
         var status = mail.tracking.map { MailStatus($0, mail: id, notice: mail.notice, at: now) }
-        if let admission = MailAdmission(id, mail.cause, mail: mail, at: now) {
+        let delivery = txn.level >= .addressDeliveries ? Delivery(id, of: mail, at: now) : nil
+        if let admission = MailAdmission(id, mail.cause, mail: delivery == nil ? mail : nil, at: now) {
+            if let delivery { try await txn.insert(delivery) }
             try admission.schedule(at: now, in: txn)
         } else if try await isWithinLimit(mail, at: now, txn) {
-            try txn.schedule(mail, id, mail.priority, due: now)
+            if let delivery {
+                try await txn.insert(delivery)
+                try txn.schedule(delivery, mail.priority == .bulk ? .bulk : .transactional, due: now)
+            } else {
+                try txn.schedule(mail, id, mail.priority, due: now)
+            }
         } else {
             status?.fate = .failed
         }

@@ -2,7 +2,7 @@ import DomainAccounts
 package import DomainCore
 package import KVStore
 
-/// Processes asynchronous bounces that the cluster's inbound mail service forwards.
+/// Processes asynchronous bounces that the cluster's inbound mail service forwards, and reads and clears bounce marks.
 ///
 /// Bounces are easy to forge, and a forged one could keep a user from learning that their password was changed. Each
 /// email therefore carries a proof in its header, which servers return in their reports. A report without a valid proof
@@ -32,112 +32,94 @@ public struct Bounces: Sendable {
     /// - Throws: ``TransactionError``.
     public func take(_ mail: [UInt8]) async throws -> Bool {
         guard let report = BounceReport(mail) else { return false }
-        if report.isComplaint { return try await takeComplaint(proof: report.proof) }
-        if let numbers = mailTokens.verify(MailboxStatus.bouncePurpose, report.proof), let address = numbers.first {
-            _ = try await services.database.transact { txn in
-                if report.isUnknownMailbox { try await txn.markBounced(address: address, at: services.now) }
-                guard numbers.count == 4 else { return }
-                let id = DeliveryID(numbers[1])
-                let tracking = MailTracking(owner: numbers[2], part: numbers[3])
-                try await templates.record(.bounced, reason: report.reason, of: id, tracking, at: services.now, txn)
-            }
-            return report.isUnknownMailbox
-        }
-        guard let id = LinkTokens.delivery(in: report.proof) else { return false }
         return try await services.database.transact { txn in
-            guard let old = try await txn.delivery(id),
-                case .user(let user, _, _) = old.target,
-                let address = try await txn.user(user)?.profile.email,
-                // Ignore the bounce if the user has changed their address since.
-                tokens.isProof(report.proof, of: address)
-            else { return false }
-            try await templates.record(.bounced, reason: report.reason, of: id, old.tracking, at: services.now, txn)
-            guard report.isUnknownMailbox else { return false }
-            if old.status == .delivered {
-                var delivery = old
-                delivery.note(report.reason, at: services.now)
-                try delivery.step(.bounce)
-                try await txn.save(delivery, replacing: old)
+            var proof = BounceProof(report.proof, mailTokens)
+            if proof == nil { proof = try await txn.earlierProof(report.proof, tokens, mailTokens) }
+            guard let proof else { return false }
+            if report.isComplaint {
+                try await takeComplaint(proof, txn)
+                return true
             }
-            try await txn.stopMail(to: user)
-            return true
+            try await takeFailure(report, proof, txn)
+            return report.isUnknownMailbox
         }.value
+    }
+
+    private func takeFailure(_ report: BounceReport, _ proof: BounceProof, _ txn: Transaction) async throws {
+        let now = services.now
+        if report.isUnknownMailbox { try await txn.markBounced(proof.address, at: now) }
+        guard let id = proof.delivery else { return }
+        try await templates.record(.bounced, reason: report.reason, of: id, proof.tracking, at: now, txn)
+        guard report.isUnknownMailbox, let old = try await txn.delivery(id), old.status == .delivered else { return }
+        var delivery = old
+        if case .address = old.target {
+            delivery.note(report.reason.withoutRecipient, at: now)
+        } else {
+            delivery.note(report.reason, at: now)
+        }
+        try delivery.step(.bounce)
+        try await txn.save(delivery, replacing: old)
     }
 
     /// Does what the unsubscribe links of all optional topics would do.
-    private func takeComplaint(proof: String) async throws -> Bool {
+    private func takeComplaint(_ proof: BounceProof, _ txn: Transaction) async throws {
         let topics = Topic.allCases.filter { !$0.isAlwaysMailed }
-        return try await services.database.transact { txn in
-            if let address = mailTokens.verify(MailboxStatus.bouncePurpose, proof)?.first {
-                for topic in topics { try await txn.optOut(mailbox: address, of: topic.rawValue) }
-                return true
-            }
-            guard let id = LinkTokens.delivery(in: proof),
-                case .user(let user, _, _)? = try await txn.delivery(id)?.target,
-                let address = try await txn.user(user)?.profile.email, tokens.isProof(proof, of: address)
-            else { return false }
-            // Organizers' messages go to the address, whatever the account's settings are.
-            let mailbox = mailTokens.fingerprint(of: FoldedAddress(address).mailbox)
-            for topic in topics {
-                try await txn.optOut(mailbox: mailbox, of: topic.rawValue)
-                try await txn.unsubscribe(user, from: topic)
-            }
-            return true
-        }.value
-    }
-
-    /// Returns whether a bounce suppresses every ``AddressMail`` to an address. A user's own mark is separate.
-    package func isBlocked(_ address: String, in view: some RecordView) async throws -> Bool {
-        try await view.record(MailboxStatus.self, at: key(of: address))?.record.isBounced(at: services.now) == true
-    }
-
-    /// Removes the bounce mark that ``isBlocked(_:in:)`` reads. Idempotent.
-    package func unblock(_ address: String, in txn: Transaction) async throws {
-        guard var status = try await txn.record(MailboxStatus.self, at: key(of: address))?.record,
-            status.bouncedAt != nil
+        try await txn.changeMailbox(proof.address) { status in
+            for topic in topics { status.stop(topic.rawValue) }
+        }
+        // A complaint from a former address, or from one that staff have entered, must not change the user's settings.
+        guard let id = proof.delivery, case .user(let recipient, _, _)? = try await txn.delivery(id)?.target,
+            let user = try await txn.user(recipient), let address = try await txn.currentAddress(of: user),
+            MailboxID(address, mailTokens).address == proof.address
         else { return }
-        status.bouncedAt = nil
-        txn.put(status, at: key(of: address))
+        for topic in topics { try await txn.unsubscribe(recipient, from: topic) }
     }
 
-    private func key(of address: String) -> DomainKey {
-        MailboxStatus.key(mailTokens.fingerprint(of: FoldedAddress(address).text))
+    // MARK: Marks
+
+    /// Returns whether an address is marked as bounced.
+    ///
+    /// - Parameter user: A user who has this address, if one is known.
+    package func isBlocked(_ address: String, of user: UserID? = nil, in view: some RecordView) async throws -> Bool {
+        try await view.isBounced(address, of: user, at: services.now, mailTokens)
     }
 
-    /// Removes the bounce mark from a user's address, so that email is sent to it again. Idempotent.
+    /// Removes the bounce mark of an address. Idempotent.
+    package func unblock(_ address: String, in txn: Transaction) async throws {
+        try await txn.changeMailbox(MailboxID(address, mailTokens).address) { $0.bouncedAt = nil }
+        let guest = try await txn.record(GuestEntry.self, at: GuestEntry.key(of: FoldedAddress(address)))?.record.user
+        if let guest { try await txn.removeEarlierBounce(of: guest) }
+    }
+
+    /// Removes the bounce mark of an address, whoever uses it. Idempotent.
+    package func clear(_ address: String) async throws {
+        let users = try await AddressIndex.users(with: FoldedAddress(address), services.database.snapshot())
+        _ = try await services.database.transact { txn in
+            try await unblock(address, in: txn)
+            for user in users where try await txn.user(user)?.address == FoldedAddress(address) {
+                try await txn.removeEarlierBounce(of: user)
+            }
+        }
+    }
+
+    /// Removes the bounce mark of a user's current address. Idempotent.
     ///
     /// - Throws: ``DomainError`` `not-found`, or ``TransactionError``.
-    package func clear(for user: UserID) async throws {
+    package func clear(for id: UserID) async throws {
         _ = try await services.database.transact { txn in
-            guard try await txn.userExists(user) else { throw DomainError.notFound }
-            let key = NotificationKeys.preferences(of: user)
-            guard var preferences = try await txn.record(NoticePreferences.self, at: key)?.record,
-                preferences.bouncedAddress != nil
-            else { return }
-            preferences.bouncedAddress = nil
-            txn.put(preferences, at: key)
+            guard let user = try await txn.user(id), let address = try await txn.currentAddress(of: user) else {
+                throw DomainError.notFound
+            }
+            try await unblock(address, in: txn)
+            try await txn.removeEarlierBounce(of: id)
         }
     }
 }
 
-extension Transaction {
-    /// Turns off email on a topic in a user's settings, unless it is always mailed.
-    func unsubscribe(_ user: UserID, from topic: Topic) async throws {
-        let key = NotificationKeys.preferences(of: user)
-        var chosen = try await record(NoticePreferences.self, at: key)?.record ?? NoticePreferences()
-        let channels = chosen.channels(of: topic)
-        guard channels.contains(.email), !topic.isAlwaysMailed else { return }
-        chosen.choose(channels.subtracting([.email]), for: topic)
-        put(chosen, at: key)
-    }
-
-    /// Suppresses email to a user, except password resets, until the mark is cleared or the address changes.
-    func stopMail(to user: UserID) async throws {
-        guard let address = try await self.user(user)?.profile.email else { return }
-        let key = NotificationKeys.preferences(of: user)
-        var preferences = try await record(NoticePreferences.self, at: key)?.record ?? NoticePreferences()
-        guard !preferences.isBounced(address) else { return }
-        preferences.bouncedAddress = address
-        put(preferences, at: key)
+extension RecordView {
+    func isBounced(_ address: String, of user: UserID?, at now: Instant, _ tokens: MailTokens) async throws -> Bool {
+        if try await mailboxStatus(MailboxID(address, tokens).address)?.isBounced(at: now) == true { return true }
+        guard let user else { return false }
+        return try await hasEarlierBounce(of: user, at: address, now: now)
     }
 }

@@ -10,6 +10,9 @@ package struct MailContext: Sendable {
     /// The recipient, or nil for an ``AddressMail``.
     package let user: UserID?
     package let address: String
+    /// Whether staff have entered the address in place of the user's own. Nobody has proved it, so the email must have
+    /// no link that changes or exports anything without a login.
+    package var isRedirected = false
     package let language: Language
     package let snapshot: Snapshot
     @Boxed package var settings: NotificationSettings

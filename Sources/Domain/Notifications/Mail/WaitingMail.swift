@@ -1,7 +1,7 @@
 package import DomainCore
 import KVStore
 
-/// The email deliveries that wait after a failed attempt on any node. An ``AddressMail`` is not included.
+/// The email deliveries that wait after a failed attempt on any node.
 package struct WaitingMail: Sendable {
     /// One email and its last attempt.
     package struct Item: Sendable {

@@ -5,7 +5,7 @@ import KVStore
 /// Holds an email until the quotas have room for it. The email is given up after a week.
 ///
 ///     any home                  the payer's home                the email's home
-///     Notifier ──▶ MailAdmission ──▶ counts it ──▶ DeliveryJob or AddressMailJob
+///     Notifier ──▶ MailAdmission ──▶ counts it ──▶ DeliveryJob
 ///                        ▲──── no room: later
 ///
 /// One worker therefore counts all of an account's email, in batches, and the jobs that produce email share no row.
@@ -17,7 +17,8 @@ struct MailAdmission: Job {
     let payer: MailPayer
     /// Whether the email withdraws an earlier one. The first few cancellations of an email that went out need no quota.
     let isCancellation: Bool
-    /// Nil for an email to a user, which is the ``Delivery`` with this id.
+    /// Set only for an email to an address that was queued below feature level 9. Any other email is the ``Delivery``
+    /// with this id.
     let mail: AddressMail?
     /// Whether the email has already been postponed for lack of quota.
     var isDelayed = false

@@ -9,7 +9,7 @@ struct MailAdmitter: Sendable {
     let notifier: Notifier
     let templates: TemplateCatalog
 
-    /// An email of either kind that has not been attempted.
+    /// An email that has not been attempted.
     private struct Candidate {
         let mailbox: Notifier.Mailbox
         let tracking: MailTracking?
@@ -75,9 +75,13 @@ struct MailAdmitter: Sendable {
     /// Returns nil if the recipient was erased, or an admin has sent the delivery already.
     private func candidate(_ job: MailAdmission, _ txn: Transaction) async throws -> Candidate? {
         if let mail = job.mail { return Candidate(mailbox: mail.mailbox, tracking: mail.tracking) }
-        guard let delivery = try await txn.delivery(job.id), delivery.status == .waiting, !delivery.isRepeat,
-            case .user(let id, _, _) = delivery.target, let user = try await txn.user(id)
-        else { return nil }
+        guard let delivery = try await txn.delivery(job.id), delivery.status == .waiting, !delivery.isRepeat else {
+            return nil
+        }
+        if let mail = delivery.mail {
+            return Candidate(mailbox: mail.mailbox, tracking: delivery.tracking, delivery: delivery)
+        }
+        guard case .user(let id, _, _) = delivery.target, let user = try await txn.user(id) else { return nil }
         return Candidate(mailbox: Notifier.Mailbox(of: user), tracking: delivery.tracking, delivery: delivery)
     }
 

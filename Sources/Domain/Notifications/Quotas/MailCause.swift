@@ -69,3 +69,10 @@ struct MailPayer: Hashable, Sendable {
     let user: UserID
     let organization: OrganizationID?
 }
+
+extension RecordReader {
+    mutating func payer(_ userField: Int, for organizationField: Int) throws(RecordError) -> MailPayer? {
+        guard let user = try id(ifPresent: userField, as: UserID.self) else { return nil }
+        return MailPayer(user: user, organization: try id(ifPresent: organizationField))
+    }
+}

@@ -27,6 +27,8 @@ public struct Notice: Sendable {
     private var lifetime: Lifetime?
     /// Replaces the priority of its topic.
     private var priority: MailPriority?
+    /// See ``ignoringBounces()``.
+    private(set) var ignoresBounces = false
 
     private enum Lifetime: Sendable {
         case duration(Duration)
@@ -92,6 +94,14 @@ public struct Notice: Sendable {
         return notice
     }
 
+    /// Returns the template marked as mailed even to an address that has bounced. It is for a link that somebody has
+    /// asked for: the mailbox may work again, and a person who cannot sign in cannot clear the mark.
+    package func ignoringBounces() -> Notice {
+        var notice = self
+        notice.ignoresBounces = true
+        return notice
+    }
+
     /// Returns the template marked as not waiting behind bulk email, unlike the others of its topic.
     func prompt() -> Notice {
         var notice = self
@@ -129,9 +139,7 @@ public struct Notice: Sendable {
         return phrase[language] ?? phrase[.english]
     }
 
-    /// Whether it is mailed even to an address that is marked as bounced. The mailbox may work again, and a user who
-    /// cannot sign in cannot change their address.
-    var ignoresBounces: Bool { rawValue == Notices.passwordReset.rawValue }
+    var isPasswordReset: Bool { rawValue == Notices.passwordReset.rawValue }
 
     var isPhoneCode: Bool { rawValue == Notices.confirmPhone.rawValue }
 

@@ -102,6 +102,7 @@ extension Notices {
         fr: "Choisir un mot de passe"
     )
     .exempt(.visitor)
+    .ignoringBounces()
 
     static let passwordChanged = Notice(
         3,

@@ -93,6 +93,6 @@ extension SupportCases {
     package func isMailBlocked(in found: SupportCase, _ view: some RecordView) async throws -> Bool {
         if let address = found.requester.mailAddress { return try await bounces.isBlocked(address, in: view) }
         guard let id = found.requester.user, let user = try await view.user(id) else { return false }
-        return try await view.noticePreferences(of: id)?.isBounced(user.profile.email) ?? false
+        return try await bounces.isBlocked(user.profile.email, of: id, in: view)
     }
 }

@@ -67,6 +67,64 @@ import Testing
         }
     }
 
+    @Test func stoppingDropsMailsThatAreAllQueued() async throws {
+        try await DonorScene.run { scene in
+            try await Self.approve(scene)
+            try await scene.record(1, Self.contact("cy"))
+            let path = try require(try await scene.post(scene.root + "/messages", Self.thanks).headers[.location])
+            try await scene.server.runJobs(with: scene.server.workers { _, isCall in !isCall })
+            try await expectEqual(scene.get(path).json["status"].string, "sent")
+            let page = try await scene.browser(scene.tess).open("/organizations/\(scene.organization)/messages")
+            page.text.expect(has: "Stop sending")
+            try await expectEqual(scene.client.send(.delete, path, as: scene.tess).status, 204)
+            try await scene.runJobs(after: .seconds(61))
+            try await expectEqual(scene.get(path).json["status"].string, "stopped")
+            expectEqual(scene.mails("message-to-donors").count, 0)
+        }
+    }
+
+    @Test(arguments: [false, true]) func aNewConsentLiftsAnOptOutIfTheAddressIsConfirmed(isConfirmed: Bool) async throws
+    {
+        try await DonorScene.run { scene in
+            try await Self.approve(scene)
+            let ada = try await scene.client.user("amelie")
+            if isConfirmed {
+                try await scene.server.users.accounts.confirm(
+                    FoldedAddress("amelie@example.org"),
+                    of: require(UserID(ada.id))
+                )
+            }
+            for amount in [100, 200] {
+                try await scene.give(amount, by: ada, #", "allowContact": true"#)
+                try await scene.runJobs()
+                try await scene.post(scene.root + "/messages", Self.thanks)
+                try await scene.runJobs()
+                let mail = try require(scene.mails("message-to-donors").first)
+                let link = try require(mail.text.firstMatch(of: #/\/v1/unsubscribe/[a-z0-9]+/#))
+                try await expectEqual(scene.client.send(.post, String(link.0), [.authorization: ""]).status, 204)
+                try await scene.runJobs(after: .seconds(1))
+            }
+            expectEqual(scene.mails("message-to-donors").count, isConfirmed ? 2 : 1)
+        }
+    }
+
+    @Test func aWaitingMessageFollowsACorrectedAddress() async throws {
+        try await DonorScene.run { scene in
+            try await Self.approve(scene)
+            try await scene.record(1, Self.contact("cy"))
+            try await scene.post(scene.root + "/messages", Self.thanks)
+            try await scene.server.runJobs(with: scene.server.workers { _, isCall in !isCall })
+            let donor = try require(try await scene.items("/donors").first?["donor"]["id"].string)
+            try await scene.client.patchCurrent(
+                scene.root + "/donors/" + donor,
+                #"{"email": "cy@example.com"}"#,
+                as: scene.tess
+            )
+            try await scene.runJobs(after: .seconds(61))
+            expectEqual(scene.mails("message-to-donors").map(\.to), ["cy@example.com"])
+        }
+    }
+
     @Test func aTicketHolderGetsItOnce() async throws {
         try await DonorScene.run { scene in
             try await Self.approve(scene)

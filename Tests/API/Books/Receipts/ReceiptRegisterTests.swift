@@ -301,8 +301,10 @@ import Testing
             try await scene.give(600, as: berta)
             if isHidden { expect(try await scene.client.send(.post, scene.uri + "/hide").status < 300) }
             let mails = try await scene.mails("receipt-copy", to: "right")
-            expectEqual(mails.map { $0.attachedFiles.map(\.isPDF) }, isHidden ? [] : [[true], [true]])
+            expectEqual(mails.map { $0.attachedFiles.map(\.isPDF) }, isHidden ? [] : [[true]])
             for mail in mails { mail.firstText.expect(lacks: "http") }
+            try await expectEqual(scene.mails("donation-receipt", to: "right").count, 1)
+            try await expectEqual(scene.mails("donation-receipt", to: "berta").count, 1)
         }
     }
 

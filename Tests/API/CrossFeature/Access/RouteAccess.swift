@@ -141,7 +141,7 @@ enum RouteAccess: Sendable {
         "POST /v1/users/me/devices": .ownData, "DELETE /v1/users/me/devices/:device": .users(foreign: 204),
         "POST /v1/password-resets": .everybody, "POST /v1/password-resets/complete": .everybody,
         "GET /password-reset": .everybody, "GET /v1/unsubscribe/:token": .everybody,
-        "POST /v1/unsubscribe/:token": .everybody,
+        "POST /v1/unsubscribe/:token": .everybody, "POST /v1/unsubscribe/:token/undo": .everybody,
         // Authenticated by a signature.
         "POST /v1/inbound": .everybody,
         "GET /v1/organizations/:id/webhooks": .users(foreign: 403),
@@ -154,6 +154,7 @@ enum RouteAccess: Sendable {
         "GET /v1/deliveries": .admins, "POST /v1/deliveries/:delivery/redeliver": .admins,
         "GET /v1/users/me/quotas": .ownData,
         "DELETE /v1/users/me/bounce": .ownData, "DELETE /v1/users/:id/bounce": .admins, "POST /v1/mail/test": .admins,
+        "POST /v1/mail/clear-bounce": .admins,
         "GET /v1/events/:event/listing": .users(foreign: 403), "GET /v1/moderation/events": .admins,
         "POST /v1/events/:event/hide": .admins, "POST /v1/events/:event/show": .admins,
         "GET /v1/moderation/approved-organizers": .admins, "GET /v1/moderation/blocked-users": .admins,

@@ -10,6 +10,7 @@ import Testing
 @testable import APIStore
 @testable import APITestSupport
 @testable import DomainCore
+@testable import DomainGuests
 @testable import DomainNotifications
 
 @Suite struct QueuedMailTests {
@@ -53,7 +54,11 @@ import Testing
             for _ in 0..<2 { try await Self.runMailJobs(calls: false, scene) }
             switch change {
             case .nothing: break
-            case .blockedAddress: _ = try await platform.services.database.transact { try await $0.stopMail(to: id) }
+            case .blockedAddress:
+                let mailbox = MailboxID("ada@example.org", platform.guests.tokens)
+                _ = try await platform.services.database.transact {
+                    try await $0.markBounced(mailbox.address, at: platform.services.now)
+                }
             case .blockedAccount:
                 try await expectComparison(scene.client.send(.post, "/v1/users/\(ada.id)/block").status, <, 300)
             case .erasure:

@@ -61,7 +61,7 @@ struct OrganizerMessagePages: SimplePageGroup {
             isWriting: page.items.isEmpty || form.text("to") != nil || !call.request.isRead,
             remaining: DonorsText.count(quota.remaining, "more email"),
             audiences: choices.map { SelectOption(value: $0, text: $1, isChosen: $0 == form.text("to")) },
-            messages: page.items.map { row($0.record, visit) },
+            messages: page.items.map { row($0, visit) },
             more: call.next(page),
             wasSent: call.query["sent"] != nil
         )
@@ -80,7 +80,8 @@ struct OrganizerMessagePages: SimplePageGroup {
         return audience == .donors ? "Donors to \(name) who agreed" : "Ticket holders of \(name)"
     }
 
-    private func row(_ message: OrganizerMessage, _ visit: DonorsVisit) -> View.Row {
+    private func row(_ stored: Stored<OrganizerMessage>, _ visit: DonorsVisit) -> View.Row {
+        let message = stored.record
         let now = platform.services.now
         return View.Row(
             id: message.id.description,
@@ -91,7 +92,7 @@ struct OrganizerMessagePages: SimplePageGroup {
             state: CountText.capital(message.status.name),
             recipients: DonorsText.count(message.recipients, "recipient"),
             resumes: message.resumesAt.map { Moment($0, now: now) },
-            canStop: !message.isOver
+            canStop: stored.mayHaveUnsentMail(at: now)
         )
     }
 

@@ -2,8 +2,7 @@ package import APIRequestHandling
 package import APISiteServices
 import KVStore
 
-/// Routes for an organization's managers and owners. Stopping a message also drops its emails that the mail server has
-/// not accepted, but does nothing once all of them are queued.
+/// Routes for an organization's managers and owners.
 struct OrganizerMessageRoutes: SimpleRouteGroup {
     static let title = "Messages from organizers"
     static let about = """
@@ -57,7 +56,8 @@ struct OrganizerMessageRoutes: SimpleRouteGroup {
             },
             Route(
                 .delete(path + "/{message}"),
-                "Stops a message that is still being sent. It stays in the list. Idempotent.",
+                "Stops a message. It stays in the list. Idempotent.",
+                details: "Drops its mails that the mail server has not accepted, also if its status is `sent`.",
                 for: .users(foreign: 404),
                 reply: .nothing
             ) { call in

@@ -1,0 +1,212 @@
+import Domain
+import HTTPTypes
+import KVStore
+import TestAssertions
+import Testing
+
+@testable import API
+@testable import APISiteServices
+@testable import APITestSupport
+
+/// Vera gives monthly as a guest, and then her address changes.
+@Suite struct ChangedAddressTests {
+    private static let old = GuestScene.address
+    private static let new = "vera@example.com"
+    private static let monthly = #", "interval": "monthly""#
+
+    /// Returns the id of a new monthly gift.
+    private static func giveMonthly(
+        _ scene: GuestScene,
+        to event: String? = nil,
+        as name: String = "Vera Verity",
+        _ more: String = ""
+    ) async throws -> String {
+        let body = scene.gift(more: monthly + more).replacing(scene.event, with: event ?? scene.event)
+        return try await scene.make("/v1/recurring-gifts", body, scene.visit(name))
+    }
+
+    private static func donor(_ scene: GuestScene, named name: String = "Vera Verity") async throws -> String {
+        try await scene.runJobs()
+        let donors = "/v1/organizations/\(scene.organizer.id)/donors"
+        let items = try await scene.send(.get, donors, scene.organizer.accessToken).json["items"].array ?? []
+        return donors + "/" + (try require(items.first { $0["donor"]["name"].string == name }?["donor"]["id"].string))
+    }
+
+    private static func correct(_ scene: GuestScene, to address: String) async throws {
+        try await scene.patch(donor(scene), #"{"email": "\#(address)"}"#, scene.organizer.accessToken)
+    }
+
+    /// Lets a month pass, and returns the receipts that the old and the new address get in it.
+    private static func renew(_ scene: GuestScene) async throws -> (old: [String], new: [String]) {
+        func receipts(_ address: String) async throws -> [String] {
+            try await scene.mails(to: address).filter { $0.contains("Gala-Notice: donation-receipt") }
+        }
+        let before = try await (old: receipts(old).count, new: receipts(new).count)
+        try await scene.runJobs(after: .days(32))
+        return try await (Array(receipts(old).dropFirst(before.old)), Array(receipts(new).dropFirst(before.new)))
+    }
+
+    private static func signUp(_ name: String, _ scene: GuestScene) async throws -> TestUser {
+        let user = try await scene.client.signedUp(name, email: old)
+        try await confirm(old, of: user, scene)
+        return user
+    }
+
+    private static func confirm(_ address: String, of user: TestUser, _ scene: GuestScene) async throws {
+        try await scene.runJobs(after: .seconds(1))
+        try await scene.server.users.accounts.confirm(FoldedAddress(address), of: require(UserID(user.id)))
+    }
+
+    private static func move(_ user: TestUser, to address: String, _ scene: GuestScene) async throws {
+        try await scene.patch("/v1/users/me", #"{"email": "\#(address)"}"#, user.accessToken)
+        try await confirm(address, of: user, scene)
+    }
+
+    private static func gifts(_ token: String, _ scene: GuestScene) async throws -> Set<String> {
+        let items = try await scene.send(.get, "/v1/users/me/recurring-gifts", token).json["items"].array
+        return Set(try require(items).compactMap { $0["id"].string })
+    }
+
+    // MARK: The donor changes it
+
+    @Test func emailsFollowTheAccountAndTheOldLinksEnd() async throws {
+        try await GuestScene.run { scene in
+            let gift = try await Self.giveMonthly(scene)
+            let link = try require(try await scene.links("/guest/open").first)
+            let passes = [try await scene.token(of: link), try await scene.token(of: scene.signInLink())]
+            let unusedLink = try await scene.signInLink()
+            let vera = try await Self.signUp("vera", scene)
+            try await Self.move(vera, to: Self.new, scene)
+
+            for ended in [link, unusedLink] { try await expectEqual(scene.open(ended).status, 410) }
+            for pass in passes {
+                try await expectEqual(scene.send(.delete, "/v1/recurring-gifts/" + gift, pass).status, 401)
+            }
+            try await expectEqual(scene.send(.get, "/v1/recurring-gifts/" + gift, vera.accessToken).status, 200)
+            let receipts = try await Self.renew(scene)
+            expectEqual([receipts.old.count, receipts.new.count], [0, 1])
+            for receipt in receipts.new {
+                receipt.expect(has: "/me/gifts/")
+                receipt.expect(lacks: "token=")
+            }
+        }
+    }
+
+    @Test func anAccountIsWarnedBeforeItTakesAnAddressAndTheOtherIsTold() async throws {
+        try await GuestScene.run { scene in
+            let vera = try await Self.signUp("vera", scene)
+            let victor = try await scene.client.signedUp("victor", email: Self.old)
+            let mail = try require(try await scene.mails().last { $0.contains("victor") })
+            let link = try require(mail.firstMatch(of: #/\/confirm-email\?token=[\w-]+/#))
+            let browser = try await scene.browser(victor)
+            let page = try await browser.open(String(link.0))
+            page.text.expect(has: "Another account has confirmed this address")
+            try await browser.send(page.form("/confirm-email"), [:]).text.expect(has: "Your address is confirmed")
+            try await expectEqual(scene.mails().count { $0.contains("Gala-Notice: address-taken") }, 1)
+            try await scene.send(.get, "/v1/notifications", vera.accessToken).text.expect(has: "address-taken")
+        }
+    }
+
+    // MARK: Staff correct it
+
+    @Test func aCorrectionMovesOnlyThatCharitysNamedGiftsOfThatDonor() async throws {
+        try await GuestScene.run { scene in
+            let other = try await scene.client.user("otto")
+            let cause = try await scene.make("/v1/events", #"{"name": "A roof", "currency": "USD"}"#, other.accessToken)
+            let gift = try await Self.giveMonthly(scene)
+            let link = try require(try await scene.links("/guest/open").first)
+            let pass = try await scene.token(of: link)
+            let untouched = [
+                try await Self.giveMonthly(scene, to: cause),
+                try await Self.giveMonthly(scene, #", "anonymous": true"#),
+                try await Self.giveMonthly(scene, as: "Victor Verity"),
+            ]
+            try await Self.correct(scene, to: Self.new)
+
+            var statuses: [Int] = []
+            for link in try await scene.links("/guest/open") { statuses.append(try await scene.open(link).status) }
+            expectEqual(statuses, [410, 201, 201, 201])
+            let signedIn = try await scene.token(of: scene.signInLink())
+            for token in [pass, signedIn] {
+                try await expectEqual(scene.send(.delete, "/v1/recurring-gifts/" + gift, token).status, 404)
+            }
+            try await expectEqual(Self.gifts(signedIn, scene), Set(untouched))
+            try await expectEqual(scene.send(.get, "/v1/users/me/donations", signedIn).json["items"].array?.count, 3)
+            try await expectEqual(scene.send(.get, "/v1/guests/me/export", signedIn).code, "address-corrected")
+            try await expectEqual(scene.send(.delete, "/v1/guests/me", signedIn).code, "address-corrected")
+
+            let receipts = try await Self.renew(scene)
+            expectEqual([receipts.old.count, receipts.new.count], [3, 1])
+            for receipt in receipts.new { receipt.expect(lacks: "token=", "/guest") }
+            try await expectEqual(scene.mails(to: Self.new).count, 1)
+        }
+    }
+
+    @Test func aCorrectionOfAMergedContactAppliesAndCanBeUndone() async throws {
+        try await GuestScene.run { scene in
+            let cheque = """
+                {"eventId": "\(scene.event)", "amount": 500, "date": "2020-05-01", "method": "cheque", \
+                "donor": {"name": "Vera Verity", "email": "\(Self.old)"}}
+                """
+            _ = try await scene.make(
+                "/v1/organizations/\(scene.organizer.id)/offline-gifts",
+                cheque,
+                scene.organizer.accessToken
+            )
+            _ = try await Self.giveMonthly(scene)
+            let link = try require(try await scene.links("/guest/open").first)
+            for (address, status) in [(Self.new, 410), (Self.old, 201)] {
+                try await Self.correct(scene, to: address)
+                try await expectEqual(scene.open(link).status, status)
+            }
+        }
+    }
+
+    @Test func confirmingTheReplacedAddressDoesNotGainItsGifts() async throws {
+        try await GuestScene.run { scene in
+            _ = try await Self.giveMonthly(scene)
+            try await Self.correct(scene, to: Self.new)
+            let stranger = try await Self.signUp("mallory", scene)
+            try await expectEqual(Self.gifts(stranger.accessToken, scene), [])
+            try await Self.move(stranger, to: "mallory@example.org", scene)
+            try await expectEqual(Self.gifts(stranger.accessToken, scene), [])
+            try await expectEqual(Self.renew(scene).new.count, 1)
+        }
+    }
+
+    @Test func aCorrectionTakesNothingFromAnAccountAndEndsWhenTheDonorProvesAnAddress() async throws {
+        try await GuestScene.run { scene in
+            let gift = try await Self.giveMonthly(scene)
+            let vera = try await Self.signUp("vera", scene)
+            try await Self.correct(scene, to: "typo@example.org")
+            try await expectEqual(scene.send(.get, "/v1/recurring-gifts/" + gift, vera.accessToken).status, 200)
+            try await expectEqual(scene.send(.get, "/v1/users/me", vera.accessToken).json["email"].string, Self.old)
+            try await Self.move(vera, to: Self.new, scene)
+            let donor = try await scene.send(.get, Self.donor(scene), scene.organizer.accessToken)
+            donor.text.expect(has: Self.new)
+            try await expectEqual(Self.renew(scene).new.count, 1)
+            try await expectEqual(scene.mails(to: "typo@example.org").count, 0)
+        }
+    }
+
+    // MARK: Bounces
+
+    @Test func aSignInLinkReachesABouncedGuestAndClearsTheMark() async throws {
+        try await GuestScene.run { scene in
+            _ = try await Self.giveMonthly(scene)
+            let mail = try require(try await scene.mails().first)
+            let report = [
+                "Content-Type: multipart/report; boundary=report", "", "--report",
+                "Content-Type: message/delivery-status", "", "Action: failed", "Status: 5.1.1", "", "--report",
+                "Content-Type: message/rfc822", "", mail, "--report--",
+            ]
+            let platform = scene.server.platform
+            let bounces = platform.notifications.bounces
+            expect(try await bounces.take(Array(report.joined(separator: "\r\n").utf8)))
+            let link = try await scene.signInLink()
+            expect(try await bounces.isBlocked(Self.old, in: platform.services.database.snapshot()))
+            _ = try await scene.token(of: link)
+            expect(try await !bounces.isBlocked(Self.old, in: platform.services.database.snapshot()))
+        }
+    }
+}
