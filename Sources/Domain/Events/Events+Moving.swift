@@ -4,12 +4,6 @@ import DomainLedger
 import DomainNotifications
 package import KVStore
 
-/// A capability with records that tie an event to its present organization.
-package protocol EventBindingProvider: Capability {
-    /// Returns the name of such records, like "tickets", or nil if the event has none.
-    static func binding(of event: Event, in txn: Transaction) async throws -> String?
-}
-
 extension Events {
     /// Gives an event to another organization. Its id, links and ticket types stay. Repeating it changes nothing.
     ///
@@ -45,6 +39,11 @@ extension Events {
             return (event, nil)
         }
         return Stored(committed.value.event, version: committed.value.unchangedAt ?? committed.timestamp)
+    }
+
+    /// Returns the name of the records that prevent a move, like "gifts", or nil if the event can be moved.
+    package func binding(of event: Event) async throws -> String? {
+        try await services.database.transact { try await binding(of: event, in: $0) }.value
     }
 
     private func authorizeMove(

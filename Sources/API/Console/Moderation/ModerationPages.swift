@@ -87,11 +87,21 @@ struct ModerationPages: PlatformPageGroup {
         let canEnd: Bool
         /// Whether the event has ticket types, even if nothing was sold.
         let hasTickets: Bool
+        let ifClosed: [EventDependentsRow]
+        let ifCancelled: [EventDependentsRow]
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let reviewed = try await platform.events.review(call.id("event"), under: platform.policy, call.actor())
         let event = reviewed.event
+        func dependents(_ status: Event.Status) async throws -> [EventDependentsRow] {
+            try await platform.events.dependentRows(
+                of: event,
+                becoming: status,
+                for: call.actor(),
+                linksToRecords: false
+            )
+        }
         let view = One(
             row: Self.row(reviewed),
             owner: event.owner.description,
@@ -102,7 +112,9 @@ struct ModerationPages: PlatformPageGroup {
             isApproved: try await platform.events.isApproved(event.organizationID),
             isOpen: event.status == .open,
             canEnd: event.status != .cancelled,
-            hasTickets: try await !platform.tickets.types.availability(of: event.id).types.isEmpty
+            hasTickets: try await !platform.tickets.types.availability(of: event.id).types.isEmpty,
+            ifClosed: try await dependents(.closed),
+            ifCancelled: try await dependents(.cancelled)
         )
         return .page("moderation-event", view, title: "Moderate " + event.details.name)
     }

@@ -28,6 +28,11 @@ struct EventRoutes: SimpleRouteGroup {
             + "and punctuation. A word may be a part of a word in the name or location, or the beginning of one in the "
             + "description."
     )
+    private static let nextStatus = QueryParameter(
+        "status",
+        .choice(Event.Status.self),
+        "The status that the event would get. Defaults to `closed`."
+    )
 
     let platform: Platform
     private var events: Events { platform.events }
@@ -99,6 +104,18 @@ struct EventRoutes: SimpleRouteGroup {
                     try event.currency.require(input.goalCurrency, at: "/goal/currency")
                     return input.details
                 }
+            },
+            Route(
+                .get("/v1/events/{event}/dependents"),
+                "Lists what closing or cancelling an event affects, such as recurring gifts and unpaid promises.",
+                details: "For the event's organizers and for admins. It is empty if the event cannot get that status.",
+                for: .users(foreign: 403),
+                query: [Self.nextStatus],
+                reply: .value(EventSchemas.dependents)
+            ) { call in
+                let event = try await events.event(call.id("event")).record
+                let status = try call.parameter(Self.nextStatus) ?? .closed
+                return try await events.dependents(of: event, becoming: status, for: call.actor())
             },
             ending(.closeEvent, "Closes an event to new donations and ticket sales. It refunds nothing.", as: .closed),
             ending(.cancelEvent, "Cancels an event. It refunds online ticket sales, but no donations.", as: .cancelled),

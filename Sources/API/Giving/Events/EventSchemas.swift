@@ -41,6 +41,21 @@ package enum EventSchemas {
         ]
     )
 
+    private static let dependentsOfOneKind = ResponseSchema<EventDependents>(
+        "EventDependentsOfOneKind",
+        [
+            .text("kind") { $0.kind },
+            .integer("count") { Int64($0.count) },
+            .integer("amount", .orAbsent, "Their sum, in minor units of the event's currency.") { $0.amount },
+            .text("consequence", "What happens to them, in English.") { $0.consequence },
+        ]
+    )
+
+    static let dependents = ResponseSchema<[EventDependents]>(
+        "EventDependents",
+        [.member("items", .list(of: dependentsOfOneKind)) { $0 }]
+    )
+
     // MARK: Bodies
 
     /// A fundraising goal. The currency is optional, but must be the event's.

@@ -12,6 +12,8 @@ struct MovePages: OrganizerPageGroup {
 
     private struct View: Sendable {
         let owner: String?
+        /// The records that prevent a move, like "gifts".
+        let binding: String?
         let organizations: [SelectOption]
     }
 
@@ -20,6 +22,7 @@ struct MovePages: OrganizerPageGroup {
         let others = try await platform.recipients(for: call.user()).filter { $0.id != event.organizationID }
         let view = View(
             owner: try await platform.services.database.snapshot().identity(of: event.organizationID)?.name,
+            binding: try await platform.events.binding(of: event),
             organizations: SelectOption.organizations(others, chosen: call.form.text("organization"))
         )
         return .page("event-move", view, title: "Move " + event.details.name)

@@ -207,6 +207,8 @@ struct OrganizerPages: PageGroup {
         let debt: String?
         /// The ticket money whose payout is only requested.
         let requested: String?
+        let ifClosed: [EventDependentsRow]
+        let ifCancelled: [EventDependentsRow]
     }
 
     @Sendable private func showEnd(_ call: PageCall) async throws -> PageReply {
@@ -214,6 +216,14 @@ struct OrganizerPages: PageGroup {
         let places = try await platform.tickets.types.availability(of: event.id)
         let outlook = try await platform.payouts.outlook(of: event.id)
         let text = { (amount: Int64) in amount > 0 ? MoneyText.exact(Money(amount, event.currency)) : nil }
+        func dependents(_ status: Event.Status) async throws -> [EventDependentsRow] {
+            try await platform.events.dependentRows(
+                of: event,
+                becoming: status,
+                for: call.actor(),
+                linksToRecords: true
+            )
+        }
         let view = Ending(
             name: event.details.name,
             event: event.id.description,
@@ -221,7 +231,9 @@ struct OrganizerPages: PageGroup {
             hasTickets: !places.types.isEmpty,
             paidOut: text(outlook.paidSales),
             debt: text(outlook.debtIfCancelled),
-            requested: text(outlook.requestedSales)
+            requested: text(outlook.requestedSales),
+            ifClosed: try await dependents(.closed),
+            ifCancelled: try await dependents(.cancelled)
         )
         return .page("event-end", view, title: "Close or cancel " + event.details.name)
     }

@@ -96,6 +96,7 @@ enum RouteAccess: Sendable {
         "GET /v1/outcomes/:outcome": .users(foreign: 200),
         "PATCH /v1/events/:event": .users(foreign: 403), "POST /v1/events/:event/close": .users(foreign: 403),
         "POST /v1/events/:event/cancel": .users(foreign: 403),
+        "GET /v1/events/:event/dependents": .users(foreign: 403),
         // Any user may see the donations, but not the donors.
         "GET /v1/events/:event/donations": .users(foreign: 200),
         // Any user may read an organization.
