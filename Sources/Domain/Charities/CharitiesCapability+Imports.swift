@@ -6,20 +6,17 @@ package import KVStore
 
 /// Tells an import which deposits, offline sales and invoices its lines may match, and which gifts its undo must keep.
 extension CharitiesCapability: MoneyProvider {
-    /// The number of latest offline gifts that are searched for cheques and cash in hand.
-    private static let giftsExaminedForDeposit = 500
-
     package static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem] {
         let organization = query.organization
         let lists = [
             BookKeys.deposits(of: organization), OfflineSale.keys(of: organization), SaleInvoice.keys(of: organization),
         ]
         let used = try await snapshot.nonEmptyLists(lists)
-        func latest<R: Record>(_ type: R.Type, under list: DomainKey) async throws -> [R] {
+        func records<R: Record>(_ type: R.Type, under list: DomainKey) async throws -> [R] {
             guard used.contains(list) else { return [] }
-            return try await snapshot.all(type, under: list).collect(limit: MoneyQuery.limit).items.map(\.record)
+            return try await snapshot.all(type, under: list).collect().map(\.record)
         }
-        var items = try await latest(Deposit.self, under: lists[0]).filter { !$0.isCancelled }.map {
+        var items = try await records(Deposit.self, under: lists[0]).filter { !$0.isCancelled }.map {
             var item = MoneyItem(
                 MoneyReference(.deposit, $0.id.rawValue),
                 $0.total,
@@ -29,8 +26,8 @@ extension CharitiesCapability: MoneyProvider {
             item.contents = $0.items.map { MoneyReference($0.isSale ? .sale : .offlineGift, $0.gift.rawValue) }
             return item
         }
-        let sales = try await latest(OfflineSale.self, under: lists[1])
-        let invoices = try await latest(SaleInvoice.self, under: lists[2])
+        let sales = try await records(OfflineSale.self, under: lists[1])
+        let invoices = try await records(SaleInvoice.self, under: lists[2])
         // An order becomes unpaid with an invoice, or by the bounce of a payment.
         if !sales.isEmpty || !invoices.isEmpty { items += try await orderItems(sales, invoices, query, snapshot) }
         if query.includesUndeposited { items += try await undepositedTotals(of: organization, snapshot) }
@@ -61,7 +58,7 @@ extension CharitiesCapability: MoneyProvider {
                 payment: sale.payment
             )
         }
-        let unpaid = try await snapshot.unpaidOrders(at: query.events, limit: MoneyQuery.limit)
+        let unpaid = try await snapshot.unpaidOrders(at: query.events)
         var seen = Set(unpaid.map(\.id))
         let closed = invoices.filter { seen.insert($0.reservation).inserted }
         // An order without an invoice may have been cancelled while the replacement of a payment was on its way.
@@ -113,10 +110,10 @@ extension CharitiesCapability: MoneyProvider {
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
         let source = try await UndepositedItems(of: organization, in: snapshot)
-        let limit = Deposit.giftCounts.upperBound
-        let gifts = try await source.gifts(PageRequest(limit: limit), examining: giftsExaminedForDeposit).items
-        var held: [(id: UInt64, payment: OfflinePayment)] = gifts.map { ($0.id.rawValue, $0.payment) }
-        held += try await source.sales(limit: limit).map { (id: $0.id.rawValue, payment: $0.payment) }
+        var held: [(id: UInt64, payment: OfflinePayment)] = try await source.gifts().map {
+            ($0.id.rawValue, $0.payment)
+        }
+        held += try await source.sales().map { (id: $0.id.rawValue, payment: $0.payment) }
         var totals: [Currency: Int64] = [:]
         return held.sorted { ($0.payment.date, $0.id) < ($1.payment.date, $1.id) }.compactMap { id, payment in
             let currency = payment.money.currency
@@ -173,11 +170,12 @@ extension CharitiesCapability: MoneyProvider {
         return claimed
     }
 
-    package static func isDeposited(
-        _ sale: ReservationID,
+    package static func deposited(
+        among sales: [ReservationID],
         of organization: OrganizationID,
         in snapshot: Snapshot
-    ) async throws -> Bool {
-        try await snapshot.deposit(holding: OfflineGiftID(sale.rawValue), of: organization) != nil
+    ) async throws -> [ReservationID] {
+        let keys = sales.map { BookKeys.deposit(holding: OfflineGiftID($0.rawValue), of: organization) }
+        return zip(sales, try await snapshot.entries(at: keys)).filter { $1 != nil }.map(\.0)
     }
 }

@@ -135,7 +135,7 @@ extension PartyCommitments {
 extension Snapshot {
     /// Returns each promiser that the user is at an event and that has an amount due. It checks no permission.
     package func dueCommitments(of user: UserID, at event: EventID) async throws -> [(Promiser, due: Money)] {
-        let sales = try await reservations(heldBy: user, PageRequest(limit: PageRequest.usualLimit)).items
+        let sales = try await ListCursor { try await reservations(heldBy: user, $0) }.collect()
         let stored = try await allRecords(Promiser.self, under: Promiser.keys(of: user)).map(\.record)
         var all = stored.filter { $0.event == event && !$0.hasBuyersAddress }
         for sale in sales where sale.event == event { all.append(try await promiser(buying: sale)) }

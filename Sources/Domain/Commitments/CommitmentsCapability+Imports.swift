@@ -9,10 +9,10 @@ extension CommitmentsCapability: PromiseProvider {
     package static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem] {
         let totals = try await snapshot.entries(at: query.events.map { CommitmentKeys.promised(at: $0) })
         var items: [MoneyItem] = []
-        for (event, total) in zip(query.events, totals) where items.count < MoneyQuery.limit {
+        for (event, total) in zip(query.events, totals) {
             guard case .counter(let due)? = total?.content, due > 0 else { continue }
             let open = try await snapshot.all(PartyCommitments.self, under: CommitmentKeys.parties(of: event))
-                .collect(limit: MoneyQuery.limit - items.count) { $0.record.due.amount > 0 }.items.map(\.record)
+                .collect { $0.record.due.amount > 0 }.map(\.record)
             items += zip(open, try await snapshot.people(behind: open, at: event)).map { item($0, of: $1) }
         }
         return items

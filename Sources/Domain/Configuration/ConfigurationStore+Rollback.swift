@@ -57,6 +57,6 @@ extension ConfigurationStore {
         let older = ListCursor(pageSize: 1, after: start) {
             try await txn.records(ConfigurationEntry.self, under: entries, $0)
         }
-        return try await older.collect(limit: 1).items.first?.record.value
+        return try await older.first()?.record.value
     }
 }

@@ -18,8 +18,8 @@ extension Event {
     mutating func keepAnnouncedDate(of old: Event, in txn: Transaction) async throws(TransactionError) {
         guard let date = old.announcedDate, announcedDate.map({ $0 < date }) ?? true else { return }
         let sales = LedgerAccount.eventSales(id)
-        let isBeingPaid = try await !txn.holds(at: sales).collect(limit: 1).items.isEmpty
-        let wasPaid = try await !txn.allEntries(under: LedgerKeys.entries(of: sales)).collect(limit: 1).items.isEmpty
+        let isBeingPaid = try await !txn.holds(at: sales).isEmpty()
+        let wasPaid = try await !txn.allEntries(under: LedgerKeys.entries(of: sales)).isEmpty()
         if wasPaid || isBeingPaid { withdrawnDate = date }
     }
 }

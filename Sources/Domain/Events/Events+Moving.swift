@@ -80,7 +80,7 @@ extension RecordView {
     /// Returns whether any key has this prefix.
     package func hasRows(under prefix: DomainKey) async throws(TransactionError) -> Bool {
         let rows = ListCursor(pageSize: 1) { page throws(TransactionError) in try await entries(under: prefix, page) }
-        return try await !rows.collect(limit: 1).items.isEmpty
+        return try await !rows.isEmpty()
     }
 }
 

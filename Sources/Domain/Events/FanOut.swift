@@ -36,7 +36,7 @@ package struct FanOut<Part: FanOutPart>: Job {
             let start = job.after.map { list.place(of: Part.key(of: $0, in: list).bytes) }
             let found = try await ListCursor(pageSize: 100, after: start) {
                 try await run.snapshot.records(Part.Entry.self, under: list, $0)
-            }.collect(limit: 100)
+            }.page(PageRequest(limit: 100))
             let parts = found.items.map { Part($0.record, at: job.event) }
             return { txn in
                 for part in parts { try txn.schedule(part, at: part.home, due: run.now) }

@@ -124,6 +124,6 @@ extension Events {
                 try await snapshot.events(listedIn: snapshot.entries(under: prefixes, part))
             }
         }
-        return try await listed.collect(limit: limit).items.map(\.record)
+        return try await listed.page(PageRequest(limit: limit)).items.map(\.record)
     }
 }

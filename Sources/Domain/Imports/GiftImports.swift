@@ -170,11 +170,11 @@ package struct GiftImports: Sendable {
 
     // MARK: Booking
 
-    /// Starts booking the preview's rows. Confirming again changes nothing. The pages pass `seen`. The API does not, so
-    /// each unanswered doubt about a row gets its default: see ``ImportDoubt/choices``.
+    /// Starts booking the preview's rows, if each question and each ``ImportDoubt`` has an answer. Confirming again
+    /// changes nothing.
     ///
     /// - Parameters:
-    ///   - seen: The version whose preview the caller has seen. With it, each ``ImportDoubt`` needs an answer.
+    ///   - seen: The version whose preview a page has shown. With it, the preview's figures must still be right.
     ///   - certifiedElsewhere: Whether the gifts got tax receipts, or were claimed for Gift Aid, before the import.
     ///     Nil keeps an earlier answer.
     /// - Throws: ``DomainError`` `import-has-questions`, `import-running`, `illegal-transition`, `precondition-failed`,
@@ -207,7 +207,7 @@ package struct GiftImports: Sendable {
         try requireRecognizedRows(of: upload)
         if upload.isPlanned {
             upload.confirmedAt = try await txn.now()
-            upload.layout?.rules?.asksFirst = version != nil
+            upload.layout?.rules?.asksFirst = true
             if let certifiedElsewhere { upload.layout?.rules?.certifiedElsewhere = certifiedElsewhere }
         }
         upload.duplicateOf = try await Self.duplicate(of: upload, txn)
@@ -241,19 +241,28 @@ package struct GiftImports: Sendable {
         return upload
     }
 
-    /// Renews a preview if the books have changed since it was made, and returns the version to confirm.
+    /// Renews a preview if the books have changed since it was made, so that it asks about money that staff have
+    /// recorded meanwhile. Returns the version to confirm, if the caller has seen one.
     ///
-    /// - Throws: `import-has-questions` if the preview now says something else.
+    /// - Throws: `import-has-questions` if the caller has seen a preview that now says something else.
     private func compareAgain(_ id: GiftImportID, seen: Timestamp?, by user: UserID) async throws -> Timestamp? {
-        guard let seen else { return nil }
         let snapshot = try await context.database.snapshot()
         let found = try await find(id, user, snapshot)
-        guard found.version == seen, found.record.status == .preview, var old = found.record.preview.forecast
+        guard found.version == seen ?? found.version, found.record.status == .preview,
+            var old = found.record.preview.forecast
         else { return seen }
         // Sales, deposits and promises do not change the book's version.
         let version = try await snapshot.contactBook(of: found.record.organization)?.version.rawValue ?? 0
         guard version != old.bookVersion || old.payments > 0 || found.record.isStatement else { return seen }
-        let renewed = try await correct(id, Correction(), by: user)
+        let renewed: Stored<GiftImport>
+        do {
+            renewed = try await correct(id, Correction(), by: user)
+        } catch let error as DomainError {
+            // A concurrent attempt of the same request may have confirmed the import.
+            guard try await giftImport(id, for: user).record.status != .preview else { throw error }
+            return seen
+        }
+        if seen == nil { return nil }
         old.bookVersion = renewed.record.preview.forecast?.bookVersion ?? 0
         guard renewed.record.preview.forecast == old else {
             throw DomainError(.conflict, "import-has-questions", "Your books have changed. Check the preview again.")
@@ -292,8 +301,9 @@ package struct GiftImports: Sendable {
                 possible: answers
             )
         }
-        if seen != nil, let forecast = upload.preview.forecast, let doubt = forecast.openDoubts.first,
-            upload.duplicateOf == nil
+        // Confirming a reconciled statement books nothing, and staff then see each line as its columns were read.
+        if upload.duplicateOf == nil, let forecast = upload.preview.forecast,
+            let doubt = forecast.openDoubts.first(where: { $0 != .columns || !upload.isReconciled })
         {
             throw DomainError(.conflict, "import-has-questions", "Answer this first: \(forecast.text(of: doubt))")
         }

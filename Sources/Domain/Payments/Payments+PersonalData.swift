@@ -149,7 +149,7 @@ extension PaymentsCapability: PersonalDataProvider {
         if total > 0 { throw DomainError.balanceRemains("\(name) still holds money. Pay it out or refund it first.") }
         let giftHolds = try await snapshot.homes(of: event.id).all.map { snapshot.holds(at: .cause(event.id), in: $0) }
         for holds in giftHolds + [snapshot.holds(at: .eventSales(event.id))] {
-            guard try await holds.collect(limit: 1).items.isEmpty else { throw DomainError.openPayment }
+            guard try await holds.isEmpty() else { throw DomainError.openPayment }
         }
         let payouts: [Stored<Payout>] = try await snapshot.allRecords(under: PayoutKeys.payouts(of: event.id))
         if payouts.contains(where: \.record.status.isOpen) { throw DomainError.openPayment }

@@ -160,8 +160,7 @@ package final class Reports: Sendable {
         let list = schedule.map(ReportKeys.slots(of:)) ?? ReportKeys.reports(of: owner)
         if schedule != nil {
             let slots = ListCursor(pageSize: 1) { try await snapshot.records(ReportIndexEntry.self, under: list, $0) }
-            let first = try await slots.collect(limit: 1)
-            owner = first.items.first?.record.organization ?? owner
+            owner = try await slots.first()?.record.organization ?? owner
             guard owner == organization ?? owner, let role = try await self.isOrganizer(user, of: owner, in: snapshot)
             else { return Page(items: [], places: [], next: nil) }
             isOrganizer = role

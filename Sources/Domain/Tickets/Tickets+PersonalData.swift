@@ -218,10 +218,10 @@ extension TicketTransferred {
         }
         // The recipient was erased before this job ran, so the erasure found no notification that leads to the other
         // party. The other party's job ran shortly before, so remove the name from its notification here.
-        let latest = try await snapshot.notifications(of: other).collect(limit: 1) {
+        let latest = try await snapshot.notifications(of: other).first {
             $0.record.isAboutTransfer && $0.record.subject.id == ticket.rawValue
         }
-        let erased = latest.items.first?.record.erasing { $0.name == (isForReceiver ? "receiver" : "giver") }
+        let erased = latest?.record.erasing { $0.name == (isForReceiver ? "receiver" : "giver") }
         return { txn in
             if let erased, try await txn.get(erased.key.bytes) != nil { txn.put(erased, at: erased.key) }
         }

@@ -88,7 +88,7 @@ import Testing
             try await api.runJobs()
             try await api.post(order + "/refunds", as: api.mia, refund)
             let snapshot = try await api.server.platform.services.database.snapshot()
-            let refunds = try await snapshot.refunds(to: caller).collect(limit: 10).items
+            let refunds = try await snapshot.refunds(to: caller).collect()
             expectEqual(refunds.map(\.record.reason), [nil, nil])
         }
     }

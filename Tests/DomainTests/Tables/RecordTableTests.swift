@@ -46,10 +46,13 @@ import Testing
         try await store.add((1...1_100).map { Parcel($0, shelf: 1) })
         try await expectEqual(store.ids(onShelf: 1), Array(1...1_100))
         let all = try await store.database.snapshot().all(Parcel.byShelf, under: Parcel.shelf(1))
-        let limited = try await all.collect(limit: 2) { $0.record.id > 1_097 }
+        let limited = try await all.page(PageRequest(limit: 2)) { $0.record.id > 1_097 }
         expectEqual(limited.items.map(\.record.id), [1_098, 1_099])
         expect(limited.next != nil)
-        try await expectNil(all.collect(limit: 3) { $0.record.id > 1_097 }.next)
+        try await expectNil(all.collect(atMost: 2) { $0.record.id > 1_097 })
+        try await expectEqual(all.collect(atMost: 3) { $0.record.id > 1_097 }?.count, 3)
+        try await expectEqual(all.first { $0.record.id > 1_097 }?.record.id, 1_098)
+        try await expectNil(all.page(PageRequest(limit: 3)) { $0.record.id > 1_097 }.next)
     }
 
     @Test func aTimerFollowsItsRecordAndVerificationMissesIt() async throws {

@@ -58,7 +58,7 @@ struct DeliveryPages: SimplePageGroup {
             let cursor = ListCursor(pageSize: Self.pageSize) { [filter] in
                 try await platform.donations.withoutAnonymous(platform.notifications.deliveries.list(filter, $0))
             }
-            found += try await cursor.collect(limit: Self.pageSize).items
+            found += try await cursor.page(PageRequest(limit: Self.pageSize)).items
         }
         let toAddress = ListCursor { try await platform.notifications.deliveries.list(toAddress: recipient, $0) }
         found += try await toAddress.collect().filter(filter.matches)

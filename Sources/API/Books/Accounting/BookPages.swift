@@ -81,7 +81,7 @@ struct BookPages: PlatformPageGroup {
 
     @Sendable private func showClosing(_ call: PageCall) async throws -> PageReply {
         let visit = try await BooksVisit(call, platform)
-        let lastClosing = try await ListCursor(visit.books.closedMonths).collect(limit: 1).items.first
+        let lastClosing = try await ListCursor(visit.books.closedMonths).first()
         let lastClosed = lastClosing?.lastDay
         let typed = call.prefilledForm(["month"]).text("month").flatMap { TypedMonth($0) }
         let lastDay = (typed?.firstDay ?? visit.today.adding(-1, .month)).lastOfMonth

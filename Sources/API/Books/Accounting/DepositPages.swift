@@ -95,7 +95,7 @@ struct DepositPages: OrganizerPageGroup {
         let deposits = try await visit.books.deposits(call.page(ofList: "deposits", limit: 30))
         var form = call.form
         form.suggest(visit.today.description, for: "date")
-        let sales = try await visit.books.undepositedSales(limit: Deposit.giftCounts.upperBound)
+        let sales = try await visit.books.undepositedSales()
         let hasHistory = call.query["history"] != nil || form.isTicked("history")
         var rows = sales.map { GiftRow($0.sale, from: $0.name) }
         for gift in gifts.items + (hasHistory ? try await visit.books.depositableHistory() : []) {
@@ -192,13 +192,11 @@ struct DepositPages: OrganizerPageGroup {
         let link = "\(visit.root)/deposits/\(deposit.id)"
         if deposit.isCancelled { return .redirect(link) }
         let form = call.form.editing { Self.suggest(deposit, in: &$0) }
-        let limit = Deposit.giftCounts.upperBound
         var rows = try await rows(of: deposit, visit)
         let bounced = try await visit.books.bouncedCheques(inHandOn: deposit.date)
         rows += bounced.gifts.map { GiftRow(inHand: $0) } + bounced.sales.map { GiftRow($0.sale, from: $0.name) }
-        rows += try await visit.books.undepositedSales(limit: limit).map { GiftRow($0.sale, from: $0.name) }
-        rows += try await visit.books.undepositedGifts(PageRequest(limit: limit), examining: Self.examinedGifts).items
-            .map { GiftRow(inHand: $0) }
+        rows += try await visit.books.undepositedSales().map { GiftRow($0.sale, from: $0.name) }
+        rows += try await visit.books.undepositedGifts().map { GiftRow(inHand: $0) }
         for index in rows.indices { rows[index].isTicked = form.isTicked("gift-\(rows[index].id)") }
         return .page(
             "books-deposit-correct",

@@ -12,8 +12,8 @@ struct GiftImportRoutes: SimpleRouteGroup {
         Earlier gifts are imported from a CSV file or a workbook, as offline gifts. Upload the file, check the \
         preview, answer its `questions`, confirm, and poll until `status` is `done`. Refunds are deducted, and rows \
         with errors are left out. A row that an earlier import has booked for the same event is skipped, or \
-        updates its gift. `plan` compares the rows with recorded and expected money, and its `warnings` do not \
-        prevent confirming. A line keeps its decision in later files. A preview is deleted after a day.
+        updates its gift. `plan` compares the rows with recorded and expected money, and its `warnings` need \
+        answers too. A line keeps its decision in later files. A preview is deleted after a day.
         """
     static let problems = [hasQuestions, running, changedSince]
 
@@ -180,14 +180,15 @@ struct GiftImportRoutes: SimpleRouteGroup {
                 .post(Self.path + "/confirm"),
                 "Starts booking an import. Idempotent.",
                 details: """
-                    Confirming with `plan.warnings` is deprecated. Each unanswered row then gets its default answer: \
-                    `replace` for `replacing`, which voids or corrects the earlier gift; `deduct` for `refund`, but \
-                    `skip` if `bank` is true; `skip` for `secondPayment`; and `book` for any other question.
+                    It is refused while the preview has `questions` or `plan.warnings`. If the books have changed \
+                    since the preview, the rows are first compared again, which can raise new warnings.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),
-                problems: [Self.hasQuestions, Self.running, .illegalTransition, .eventClosed, .balanceLimit]
+                problems: [
+                    Self.hasQuestions, Self.running, .illegalTransition, .versionStale, .eventClosed, .balanceLimit,
+                ]
             ) { call in
                 try await imports.confirm(
                     call.id("import"),

@@ -188,7 +188,7 @@ package enum GiftImportSchemas {
             .member("sum", .money) { Money($0.forecast.bookableSum, $0.upload.currency) },
             .member("earliestDate", .date, .orNull, "Of the rows that are not known.") { $0.forecast.days?.lowerBound },
             .member("funds", .list(of: fund)) { plan in plan.forecast.funds.map { ($0, plan.upload.cause(of: $0)) } },
-            .member("warnings", .list(of: warning), "What lacks an answer.") { plan in
+            .member("warnings", .list(of: warning), "What needs an answer before confirming.") { plan in
                 plan.forecast.openDoubts.map { ($0, plan.forecast) }
             },
         ]

@@ -14,6 +14,8 @@ extension GiftImportView {
             what = "\(MoneyText.short(Money(kept.amount, currency))) on \(DonorsText.day(kept.date))"
             reason =
                 switch kept.reason {
+                case _ where kept.isKeptWithLine: "Its row has also booked other money that stays."
+                case .document where kept.id.kind == .sale: "The buyer has been told that the order is paid."
                 case .otherImport: "Another import has it too."
                 case .deposit: "It is in a deposit."
                 case .document: "The donor has a receipt or statement for it, or it is in a Gift Aid claim."

@@ -44,8 +44,8 @@ struct StatementPages: OrganizerPageGroup {
             )
         }
         let own = OwnDeclarations(of: try call.user(), platform.services)
-        let declared = try await ListCursor(pageSize: 1) { try await own.page($0) }.collect(limit: 1)
-        let view = Own(rows: rows, hasDeclarations: !declared.items.isEmpty)
+        let declarations = ListCursor(pageSize: 1) { try await own.page($0) }
+        let view = Own(rows: rows, hasDeclarations: try await !declarations.isEmpty())
         return .page("my-statements", view, title: tr("Annual statements"))
     }
 

@@ -22,7 +22,9 @@ struct AdminQueue: Sendable {
         self.text = text
         self.link = link
         let limit = Self.countLimit + 1
-        count = { try await ListCursor(pageSize: limit) { try await list($0) }.collect(limit: limit).items.count }
+        count = {
+            try await ListCursor(pageSize: limit) { try await list($0) }.page(PageRequest(limit: limit)).items.count
+        }
     }
 
     /// - Parameter actor: Nil for an operator account without a user id, which can neither moderate nor handle cases.

@@ -99,7 +99,7 @@ struct ReconciliationPages: SimplePageGroup {
         let chosen = call.form.text("eventId").flatMap { EventID($0) } ?? charge.event
         var events = try await ListCursor(pageSize: 100) {
             try await platform.events.review($0, only: nil, words: words, under: platform.policy, actor)
-        }.collect(limit: 100).items
+        }.page(PageRequest(limit: 100)).items
         if let chosen, !events.contains(where: { $0.event.id == chosen }),
             let older = try? await platform.events.review(chosen, under: platform.policy, actor)
         {

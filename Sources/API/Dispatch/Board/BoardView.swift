@@ -12,8 +12,6 @@ struct BoardView: Sendable {
     }
 
     private static let finishedOrders = 10
-    /// Bounds the reads of each poll.
-    private static let maxHelpers = 500
 
     /// Whether nothing needs a manager's attention.
     let isCalm: Bool
@@ -66,7 +64,7 @@ struct BoardView: Sendable {
         _ platform: Platform
     ) async throws -> [DispatchRow] {
         let active = try await ListCursor { try await platform.associates.list(of: organization, for: manager, $0) }
-            .collect(limit: maxHelpers).items.filter { $0.isOnline || working.contains($0.engagement.user) }
+            .collect { $0.isOnline || working.contains($0.engagement.user) }
         let users = try await platform.services.database.snapshot().disclose(active.map(\.engagement.namedUser))
         return zip(active, users).map { associate, user in
             let (state, tone) = BoardText.availability(of: associate, isWorking: working.contains(user.id))

@@ -33,7 +33,7 @@ struct SupportDeskView: Sendable {
         active.order = .deadline
         let urgent = try await ListCursor(pageSize: Self.queueLength) { [active] in
             try await platform.supportCases.list(active, for: actor, $0)
-        }.collect(limit: Self.queueLength).items.map(\.record)
+        }.page(PageRequest(limit: Self.queueLength)).items.map(\.record)
         var queue = try await SupportListPages.rows(urgent, as: .agent, viewer: actor.user, reader.snapshot)
         for index in queue.indices { queue[index].isCurrent = urgent[index].id == found.id }
         self.queue = queue

@@ -105,8 +105,7 @@ struct SupportListPages: SimplePageGroup {
     }
 
     private func hasHeldMail(_ actor: Actor) async throws -> Bool {
-        try await !ListCursor(pageSize: 1) { try await platform.supportInbound.held($0, for: actor) }.collect(limit: 1)
-            .items.isEmpty
+        try await !ListCursor(pageSize: 1) { try await platform.supportInbound.held($0, for: actor) }.isEmpty()
     }
 
     static func rows(

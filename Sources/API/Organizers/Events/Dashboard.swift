@@ -68,7 +68,7 @@ struct Dashboard: Sendable {
         let clock = EventTimeFormatter(zone: zone, now: platform.services.now)
         let reader = try await platform.gifts(to: event, [.donor, .returns])
         let gifts = try await ListCursor(pageSize: Self.latestCount) { try await reader.page(ReceivedGiftFilter(), $0) }
-            .collect(limit: Self.latestCount) { !$0.isVoid }
+            .page(PageRequest(limit: Self.latestCount)) { !$0.isVoid }
         let names = try await lookup.names(sales.map(\.reservation.namedHolder))
         var rows: [(at: Instant, row: DashboardView.Latest.Row)] = gifts.items.map { gift in
             let row = DashboardView.Latest.Row(
@@ -100,7 +100,8 @@ struct Dashboard: Sendable {
         let reservations = ListCursor(pageSize: 50) {
             try await platform.staffOrders.sales(.all, of: event.id, for: user, $0)
         }
-        let sales = try await reservations.collect(limit: Self.latestCount) { $0.reservation.status == .paid }.items
+        let sales = try await reservations.page(PageRequest(limit: Self.latestCount)) { $0.reservation.status == .paid }
+            .items
         return try await platform.services.database.snapshot().addingOwedRefunds(to: sales)
     }
 

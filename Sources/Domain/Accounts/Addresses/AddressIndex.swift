@@ -27,7 +27,7 @@ package enum AddressIndex {
         let listed = ListCursor(pageSize: lookupLimit) {
             try await snapshot.records(UsernameEntry.self, under: listings(of: address), $0)
         }
-        let users = try await listed.collect(limit: lookupLimit).items.map(\.record.user)
+        let users = try await listed.page(PageRequest(limit: lookupLimit)).items.map(\.record.user)
         guard let holder = try await snapshot.userID(confirmed: address), !users.contains(holder) else { return users }
         return [holder] + users
     }

@@ -62,9 +62,9 @@ package struct Invitations: Sendable {
     /// Lists a user's open invitations, by kind.
     package func list(of user: UserID, _ page: PageRequest) async throws -> Page<Entry> {
         let snapshot = try await services.database.snapshot()
-        return try await ListCursor(pageSize: PageRequest.usualLimit, after: page.after) {
+        return try await ListCursor(pageSize: PageRequest.usualLimit) {
             try await entries(of: user, $0, snapshot)
-        }.collect(limit: page.limit)
+        }.page(page)
     }
 
     /// Returns whether a user may have an open invitation. It examines one page of each kind, so it also returns true

@@ -30,6 +30,13 @@ extension Books {
         try await undepositedGifts(page, examining: .max)
     }
 
+    /// Returns all gifts by cheque or cash that are neither in a deposit nor history, latest first.
+    package func undepositedGifts() async throws -> [ReceivedGift] {
+        let snapshot = try await snapshot()
+        let found = try await UndepositedItems(of: organization, in: snapshot).gifts()
+        return try await GiftReader(of: organization, in: snapshot, details: .donor).gifts(of: found)
+    }
+
     /// - Parameter examining: After about this many offline gifts the page ends, even if it is short or empty.
     package func undepositedGifts(_ page: PageRequest, examining: Int) async throws -> Page<ReceivedGift> {
         let snapshot = try await snapshot()
@@ -38,25 +45,25 @@ extension Books {
         return Page(items: gifts, places: found.places, next: found.next)
     }
 
-    /// Returns the cheques and cash among the last 200 offline gifts before the first day of the books, if they were at
-    /// most 366 days old on that day.
+    /// Returns the cheques and cash from before the first day of the books, if a deposit may still hold them.
     package func depositableHistory() async throws -> [ReceivedGift] {
         let snapshot = try await snapshot()
         guard let firstDay = try await snapshot.firstDayOfBooks(of: organization) else { return [] }
         var filter = ReceivedGiftFilter()
         filter.source = .offline
+        filter.from = CalendarDate(daysSince1970: max(0, firstDay.daysSince1970 - Deposit.maxDaysOfHistory))
         filter.to = firstDay.adding(days: -1)
         let reader = try await GiftReader(of: organization, in: snapshot, details: .donor)
-        return try await reader.page(filter, PageRequest(limit: Deposit.giftCounts.upperBound)).items.filter {
+        return try await reader.all(filter).collect {
             guard let gift = $0.offline, gift.isHistory, !gift.isVoid else { return false }
             return Deposit.mayHold(gift.payment, olderThan: firstDay)
         }
     }
 
     /// Returns the cheques and cash for tickets that are not in a deposit, latest first, with their payers' names.
-    package func undepositedSales(limit: Int) async throws -> [(sale: OfflineSale, name: String?)] {
+    package func undepositedSales() async throws -> [(sale: OfflineSale, name: String?)] {
         let snapshot = try await snapshot()
-        return try await snapshot.named(UndepositedItems(of: organization, in: snapshot).sales(limit: limit))
+        return try await snapshot.named(UndepositedItems(of: organization, in: snapshot).sales())
     }
 
     /// Returns the bounced cheques that are not in a deposit, but could have been in a deposit made on `day`.

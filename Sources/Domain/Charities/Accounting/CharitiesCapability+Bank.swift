@@ -38,7 +38,7 @@ extension CharitiesCapability: BankAccountKeeper {
             return item
         }
         return try await items
-            + snapshot.ordersWithLinks(at: query.events, examining: MoneyQuery.limit).map {
+            + snapshot.ordersWithLinks(at: query.events).map {
                 let id = MoneyReference(.invoice, $0.id.rawValue, event: $0.event, holder: $0.holder)
                 return MoneyItem(id, $0.price, on: $0.made.utcDay, names: [$0.company, $0.statedName])
             }
@@ -100,7 +100,7 @@ extension CharitiesCapability: BankAccountKeeper {
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
         let paid = try await ListCursor { try await snapshot.payouts(of: query.events, $0) }
-            .collect(limit: MoneyQuery.limit) { $0.status == .paid }.items
+            .collect { $0.status == .paid }
         let bookings = try await snapshot.entries(
             at: paid.map { BookKeys.booking($0.transfers[0].rawValue, of: query.organization) }
         )
@@ -110,6 +110,19 @@ extension CharitiesCapability: BankAccountKeeper {
             let date = zone.date(at: transfer.version.instant)
             return MoneyItem(id, payout.money, on: date, reference: payout.bankReference)
         }
+    }
+
+    package static func firstDayOfLatePayments(
+        bookedOn day: CalendarDate,
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> CalendarDate {
+        var first = day
+        try await OfflineLines(of: organization, in: snapshot).scan(day.daysSince1970...day.daysSince1970, []) {
+            let isPayment = [.gift, .tickets].contains($0.line.kind) && $0.line.money.amount > 0
+            if isPayment { first = min(first, $0.line.date) }
+        }
+        return first
     }
 
     // MARK: Booking
@@ -155,77 +168,33 @@ extension CharitiesCapability: BankAccountKeeper {
         if effect.before.payment.isVoid { throw repeated }
     }
 
-    /// Undoes what a part has recorded, without checking permission. Returns true if nothing of it is left, and false
-    /// if the record has changed since and is therefore kept.
-    package static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool {
-        guard let id = part.target?.id else { return true }
-        do {
-            switch part.action {
-            case .deposit: return try await cancel(DepositID(id), of: part.amount, clerk, in: txn)
-            case .pay: return try await removePayment(of: GiftAidClaimID(id), part.amount, clerk, in: txn)
-            default:
-                return try await removeReturn(
-                    part,
-                    of: RecordedPayment(id, of: clerk.organization, in: txn),
-                    clerk,
-                    in: txn
-                )
-            }
-        } catch let error as DomainError where error.kind == .absent {
-            return true
-        }
+    // MARK: Reversing
+
+    package static func hasChanged(
+        since part: LinePart,
+        on day: CalendarDate,
+        of organization: OrganizationID,
+        in view: some RecordView
+    ) async throws -> Bool {
+        if case .changed = try await PartReversal(part, on: day, of: organization, in: view) { true } else { false }
     }
 
-    private static func cancel(
-        _ id: DepositID,
-        of amount: Int64,
-        _ clerk: BankClerk,
-        in txn: Transaction
-    ) async throws -> Bool {
-        let key = BookKeys.deposit(id, of: clerk.organization)
-        guard let old = try await txn.record(Deposit.self, at: key)?.record, !old.isCancelled else { return true }
-        guard old.date == clerk.date, old.total.amount == amount, old.items.allSatisfy({ $0.returnedOn == nil }) else {
-            return false
+    package static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws {
+        switch try await PartReversal(part, on: clerk.date, of: clerk.organization, in: txn) {
+        case .nothingLeft, .changed: break
+        case .deposit(let old):
+            var deposit = old
+            deposit.isCancelled = true
+            try await Bookkeeper(of: clerk.organization, in: txn).save(deposit, replacing: old)
+        case .claimPayment(let old):
+            var new = old
+            new.claim.paidOn = nil
+            new.claim.paid = nil
+            try await txn.save(new, replacing: old)
+            try await txn.book(new)
+        case .returnedMoney(let old, let restored):
+            try await clerk.payments.save(restored, .init(), replacing: old, by: clerk.user, in: txn)
         }
-        var deposit = old
-        deposit.isCancelled = true
-        try await Bookkeeper(of: clerk.organization, in: txn).save(deposit, replacing: old)
-        return true
-    }
-
-    private static func removePayment(
-        of id: GiftAidClaimID,
-        _ amount: Int64,
-        _ clerk: BankClerk,
-        in txn: Transaction
-    ) async throws -> Bool {
-        let old = try await txn.giftAidSchedule(id, of: clerk.organization)
-        guard old.claim.paidOn == clerk.date, old.claim.paid == amount else { return old.claim.paidOn == nil }
-        var new = old
-        new.claim.paidOn = nil
-        new.claim.paid = nil
-        try await txn.save(new, replacing: old)
-        try await txn.book(new)
-        return true
-    }
-
-    private static func removeReturn(
-        _ part: LinePart,
-        of old: RecordedPayment,
-        _ clerk: BankClerk,
-        in txn: Transaction
-    ) async throws -> Bool {
-        var payment = old.payment
-        if part.action == .bounce {
-            guard payment.bouncedOn == clerk.date else { return payment.bouncedOn == nil }
-            payment.status = .received
-        } else {
-            guard let index = payment.refunds.lastIndex(where: { $0.date == clerk.date && $0.amount == -part.amount })
-            else { return payment.refunds.isEmpty }
-            payment.refunds.remove(at: index)
-        }
-        try await clerk.payments.save(payment, .init(), replacing: old, by: clerk.user, in: txn)
-        return true
     }
 }
 

@@ -13,6 +13,8 @@ package struct Deposit: DatedRecord, Hashable {
     package static let giftCounts = 1...200
     /// The most gifts from before the first day of the books. Each of them is rebooked in the deposit's transaction.
     static let maxHistoryGifts = 40
+    /// The greatest age of such a gift on the first day of the books.
+    static let maxDaysOfHistory = 366
     package static let referenceCharacters = 1...100
 
     package let id: DepositID
@@ -91,7 +93,7 @@ package struct Deposit: DatedRecord, Hashable {
     /// Returns whether money from before the first day of the books may still have been in hand on that day. That is
     /// assumed for cheques and cash that were at most 366 days old.
     package static func mayHold(_ payment: OfflinePayment, olderThan firstDay: CalendarDate) -> Bool {
-        payment.inHand > 0 && firstDay <= payment.date.adding(days: 366)
+        payment.inHand > 0 && firstDay <= payment.date.adding(days: maxDaysOfHistory)
     }
 
     /// - Parameter gifts: At least one payment. All must have the same currency.

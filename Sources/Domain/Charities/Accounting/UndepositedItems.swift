@@ -12,27 +12,23 @@ struct UndepositedItems {
 
     private let organization: OrganizationID
     private let snapshot: Snapshot
-    /// The undeposited amount.
-    private let balance: Int128
+    private let lines: OfflineLines
 
     init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
         self.organization = organization
         self.snapshot = snapshot
-        balance = try await OfflineLines(of: organization, in: snapshot).balance(of: .undeposited)
+        lines = try await OfflineLines(of: organization, in: snapshot)
     }
 
     /// - Parameter examining: After this many gifts the page ends, even if it is short or empty.
     func gifts(_ page: PageRequest, examining: Int) async throws -> Page<OfflineGift> {
-        let reader = try await GiftReader(of: organization, in: snapshot, details: [])
-        return try await collect(page, examining: examining, amount: \.payment.inHand) {
-            try await giftPage($0, reader)
-        } others: {
-            try await salePage(Self.firstPage).items.map(\.payment.inHand)
-        }
+        try await gifts(after: page.after, limit: page.limit, examining: examining)
     }
 
-    func sales(limit: Int) async throws -> [OfflineSale] {
-        try await collect(PageRequest(limit: limit), examining: .max, amount: \.payment.inHand) {
+    func gifts() async throws -> [OfflineGift] { try await gifts(after: nil, limit: .max, examining: .max).items }
+
+    func sales() async throws -> [OfflineSale] {
+        try await collect(after: nil, limit: .max, examining: .max, amount: \.payment.inHand) {
             try await salePage($0)
         } others: {
             let reader = try await GiftReader(of: organization, in: snapshot, details: [])
@@ -40,29 +36,42 @@ struct UndepositedItems {
         }.items
     }
 
-    /// Returns the cheques that were in hand on `day` and have bounced since. It searches only the last gifts up to
-    /// that day, and the latest sales.
+    /// Returns the cheques that were in hand on `day` and have bounced since.
     func bounced(since day: CalendarDate) async throws -> (gifts: [OfflineGift], sales: [OfflineSale]) {
         func wasInHand(_ payment: OfflinePayment) -> Bool {
             payment.inHand > 0 && payment.date <= day && payment.bouncedOn.map { day <= $0 } == true
         }
-        let request = PageRequest(limit: Deposit.giftCounts.upperBound)
-        var filter = ReceivedGiftFilter()
-        filter.source = .offline
-        filter.to = day
-        let gifts = try await GiftReader(of: organization, in: snapshot, details: []).page(filter, request).map(
-            \.offline
+        // A bounce is booked on its day or, if that day is closed, later.
+        var subjects: Set<UInt64> = []
+        try await lines.scan(day.daysSince1970...Int(Int32.max), []) { subjects.insert($0.position[2]) }
+        let ids = subjects.sorted(by: >)
+        let gifts: [OfflineGift?] = try await snapshot.optionalRecords(
+            at: ids.map { OfflineGift.key(OfflineGiftID($0), of: organization) }
         )
-        let sales = try await snapshot.records(OfflineSale.self, under: OfflineSale.keys(of: organization), request)
-            .map(\.record)
-        let ownGifts = try await withoutDeposit(gifts) { gift in gift.flatMap { wasInHand($0.payment) ? $0.id : nil } }
-        let ownSales = try await withoutDeposit(sales) { wasInHand($0.payment) ? OfflineGiftID($0.id.rawValue) : nil }
-        return (ownGifts.items.compactMap(\.self), ownSales.items)
+        let sales: [OfflineSale?] = try await snapshot.optionalRecords(
+            at: ids.map { OfflineSale.key(ReservationID($0), of: organization) }
+        )
+        let ownGifts = gifts.compactMap(\.self).filter { wasInHand($0.payment) }
+        let ownSales = sales.compactMap(\.self).filter { wasInHand($0.payment) }
+        return (
+            try await indexesWithoutDeposit(ownGifts, id: \.id).map { ownGifts[$0] },
+            try await indexesWithoutDeposit(ownSales) { OfflineGiftID($0.id.rawValue) }.map { ownSales[$0] }
+        )
+    }
+
+    private func gifts(after cursor: [UInt8]?, limit: Int, examining: Int) async throws -> Page<OfflineGift> {
+        let reader = try await GiftReader(of: organization, in: snapshot, details: [])
+        return try await collect(after: cursor, limit: limit, examining: examining, amount: \.payment.inHand) {
+            try await giftPage($0, reader)
+        } others: {
+            try await salePage(Self.firstPage).items.map(\.payment.inHand)
+        }
     }
 
     /// - Parameter others: Returns the amounts of the latest items in the other list.
     private func collect<Item>(
-        _ page: PageRequest,
+        after cursor: [UInt8]?,
+        limit: Int,
         examining: Int,
         amount: (Item) -> Int64,
         read: (PageRequest) async throws -> Page<Item>,
@@ -70,8 +79,8 @@ struct UndepositedItems {
     ) async throws -> Page<Item> {
         var items = [Item]()
         var places = [[UInt8]]()
-        var rest = balance
-        var request = PageRequest(limit: Self.firstPage.limit, after: page.after)
+        var rest = lines.balance(of: .undeposited)
+        var request = PageRequest(limit: Self.firstPage.limit, after: cursor)
         var examined = 0
         while rest != 0 {
             if examined >= examining { return Page(items: items, places: places, next: request.after) }
@@ -79,9 +88,9 @@ struct UndepositedItems {
             examined += request.limit
             items = items + part.items
             places = places + part.places
-            if items.count > page.limit {
-                let kept = Array(places.prefix(page.limit))
-                return Page(items: Array(items.prefix(page.limit)), places: kept, next: kept.last)
+            if items.count > limit {
+                let kept = Array(places.prefix(limit))
+                return Page(items: Array(items.prefix(limit)), places: kept, next: kept.last)
             }
             guard let next = part.next else { break }
             var found = part.items.map(amount)
@@ -107,13 +116,17 @@ struct UndepositedItems {
         }
     }
 
-    /// - Parameter id: Returns nil for an item that cannot be deposited.
     private func withoutDeposit<Item>(_ page: Page<Item>, id: (Item) -> OfflineGiftID?) async throws -> Page<Item> {
-        let eligible = page.items.enumerated().compactMap { index, item in id(item).map { (index: index, id: $0) } }
+        let kept = try await indexesWithoutDeposit(page.items, id: id)
+        return Page(items: kept.map { page.items[$0] }, places: kept.map { page.places[$0] }, next: page.next)
+    }
+
+    /// - Parameter id: Returns nil for an item that cannot be deposited.
+    private func indexesWithoutDeposit<Item>(_ items: [Item], id: (Item) -> OfflineGiftID?) async throws -> [Int] {
+        let eligible = items.enumerated().compactMap { index, item in id(item).map { (index: index, id: $0) } }
         let deposits = try await snapshot.entries(
             at: eligible.map { BookKeys.deposit(holding: $0.id, of: organization) }
         )
-        let kept = zip(eligible, deposits).filter { $1 == nil }.map(\.0.index)
-        return Page(items: kept.map { page.items[$0] }, places: kept.map { page.places[$0] }, next: page.next)
+        return zip(eligible, deposits).filter { $1 == nil }.map(\.0.index)
     }
 }

@@ -92,7 +92,6 @@ extension Transaction {
 extension Snapshot {
     package func hasPendingCorrections(_ organization: OrganizationID) async throws -> Bool {
         let prefix = PendingCorrection.keys(of: organization)
-        return try await !ListCursor(pageSize: 1) { try await self.entries(under: prefix, $0) }.collect(limit: 1).items
-            .isEmpty
+        return try await !ListCursor(pageSize: 1) { try await self.entries(under: prefix, $0) }.isEmpty()
     }
 }

@@ -11,8 +11,6 @@ import KVStore
 /// reassignment and the giver is then erased, the charity repays a claim that it could have kept.
 extension GiftAidDeclaration {
     private static let maxReassigned = 200
-    /// The most declarations that one transaction updates.
-    private static let maxUpdatedTogether = 200
 
     static func recordReassignments(of change: DonorBookChange, in txn: Transaction) async throws {
         for case (let old?, let new?) in change.offlineGifts where new.contact != old.contact {
@@ -46,8 +44,8 @@ extension GiftAidDeclaration {
         let snapshot = change.snapshot
         let organization = change.organization
         let found = try await ListCursor { try await snapshot.declarations(ofDonor: donor, of: organization, $0) }
-            .collect(limit: maxUpdatedTogether) { $0.from != nil }
-        for declaration in found.items {
+            .collect { $0.from != nil }
+        for declaration in found {
             let old = try await txn.declaration(declaration.id, of: organization)
             var new = old
             new.reassigned = (old.reassigned + ids(old).filter { !old.reassigned.contains($0) }).suffix(maxReassigned)

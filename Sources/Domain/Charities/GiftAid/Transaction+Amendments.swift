@@ -42,7 +42,7 @@ extension Transaction {
         // mailbox.
         let speaksForDonor = author == .staff || old.isVerified || old.user?.isGuest == true
         let others = try await ListCursor { try await snapshot.declarations(ofDonor: old.donor, of: organization, $0) }
-            .collect(limit: GiftAidAmendment.maxCancelledTogether) {
+            .page(PageRequest(limit: GiftAidAmendment.maxCancelledTogether)) {
                 $0.id != old.id && $0.isOpen(on: day) && (speaksForDonor || $0.user == old.user)
             }
         for other in others.items { try await amend(declaration(other.id, of: organization), entry) }

@@ -37,8 +37,8 @@ extension Snapshot {
     /// - Parameter limit: The number of newest events to check.
     package func poolsMoney(owner: OrganizationID?, limit: Int) async throws -> Bool {
         var first = owner
-        for event in try await everyEvent.collect(limit: limit).items.map(\.record) where event.organizationID != first
-        {
+        for event in try await everyEvent.page(PageRequest(limit: limit)).items.map(\.record)
+        where event.organizationID != first {
             guard try await holdsMoney(for: event) else { continue }
             if first != nil { return true }
             first = event.organizationID

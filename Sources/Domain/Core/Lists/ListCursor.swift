@@ -6,6 +6,9 @@ package import KVStore
 ///     let memberships = try await ListCursor { try await organizations.memberships(of: user, $0) }.collect()
 ///
 /// A page may be short or empty before the end, so code that decides on a whole list must not stop at the first page.
+///
+/// No method returns a part of the list as if it were the whole. A decision gets all items, or nil from
+/// ``collect(atMost:where:)``. Only ``page(_:where:)`` takes a limit, and its result says where the list continues.
 package struct ListCursor<Item, Failure: Error>: AsyncSequence, AsyncIteratorProtocol {
     private let read: (PageRequest) async throws(Failure) -> Page<Item>
     /// Nil after the last page.
@@ -47,25 +50,47 @@ package struct ListCursor<Item, Failure: Error>: AsyncSequence, AsyncIteratorPro
         }
     }
 
-    package func collect() async throws(Failure) -> [Item] {
+    package func collect(where isIncluded: (Item) -> Bool = { _ in true }) async throws(Failure) -> [Item] {
         var cursor = self
         var items = [Item]()
-        while let page = try await cursor.nextPage() { items += page.items }
+        while let page = try await cursor.nextPage() { items += page.items.filter(isIncluded) }
         return items
     }
 
-    /// Returns the first `limit` selected items. The result has no `next` only if the list has ended.
+    /// Returns all selected items, or nil if there are more than `count`.
     package func collect(
-        limit: Int,
+        atMost count: Int,
         where isIncluded: (Item) -> Bool = { _ in true }
-    ) async throws(Failure) -> Page<Item> {
-        precondition(limit > 0, "the limit must be positive")
+    ) async throws(Failure) -> [Item]? {
         var cursor = self
         var items = [Item]()
+        while items.count <= count, let page = try await cursor.nextPage() { items += page.items.filter(isIncluded) }
+        return items.count <= count ? items : nil
+    }
+
+    package func first(where isIncluded: (Item) -> Bool = { _ in true }) async throws(Failure) -> Item? {
+        var cursor = self
+        while let page = try await cursor.nextPage() {
+            if let item = page.items.first(where: isIncluded) { return item }
+        }
+        return nil
+    }
+
+    package func isEmpty() async throws(Failure) -> Bool { try await first() == nil }
+
+    /// Returns a page of the selected items, for a paged list or for one step of a job. The page is short only if the
+    /// list has ended.
+    package func page(
+        _ wanted: PageRequest,
+        where isIncluded: (Item) -> Bool = { _ in true }
+    ) async throws(Failure) -> Page<Item> {
+        var cursor = self
+        if let after = wanted.after { cursor.request = request.map { PageRequest(limit: $0.limit, after: after) } }
+        var items = [Item]()
         var places = [[UInt8]]()
-        while items.count < limit, let page = try await cursor.nextPage() {
+        while items.count < wanted.limit, let page = try await cursor.nextPage() {
             for (item, place) in zip(page.items, page.places) where isIncluded(item) {
-                if items.count == limit { return Page(items: items, places: places, next: places.last) }
+                if items.count == wanted.limit { return Page(items: items, places: places, next: places.last) }
                 items.append(item)
                 places.append(place)
             }

@@ -22,8 +22,7 @@ extension BillingPart {
     ]
 
     private static func requireSettledAccount(of user: UserID, _ txn: Transaction) async throws {
-        let holds = try await txn.holds(at: .associate(user)).collect(limit: 1)
-        guard holds.items.isEmpty else { throw DomainError.openPayment }
+        guard try await txn.holds(at: .associate(user)).isEmpty() else { throw DomainError.openPayment }
         guard let open = try await txn.associateBalances(of: user).first(where: { $0.amount != 0 }) else { return }
         throw open.amount < 0
             ? DomainError.debtRemains("The associate's balance in \(open.currency) is negative. Repay it first.")

@@ -54,9 +54,9 @@ package struct DispatchRequests: Sendable {
         let id = DispatchRequestID(try await services.ids.mint(at: [Home(of: requester)])[0])
         // Counted outside the transaction, which would otherwise conflict with all the user's other requests.
         let open = try await services.database.snapshot().allEntries(under: MatchingKeys.openRequests(by: user))
-            .collect(limit: MatchingLimits.openRequests)
+            .collect(atMost: MatchingLimits.openRequests - 1)
         let result = try await Requests(services).run(key, .init(.dispatchRequest, id)) { txn in
-            guard open.items.count < MatchingLimits.openRequests else { throw DomainError.tooManyOpenRequests }
+            guard open != nil else { throw DomainError.tooManyOpenRequests }
             let request = try await newRequest(id, details, service: service, seen: seen, by: requester, txn)
             var editor = DispatchRequestEditor(new: request, in: txn)
             if request.searchFrom <= editor.now { try editor.beginSearch() }

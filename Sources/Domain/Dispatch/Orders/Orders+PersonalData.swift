@@ -28,8 +28,8 @@ extension Orders {
     private static func requireNoOpenOrders(of user: UserID, _ txn: Transaction) async throws {
         for owner in [OrderKeys.Owner.user(user), .organization(.personal(user))] {
             let index = OrderKeys.index(.open, of: owner)
-            let open = try await ListCursor(pageSize: 1) { try await txn.entries(under: index, $0) }.collect(limit: 1)
-            guard open.items.isEmpty else { throw DomainError.openOrders }
+            let open = ListCursor(pageSize: 1) { try await txn.entries(under: index, $0) }
+            guard try await open.isEmpty() else { throw DomainError.openOrders }
         }
     }
 

@@ -44,9 +44,9 @@ extension DonorLists {
         for user: UserID
     ) async throws -> DonorSums? {
         let found = try await reader(of: organization, filter, for: user, details: []).all(filter).collect(
-            limit: Self.maxSummed
+            atMost: Self.maxSummed
         )
-        return found.next == nil ? found.items.reduce(into: DonorSums()) { $0.add($1.net) } : nil
+        return found?.reduce(into: DonorSums()) { $0.add($1.net) }
     }
 
     private func reader(

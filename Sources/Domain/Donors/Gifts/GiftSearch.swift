@@ -88,10 +88,9 @@ struct GiftSearch {
         let tables = [Table.donationWords, .offlineGiftWords, .unnamedGiftWords]
         let scopes = tables.map { DonorKeys.rows($0, of: reader.organization) }
         guard let index = try await WordSearch(TextSearch(word), scopes: scopes, in: snapshot) else { return nil }
-        let found = try await ListCursor(pageSize: min(limit, 500)) { try await index.candidates($0) }.collect(
-            limit: limit
+        return try await ListCursor(pageSize: min(limit + 1, 500)) { try await index.candidates($0) }.collect(
+            atMost: limit
         )
-        return found.next == nil ? found.items : nil
     }
 
     /// Returns the donors' gifts, including void ones, or nil if there are too many.
@@ -106,9 +105,9 @@ struct GiftSearch {
         }
         let records = try await snapshot.donors(donors, of: reader.organization).flatMap { $0?.records ?? [] }
         let lists = records.map { DonorKeys.rows(.voidGifts, of: reader.organization).appending($0.id) }
-        let void = try await ListCursor { try await snapshot.merged(lists, $0) }.collect(limit: limit)
-        guard void.next == nil else { return nil }
-        return try await found + reader.rows(ofRecords: void.items.map { try ScannedEntry($0).number(at: 16) })
+        let void = try await ListCursor { try await snapshot.merged(lists, $0) }.collect(atMost: limit)
+        guard let void else { return nil }
+        return try await found + reader.rows(ofRecords: void.map { try ScannedEntry($0).number(at: 16) })
     }
 }
 

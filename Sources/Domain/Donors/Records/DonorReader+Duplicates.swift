@@ -70,7 +70,7 @@ extension DonorReader {
             // The scan starts without the distance and the entry's last byte, so that the entry itself is read again.
             let start = after.map { Array($0.dropLast(2)) }
             let cursor = ListCursor(after: start) { [snapshot] in try await snapshot.entries(under: index, $0) }
-            let found = try await cursor.collect(limit: PageRequest.limits.upperBound)
+            let found = try await cursor.page(PageRequest(limit: PageRequest.limits.upperBound))
             let entries = found.places
             let firsts = entries.indices.dropLast(found.next == nil ? 0 : Self.maxSimilar)
             let pairs = firsts.flatMap { first in

@@ -44,8 +44,7 @@ struct DonorRenamed: Job {
 extension DonorsCapability: ProfileObserver {
     package static func profileChanged(from old: User, to new: User, in txn: Transaction) async throws {
         for user in [new.id] + new.claimedGuests {
-            let first = try await txn.allEntries(under: Table.userDonorRecords.rows(of: user)).collect(limit: 1)
-            if first.items.isEmpty { continue }
+            if try await txn.allEntries(under: Table.userDonorRecords.rows(of: user)).isEmpty() { continue }
             let now = try await txn.startTimestamp()
             try txn.schedule(
                 DonorRenamed(user, revision: now.rawValue, after: nil),

@@ -5,7 +5,8 @@ import KVStore
 /// The statements of one bank account. Most files do not name their account, so the account is inferred from the lines.
 ///
 /// Files that share lines, or whose balances join, belong to one account. Two such series that run side by side belong
-/// to two accounts. Any other series continues an account after a gap.
+/// to two accounts, and so do two series that name different accounts. Any other series continues an account after a
+/// gap.
 ///
 ///     current account   September ── October ── November
 ///     savings account   September ┄┄┄┄ gap ┄┄┄┄ November
@@ -18,6 +19,9 @@ struct AccountStatements {
     var lines: [LineDecision] { files.flatMap(\.lines) }
     /// Whether the account's last day ends with a balance of zero.
     var isEmptied: Bool { files.contains { $0.days.upperBound == days.upperBound && $0.endsWithZero } }
+
+    /// The hashes of the account's numbers, as far as its files name them.
+    private var numbers: Set<UInt64> { Set(files.compactMap(\.statement.preview.forecast?.account)) }
 
     /// - Parameter files: At least one.
     private init(_ files: [StatementFile]) {
@@ -43,7 +47,9 @@ struct AccountStatements {
         }
         var accounts: [AccountStatements] = []
         for next in series.sorted(by: { $0.days.lowerBound < $1.days.lowerBound }) {
-            if let index = accounts.firstIndex(where: { !$0.runsBeside(next) }) {
+            let named = accounts.firstIndex { !$0.numbers.isDisjoint(with: next.numbers) }
+            let inferred = accounts.firstIndex { ($0.numbers.isEmpty || next.numbers.isEmpty) && !$0.runsBeside(next) }
+            if let index = named ?? inferred {
                 accounts[index] = AccountStatements(accounts[index].files + next.files)
             } else {
                 accounts.append(next)

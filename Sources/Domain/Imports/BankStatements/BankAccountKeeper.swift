@@ -18,6 +18,14 @@ package protocol BankAccountKeeper: MoneyProvider {
         in snapshot: Snapshot
     ) async throws -> [MoneyItem]
 
+    /// Returns the earliest day of the offline payments that are booked on the first day after a closed month, or that
+    /// day itself. An earlier payment is booked there if staff have recorded it after the closing.
+    static func firstDayOfLatePayments(
+        bookedOn day: CalendarDate,
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> CalendarDate
+
     /// Records one deposit of cheques and cash in hand, on the line's day, and returns that deposit.
     static func deposit(
         _ items: [MoneyReference],
@@ -28,9 +36,16 @@ package protocol BankAccountKeeper: MoneyProvider {
     /// Records a bounce, a refund or the payment of a Gift Aid claim, in the transaction that decides the line.
     static func book(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws
 
-    /// Reverses a part. It checks no permission, because an undo must finish. Returns false, and keeps the record, if
-    /// the record has changed since the part was booked.
-    static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool
+    /// Returns whether the movement that a part has booked on a day was corrected or built upon, so that it must stay.
+    static func hasChanged(
+        since part: LinePart,
+        on day: CalendarDate,
+        of organization: OrganizationID,
+        in view: some RecordView
+    ) async throws -> Bool
+
+    /// Reverses a part whose movement has not changed. It checks no permission, because an undo must finish.
+    static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws
 }
 
 /// The user, day and services with which one line is booked.

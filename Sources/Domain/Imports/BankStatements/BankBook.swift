@@ -77,7 +77,7 @@ struct BankBook {
         guard let first = days.min(), let last = days.max() else { return }
         let query = MoneyQuery(
             organization: organization,
-            events: try await snapshot.eventIDs(of: organization).suffix(MoneyQuery.limit).reversed(),
+            events: try await snapshot.eventIDs(of: organization).reversed(),
             since: CalendarDate(daysSince1970: max(0, first.daysSince1970 - Self.maxDays)),
             includesUndeposited: false
         )

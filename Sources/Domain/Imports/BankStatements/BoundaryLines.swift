@@ -10,10 +10,8 @@ import KVStore
 /// Without balances or transaction ids, these may be one payment or two, so staff are asked. Files that share more than
 /// that day have the same part of it, and need no question.
 ///
-/// ``ImportComparison`` uses this type for the preview of a reconciled statement.
+/// ``ImportComparison`` uses this type for the preview of a statement.
 struct BoundaryLines {
-    private static let maxEqualLines = 100
-
     struct Result {
         /// The occurrences by line number. They replace the occurrences from ``LineCounter``.
         var occurrences: [Int: Int] = [:]
@@ -24,22 +22,27 @@ struct BoundaryLines {
         let question: ImportPlan.Question
         let digest: UInt64
         let hasBalance: Bool
+        let isLeftOut: Bool
     }
 
     private var days: ClosedRange<CalendarDate>?
     private var lines: [CalendarDate: [Line]] = [:]
 
-    mutating func add(_ payment: ImportedPayment, _ id: LineID, line: Int, after start: CSVRows.Position) {
+    mutating func add(_ reading: RowClassifier.Reading, _ id: LineID, after start: CSVRows.Position) {
+        guard let payment = reading.payment else { return }
         let day = payment.entry.date
         let first = min(day, days?.lowerBound ?? day)
         let last = max(day, days?.upperBound ?? day)
         if days != first...last { lines = lines.filter { $0.key == first || $0.key == last } }
         days = first...last
-        guard day == first || day == last, payment.transactionID == nil,
-            lines[day, default: []].count < ImportPlan.maxQuestions / 2
-        else { return }
-        let question = ImportPlan.Question(.secondPayment, line: line, after: start)
-        lines[day, default: []].append(Line(question: question, digest: id.digest, hasBalance: payment.balance != nil))
+        guard day == first || day == last, payment.transactionID == nil else { return }
+        let line = Line(
+            question: ImportPlan.Question(.secondPayment, line: reading.line, after: start),
+            digest: id.digest,
+            hasBalance: payment.balance != nil,
+            isLeftOut: reading.outcome != .gift
+        )
+        lines[day, default: []].append(line)
     }
 
     func identify(in upload: GiftImport, _ snapshot: Snapshot) async throws -> Result {
@@ -47,18 +50,20 @@ struct BoundaryLines {
         if lines.isEmpty { return result }
         let groups = Dictionary(grouping: lines.values.joined(), by: \.digest).sorted { $0.key < $1.key }
         let lists = groups.map { DecisionKeys.all(of: upload.organization).appending($0.key) }
-        let stored = try await snapshot.decisions(under: lists, limit: Self.maxEqualLines, of: upload.organization)
+        let stored = try await snapshot.decisions(under: lists, of: upload.organization)
         let adjacent = try await adjacentImports(of: Array(stored.joined()), to: upload, snapshot)
-        for (equal, known) in zip(groups.map(\.value), stored) where (1..<Self.maxEqualLines).contains(known.count) {
+        for (equal, known) in zip(groups.map(\.value), stored) where !known.isEmpty {
             if equal[0].hasBalance, known.contains(where: { !$0.balances.isEmpty }) { continue }
             let isDoubtful = { (line: LineDecision) in
                 !line.appearances.isEmpty && line.appearances.allSatisfy { adjacent.contains($0.upload) }
             }
             var unmatched = (known.filter { !isDoubtful($0) } + known.filter(isDoubtful))[...]
-            var unused = (0..<equal.count + known.count).filter { !known.map(\.id.occurrence).contains($0) }[...]
-            for question in equal.map(\.question) {
+            let used = Set(known.map(\.id.occurrence))
+            var unused = (0..<equal.count + known.count).filter { !used.contains($0) }[...]
+            for line in equal {
+                let question = line.question
                 var match = unmatched.popFirst()
-                if match.map(isDoubtful) == true {
+                if match.map(isDoubtful) == true, !line.isLeftOut {
                     let isSeparate = upload.layout?.rules?.separateLines.contains(question.line) == true
                     if isSeparate { match = nil } else { result.questions.append(question) }
                 }
@@ -80,7 +85,9 @@ struct BoundaryLines {
             // An equal digest proves a repeated export only if the file has several rows. Two different exports with
             // one equal payment each are identical too.
             let isSameExport = other.digest == upload.digest && other.preview.rows + other.preview.leftOut > 1
-            guard !isSameExport, let days, let span = other.statementDays else { return false }
+            guard !isSameExport, let days else { return false }
+            // An import that has booked nothing has no days, and so does not show how much of this day it has.
+            guard let span = other.statementDays else { return true }
             return span.upperBound <= days.lowerBound || span.lowerBound >= days.upperBound
         }
         return Set(adjacent.map(\.id))

@@ -21,8 +21,8 @@ package struct BankRemainders: Sendable {
 }
 
 extension GiftImports {
-    /// The most lines of one kind, decided or undecided, that a page reads.
-    static let maxComparedLines = 20_000
+    /// If the statements have more lines, only the ends of each file are read to tell its account.
+    private static let maxLinesForAccounts = 20_000
     /// Without a period, the remainders go back this far from the latest line.
     private static let maxRemainingDays = 731
     /// An account that has had no statement for this long is no longer expected to have one, if another account
@@ -36,7 +36,8 @@ extension GiftImports {
     ///     two years. If the period begins in 1970, no statement is expected before the first statement, except in the
     ///     period's last month.
     ///   - lastClosing: The time at which the days before the period were closed. The possible refunds go back to the
-    ///     earliest line that has been decided since, because that closing could not list them.
+    ///     earliest line that has been decided since, and to the earliest payment that has been recorded since, because
+    ///     that closing could not list them.
     package func remainders(
         of organization: OrganizationID,
         days period: ClosedRange<CalendarDate>? = nil,
@@ -47,23 +48,24 @@ extension GiftImports {
         let statements = try await snapshot.statements(of: organization)
         var result = BankRemainders()
         if statements.isEmpty { return result }
-        result.lines = try await snapshot.all(LineDecision.openByDay, under: DecisionKeys.open(of: organization))
-            .collect(limit: Self.maxComparedLines) { period?.contains($0.record.date) ?? true }.items.map(\.record)
+        let undecided = try await snapshot.all(LineDecision.openByDay, under: DecisionKeys.open(of: organization))
+            .collect().map(\.record)
+        result.lines = undecided.filter { period?.contains($0.date) ?? true }
         guard let all = statements.days, period?.lowerBound.daysSince1970 ?? 0 >= 0 else { return result }
         let days = Self.comparedDays(of: period, statementDays: all)
         var firstDay = days.lowerBound
         if let lastClosing {
-            let earliest = CalendarDate(daysSince1970: max(0, firstDay.daysSince1970 - Self.maxRemainingDays))
-            firstDay =
-                try await snapshot.firstDay(
-                    in: earliest...firstDay,
-                    decidedSince: lastClosing,
-                    limit: Self.maxComparedLines,
-                    of: organization
-                ) ?? firstDay
+            let closed = CalendarDate(daysSince1970: 0)...firstDay
+            let decided = try await snapshot.firstDay(in: closed, decidedSince: lastClosing, of: organization)
+            let recorded = try await context.bankKeeper?.firstDayOfLatePayments(
+                bookedOn: firstDay,
+                of: organization,
+                in: snapshot
+            )
+            firstDay = min(decided ?? firstDay, recorded ?? firstDay)
         }
         let readDays = firstDay...days.upperBound
-        let decided = try await snapshot.lines(on: readDays, limit: Self.maxComparedLines, of: organization).reversed()
+        let decided = try await snapshot.lines(on: readDays, of: organization).reversed()
             .filter { !$0.parts.isEmpty && !$0.appearances.isEmpty }
         let book = try await BankBook(
             of: organization,
@@ -76,14 +78,12 @@ extension GiftImports {
             book.covered[line.id, default: 0] + line.parts.filter { $0.action == .ignore }.amount != line.money.amount
         }
         if period != nil {
-            let undecided = try await snapshot.all(LineDecision.openByDay, under: DecisionKeys.open(of: organization))
-                .collect(limit: Self.maxComparedLines).items.map(\.record)
             result.possibleRefunds = RefundableMoney(book, undecided: undecided).possibleRefunds(among: decided)
         }
         let read = statements.filter { $0.status == .done && $0.statementDays != nil }
         for (_, group) in Dictionary(grouping: read, by: \.currency.code).sorted(by: { $0.key < $1.key }) {
             let near = Self.statements(group, near: days)
-            let accounts = try await AccountStatements.accounts(of: near, maxLines: Self.maxComparedLines, snapshot)
+            let accounts = try await AccountStatements.accounts(of: near, maxLines: Self.maxLinesForAccounts, snapshot)
             result.add(accounts, on: days, isWholePeriod: period != nil, book)
         }
         result.movements.sort { $0.date < $1.date }

@@ -64,7 +64,7 @@ extension GiftImports {
 
         let first = CalendarDate(daysSince1970: max(0, lines[0].date.daysSince1970 - BankBook.maxDays))
         let last = lines[lines.count - 1].date.adding(days: BankBook.maxDays)
-        let others = try await snapshot.lines(on: first...last, limit: Self.maxComparedLines, of: organization)
+        let others = try await snapshot.lines(on: first...last, of: organization)
         let nearby = NearbyLines(others.filter { $0.kind == .open || !$0.parts.isEmpty } + book.explainingLines)
 
         return try zip(lines, donors).map { line, donors in

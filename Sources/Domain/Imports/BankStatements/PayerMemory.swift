@@ -42,7 +42,7 @@ struct PayerMemory {
         }
         let digests = Set(candidates.joined()).sorted()
         let lists = digests.map { DecisionKeys.memory(of: $0, organization) }
-        let found = try await snapshot.decisions(under: lists, limit: 1, of: organization)
+        let found = try await snapshot.latestDecisions(1, under: lists, of: organization)
         let latest = Dictionary(uniqueKeysWithValues: zip(digests, found)).compactMapValues(\.first)
         let remembered = try await decisions(rememberedWith: Array(found.joined()), of: organization, snapshot)
         var answers: [LineID: LineAnswer.Rest] = [:]

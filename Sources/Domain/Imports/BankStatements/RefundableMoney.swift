@@ -4,8 +4,7 @@ import DomainCore
 ///
 /// The refund of such a payment can go to any name and can be partial, so its line looks like a transfer to a supplier.
 /// That line is preselected as left out, and is listed when its month is closed, or at the next closing if the line is
-/// decided after that. The list is derived each time, so it also finds the refund of a payment that is recorded later,
-/// as long as the line's month is still open.
+/// decided, or the payment is recorded, after that.
 struct RefundableMoney {
     private let payments: [BankEntry]
     /// The undecided lines that name no payer, which may be deposits of cheques that the books lack.

@@ -20,8 +20,6 @@ struct BatchPlanner {
         var addsRefund = false
     }
 
-    /// The most gifts of one day that are searched for a row without ``ImportedRow/gift``.
-    private static let maxGiftsOfDay = 2_000
     private static let operationsPerChange = 8
     private static let maxRefundRows = 100
 
@@ -284,8 +282,7 @@ struct BatchPlanner {
                 for try await stored in snapshot.all(OfflineGift.byEvent, under: day) {
                     let gift = stored.record
                     if gifts[gift.id] == nil, gift.row.flatMap({ storedRows[$0] }) != nil { gifts[gift.id] = gift }
-                    found.append(gift.id)
-                    if found.count == Self.maxGiftsOfDay { break }
+                    if gifts[gift.id] != nil { found.append(gift.id) }
                 }
                 days[day] = found
             }

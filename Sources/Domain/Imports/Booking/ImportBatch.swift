@@ -5,7 +5,7 @@ import KVStore
 
 /// The writes of one commit: a batch of an import or of its undo, or staff's change of one line's decision.
 struct ImportBatch {
-    /// Staff have changed a gift or a sale since the batch was planned. The job then plans the batch again.
+    /// Staff have changed a gift, a sale or a line's movement since the batch was planned. The job then plans the batch again.
     struct Overtaken: Error {}
 
     /// The import with its figures and position after this batch.
@@ -72,7 +72,7 @@ struct ImportBatch {
             upload.changeCount += all.count
         }
         for id in removedSales { try await removeSale(id, in: txn, context) }
-        try await reverseParts(for: &upload, in: txn, context)
+        try await reverseParts(in: txn, context)
         try await writeDecisions(for: &upload, added: gifts, in: book, context)
         try await book.save()
         for (digest, row) in rows.sorted(by: { $0.key.bytes.lexicographicallyPrecedes($1.key.bytes) }) {
@@ -100,12 +100,13 @@ struct ImportBatch {
         }
     }
 
-    private func reverseParts(for upload: inout GiftImport, in txn: Transaction, _ context: DonorContext) async throws {
+    private func reverseParts(in txn: Transaction, _ context: DonorContext) async throws {
         guard let line = reversed, let user = upload.actor, let keeper = context.bankKeeper else { return }
         for part in line.parts where part.isKeepers {
-            guard try await !keeper.reverse(part, BankClerk(line, by: user, context), in: txn), let id = part.target
-            else { continue }
-            upload.keep(KeptMoney(id, amount: part.amount, on: line.date, because: .staff))
+            if try await keeper.hasChanged(since: part, on: line.date, of: line.organization, in: txn) {
+                throw Overtaken()
+            }
+            try await keeper.reverse(part, BankClerk(line, by: user, context), in: txn)
         }
     }
 

@@ -25,8 +25,8 @@ package struct ImportRules: Record, Hashable {
     var answers: [Int: ImportAnswer] = [:]
     /// The cause of each fund, by ``ImportForecast/Fund/number``. Other rows go to the import's own cause.
     var funds: [UInt64: EventID] = [:]
-    /// Whether a row may void a gift only if staff have answered so. A confirmation on the pages sets this. After a
-    /// confirmation by the API, an unanswered row voids the gift that it contradicts.
+    /// Whether a row may void a gift only if staff have answered so. Confirming sets this. An import that the API
+    /// confirmed below level 9 may still be running without it, and then voids the gift that a row contradicts.
     var asksFirst = false
     /// Whether the gifts got tax receipts, or were claimed for Gift Aid, elsewhere. If nil, nobody has said, and the
     /// gifts get no tax receipt here, and only a claim that sets `includeImported` has them.

@@ -39,15 +39,19 @@ extension GiftImports {
             try await txn.requireNoImport(of: organization)
             let snapshot = try await DonorBook.open([organization], in: txn, context.database)
             let list = DecisionKeys.lines(in: id, of: organization).appending(UInt64(line))
-            let stored = try await snapshot.decisions(under: [list], limit: 1, of: organization)[0]
+            let stored = try await snapshot.decisions(under: [list], of: organization)[0]
             guard let current = try await review(stored, in: old, snapshot).first else { throw DomainError.notFound }
 
             var batch = ImportBatch(upload: old)
             batch.upload.actor = user
             try await plan(new, replacing: current, &batch, snapshot)
             if batch.decisions == stored, batch.reassigned == nil { return }
-            // The batch counts a payment as unpaid if its amount is no longer due.
-            guard try await batch.write(in: txn, context).unpaid == old.unpaid else { throw Self.unknownTarget }
+            do {
+                // The batch counts a payment as unpaid if its amount is no longer due.
+                guard try await batch.write(in: txn, context).unpaid == old.unpaid else { throw Self.unknownTarget }
+            } catch is ImportBatch.Overtaken {
+                throw Self.moneyInUse
+            }
             if batch.decisions.first?.parts.isEmpty != false { try await txn.count(current.decision, in: id, sign: -1) }
             try await txn.touchContactBook(of: organization)
             try await context.services.recordActivity(
@@ -60,6 +64,13 @@ extension GiftImports {
             )
         }
     }
+
+    private static let moneyInUse = DomainError(
+        .conflict,
+        "import-changed-since",
+        "A refund, bounce, deposit, promise, correction or other line relies on this line's money. Change that first, "
+            + "or correct the payment itself."
+    )
 
     private static let unknownTarget = DomainError.invalid(
         "/targetId",
@@ -181,32 +192,22 @@ extension GiftImports {
         return gift.id
     }
 
-    /// Plans the removal of what a decision booked. Receipts, claims and promises adjust to the removal. A refund,
-    /// bounce, deposit or other line that relies on the same money prevents it. So does a corrected or voided sale.
+    /// Plans the removal of what a decision booked. Receipts, claims, orders and promises adjust to the removal.
+    ///
+    /// - Throws: `import-changed-since` if ``ImportDependents`` finds that something relies on that money.
     private func planRemoval(
         of decision: LineDecision,
         _ batch: inout ImportBatch,
         _ snapshot: Snapshot
     ) async throws {
-        let sales = try await snapshot.sales(createdBy: decision).filter { $0.payment.status != .removed }
-        var isNeeded = try await snapshot.reliance(on: sales, of: decision, context) != nil
-        batch.removedSales = sales.map(\.id)
+        let dependents = try await ImportDependents(lines: [decision], in: batch.upload, snapshot, context)
+        if dependents.preventsChange(of: decision) { throw Self.moneyInUse }
+        let gifts = dependents.gifts(of: decision)
+        batch.removedSales = dependents.sales(of: decision).filter { $0.payment.status != .removed }.map(\.id)
         batch.reversed = decision
-        let ids = decision.created(.offlineGift).map { OfflineGiftID($0.id) }
-        let gifts = try await snapshot.offlineGifts(withIDs: ids, of: decision.organization).compactMap(\.self)
-        let dependents = try await ImportDependents(of: gifts, rows: [:], in: batch.upload, snapshot, context)
         batch.keptDonors = dependents.donors
         batch.rows = try await snapshot.importedRows(gifts.compactMap(\.row), of: batch.upload)
-        for gift in gifts {
-            let isShared = dependents.claims[gift.id]?.contains { $0.id != decision.id } == true
-            let hasMoved = !gift.refunds.isEmpty || gift.payment.bouncedOn != nil || gift.isVoidedByImport
-            isNeeded = isNeeded || isShared || hasMoved || dependents.reasons[gift.id] == .deposit
-            batch.remove(gift)
-        }
-        guard isNeeded else { return }
-        let detail =
-            "A refund, bounce, deposit or other import relies on this line's money. Correct the payment itself."
-        throw DomainError(.conflict, "import-changed-since", detail)
+        for gift in gifts { batch.remove(gift) }
     }
 }
 

@@ -36,7 +36,7 @@ extension GiftImports {
             if search.isEmpty {
                 try await read(page)
             } else {
-                try await ListCursor(after: page.after, read).collect(limit: page.limit) {
+                try await ListCursor(read).page(page) {
                     search.matches([$0.record.text?.description, $0.record.money.text(in: .english)])
                 }
             }

@@ -19,7 +19,7 @@ extension Snapshot {
     func knownPayers(_ payers: [UInt64], of organization: OrganizationID) async throws -> [UInt64: KnownPayer] {
         if payers.isEmpty { return [:] }
         let lists = Set(payers).sorted().map { DecisionKeys.lines(from: $0, of: organization) }
-        let recent = try await decisions(under: lists, limit: KnownPayer.linesCompared, of: organization)
+        let recent = try await latestDecisions(KnownPayer.linesCompared, under: lists, of: organization)
         let latest = Array(recent.joined())
         let contacts = try await offlineGifts(withIDs: latest.compactMap(\.offlineGift), of: organization).map {
             $0?.contact

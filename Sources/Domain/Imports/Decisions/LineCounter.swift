@@ -9,7 +9,6 @@ struct LineCounter {
     /// This limit keeps the plan within one stored value. Lines after the limit is reached have no ``LineID``.
     private static let maxRepetitions = 16_000
     private static let maxEarlierDigests = 8_000
-    private static let maxEqualLinesByBalance = 100
 
     struct Result {
         /// The ids by line number. Empty if the organization has no decisions.
@@ -37,6 +36,8 @@ struct LineCounter {
     private(set) var firstUncountedLine: Int?
     /// The digests of the lines that an earlier import has decided in another encoding, by line number.
     private(set) var earlierDigests: [Int: UInt64] = [:]
+    /// Whether a line without a ``LineID`` has a decision, which booking the file would therefore ignore.
+    private(set) var missesDecision = false
 
     init(of organization: OrganizationID) { self.organization = organization }
 
@@ -46,8 +47,11 @@ struct LineCounter {
         _ key: LineKey?,
         _ snapshot: Snapshot
     ) async throws -> Result {
-        var lines = count(rows, reader, key)
-        if let key { try await findInOtherEncodings(&lines, rows, reader, key, snapshot) }
+        var all = count(rows, reader, key)
+        if let key { try await findInOtherEncodings(&all, rows, reader, key, snapshot) }
+        let lines = Array(all.prefix { $0.number < firstUncountedLine ?? .max })
+        let uncounted = all.dropFirst(lines.count).map(\.id)
+        if try await !snapshot.decisions(uncounted, of: organization).isEmpty { missesDecision = true }
         var result = Result(decisions: try await snapshot.decisions(lines.map(\.id), of: organization))
         for line in lines { result.ids[line.number] = line.id }
         let contradicted = lines.filter { Self.differs($0, from: result.decisions[$0.id]) }
@@ -56,8 +60,8 @@ struct LineCounter {
         let digests = Set(contradicted.map(\.id.digest)).sorted()
         let groups = Dictionary(grouping: lines, by: \.id.digest)
         let lists = digests.map { DecisionKeys.all(of: organization).appending($0) }
-        let stored = try await snapshot.decisions(under: lists, limit: Self.maxEqualLinesByBalance, of: organization)
-        for (digest, decided) in zip(digests, stored) where decided.count < Self.maxEqualLinesByBalance {
+        let stored = try await snapshot.decisions(under: lists, of: organization)
+        for (digest, decided) in zip(digests, stored) {
             let equal = groups[digest] ?? []
             let rules = reader.layout.rules
             let separate = rules?.reconciles == true ? Set(equal.map(\.number)) : rules?.separateLines ?? []
@@ -70,13 +74,15 @@ struct LineCounter {
     private mutating func count(_ rows: [ImportAnalysis.ReadRow], _ reader: ImportRowReader, _ key: LineKey?) -> [Line]
     {
         var lines: [Line] = []
-        for (row, reading) in rows where firstUncountedLine == nil {
+        for (row, reading) in rows where firstUncountedLine == nil || key != nil {
             guard let content = reader.content(of: reading, row.cells ?? []) else { continue }
             let hash = importHash(bytes: content)
             let occurrence = counts[hash] ?? 0
             counts[hash] = occurrence + 1
-            if occurrence > 0 { occurrences[row.line] = occurrence }
-            if occurrences.count >= Self.maxRepetitions { firstUncountedLine = row.line + 1 }
+            if firstUncountedLine == nil {
+                if occurrence > 0 { occurrences[row.line] = occurrence }
+                if occurrences.count >= Self.maxRepetitions { firstUncountedLine = row.line + 1 }
+            }
             guard let key else { continue }
             let id = LineID(digest: key.digest(of: content), occurrence: occurrence)
             lines.append(Line(number: row.line, hash: hash, id: id, balance: reading.payment?.balance))

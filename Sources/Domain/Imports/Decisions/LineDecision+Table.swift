@@ -132,13 +132,23 @@ extension Snapshot {
         return Dictionary(valid.map { ($0.id, $0) }) { first, _ in first }
     }
 
-    /// Returns the first decisions under each prefix from ``DecisionKeys``.
-    func decisions(
+    /// Returns all decisions under each prefix from ``DecisionKeys``.
+    func decisions(under lists: [DomainKey], of organization: OrganizationID) async throws -> [[LineDecision]] {
+        try await decisions(listedAt: allKeys(in: lists.map(\.range)), of: organization)
+    }
+
+    /// Returns the first decisions under each prefix of an index that lists the latest first.
+    func latestDecisions(
+        _ count: Int,
         under lists: [DomainKey],
-        limit: Int,
         of organization: OrganizationID
     ) async throws -> [[LineDecision]] {
-        let ids = try await firstKeys(under: lists, limit: limit).map { keys in keys.map { LineID(endOf: $0) } }
+        try await decisions(listedAt: firstKeys(under: lists, limit: count), of: organization)
+    }
+
+    private func decisions(listedAt keys: [[[UInt8]]], of organization: OrganizationID) async throws -> [[LineDecision]]
+    {
+        let ids = keys.map { list in list.map { LineID(endOf: $0) } }
         var seen: Set<LineID> = []
         let found = try await decisions(ids.joined().filter { seen.insert($0).inserted }, of: organization)
         return ids.map { list in list.compactMap { found[$0] } }
@@ -146,13 +156,7 @@ extension Snapshot {
 
     /// Returns the lines on some days: first the lines that have parts, a gift or a payment, latest first, and then the
     /// undecided lines.
-    ///
-    /// - Parameter limit: The most lines to return of each of the two groups.
-    func lines(
-        on days: ClosedRange<CalendarDate>,
-        limit: Int,
-        of organization: OrganizationID
-    ) async throws -> [LineDecision] {
+    func lines(on days: ClosedRange<CalendarDate>, of organization: OrganizationID) async throws -> [LineDecision] {
         let open = DecisionKeys.open(of: organization)
         let first = UInt64(days.lowerBound.daysSince1970)
         let last = UInt64(days.upperBound.daysSince1970)
@@ -160,34 +164,24 @@ extension Snapshot {
             DecisionKeys.booked(on: days, by: organization),
             KeyRange(open.appending(first).bytes, open.appending(last).range.upper),
         ]
-        let ids = try await firstKeys(in: ranges, limit: limit).joined().map { LineID(endOf: $0) }
-        let found = try await decisions(ids, of: organization)
-        return ids.compactMap { found[$0] }
+        return Array(try await decisions(listedAt: allKeys(in: ranges), of: organization).joined())
     }
 
     /// Returns the earliest of some days that has a line which was decided at or after an instant.
     ///
     /// The time of a decision is the version of the line's entry in the index of booked lines. Unlike the line's
     /// record, that entry is not written again when a later file repeats the line.
-    ///
-    /// - Parameter limit: The most entries to read, latest day first.
     func firstDay(
         in days: ClosedRange<CalendarDate>,
         decidedSince instant: Instant,
-        limit: Int,
         of organization: OrganizationID
     ) async throws -> CalendarDate? {
-        let range = DecisionKeys.booked(on: days, by: organization)
         var earliest: LineID?
-        var next: [UInt8]? = range.lower
-        var count = 0
-        while count < limit, let from = next {
-            let page = try await scan(KeyRange(from, range.upper), limit: limit - count)
-            if let found = page.entries.last(where: { $0.entry.version.instant >= instant }) {
+        // The pages of a single range arrive in order.
+        try await forEachPage(in: [DecisionKeys.booked(on: days, by: organization)]) { entries in
+            if let found = entries.last(where: { $0.entry.version.instant >= instant }) {
                 earliest = LineID(endOf: found.key)
             }
-            count += page.entries.count
-            next = page.next
         }
         guard let earliest else { return nil }
         return try await record(LineDecision.self, at: DecisionKeys.decision(earliest, of: organization))?.record.date
@@ -212,9 +206,8 @@ extension Snapshot {
         return uploads.indices.map { index in (ends[2 * index] + ends[2 * index + 1]).compactMap { found[$0] } }
     }
 
-    /// Returns the decisions that account for each item. An item has about one decision for each of its movements and
-    /// each source of files.
+    /// Returns the decisions that account for each item.
     func claims(of money: [MoneyReference], _ organization: OrganizationID) async throws -> [[LineDecision]] {
-        try await decisions(under: money.map { DecisionKeys.claims(of: $0, organization) }, limit: 32, of: organization)
+        try await decisions(under: money.map { DecisionKeys.claims(of: $0, organization) }, of: organization)
     }
 }

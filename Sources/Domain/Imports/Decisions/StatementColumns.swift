@@ -63,6 +63,13 @@ struct StatementColumns {
 
     func account(in cells: [String]) -> String { cell(accountIndex, cells) }
 
+    /// Returns a hash of the account's number, however a spreadsheet has written it, or nil if the row has none. It is
+    /// persisted.
+    func accountID(in cells: [String]) -> UInt64? {
+        let number = account(in: cells).searchWords.joined().drop { $0 == "0" }
+        return number.isEmpty ? nil : importHash(String(number))
+    }
+
     private func cell(_ index: Int?, _ cells: [String]) -> String {
         index.flatMap { $0 < cells.count ? cells[$0] : nil } ?? ""
     }

@@ -6,8 +6,6 @@ import KVStore
 
 /// Finds the possible donors of a file's lines, and the gifts of those donors.
 extension DonorFinder {
-    private static let maxGiftsNearDay = 100
-
     struct Gift {
         let id: UInt64
         /// Days since 1970.
@@ -32,7 +30,7 @@ extension DonorFinder {
     }
 
     /// Returns the range of an index of offline gifts that holds the possible matches for lines on some days.
-    static func range(near days: ClosedRange<Int>, in list: DomainKey) -> KeyRange {
+    private static func range(near days: ClosedRange<Int>, in list: DomainKey) -> KeyRange {
         let last = list.appendingNewestFirst(UInt64(days.upperBound + MoneyMatcher.maxDays))
         let first = list.appendingNewestFirst(UInt64(max(0, days.lowerBound - MoneyMatcher.maxDays)))
         return KeyRange(last.bytes, first.range.upper)
@@ -48,7 +46,7 @@ extension DonorFinder {
                 if seen.insert(range).inserted { ranges.append(range) }
             }
         }
-        let listed = try await snapshot.firstKeys(in: ranges, limit: Self.maxGiftsNearDay).joined()
+        let listed = try await snapshot.allKeys(in: ranges).joined()
         let keys = Set(try listed.map { try DonorKeys.listed($0).gift }).sorted().map {
             DonorKeys.gift($0, of: organization)
         }

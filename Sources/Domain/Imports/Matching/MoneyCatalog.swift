@@ -26,7 +26,7 @@ struct MoneyCatalog {
         isStatement = upload.isStatement
         query = MoneyQuery(
             organization: upload.organization,
-            events: try await snapshot.eventIDs(of: upload.organization).suffix(MoneyQuery.limit).reversed(),
+            events: try await snapshot.eventIDs(of: upload.organization).reversed(),
             since: CalendarDate(daysSince1970: max(0, day - Self.maxDaysByReference)),
             includesUndeposited: upload.isStatement
         )

@@ -1,5 +1,6 @@
 package import DomainCore
 package import DomainDonors
+import DomainTickets
 
 /// Identifies money that an organization has recorded or expects.
 package struct MoneyReference: Record, Hashable {
@@ -36,6 +37,8 @@ package struct MoneyReference: Record, Hashable {
     }
 
     init(_ gift: OfflineGiftID) { self.init(.offlineGift, gift.rawValue) }
+
+    init(_ sale: OfflineSale) { self.init(.sale, sale.id.rawValue) }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         kind = try reader.choice(1)

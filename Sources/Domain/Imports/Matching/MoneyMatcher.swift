@@ -5,9 +5,8 @@ import KVStore
 
 /// Finds the recorded and expected money that may match some lines: by reference, and then by amount, name and day.
 ///
-/// The matcher reaches gifts through a line's possible donors, so its cost does not grow with the history. It cannot
-/// find an anonymous online gift, which is in no donor's list. It finds offline gifts without a donor by a limited scan
-/// of the lines' days.
+/// The matcher reaches gifts through a line's possible donors. It cannot find an anonymous online gift, which is in no
+/// donor's list. It finds the other offline gifts of the lines' days in ``NearbyGifts``.
 final class MoneyMatcher {
     /// Which of the transfers that staff have recorded may match a statement's line: the payer's own, or anybody's.
     enum Payers {
@@ -20,9 +19,8 @@ final class MoneyMatcher {
     /// The most days between a line and its match, apart from the exceptions in ``MoneyCatalog``. A transfer takes
     /// days, but the limit is less than a week, so that a weekly gift does not match the previous one.
     static let maxDays = 5
-    /// The most offline gifts that are scanned for one file.
-    private static let maxScannedGifts = (statement: 20_000, other: 2_000)
-    private static let maxScannedMatches = 16
+    /// Bounds the memory. A file whose lines have more matches in all is refused.
+    private static let maxMatches = 1_000_000
 
     private let upload: GiftImport
     private let context: DonorContext
@@ -31,7 +29,8 @@ final class MoneyMatcher {
     private let isStatement: Bool
     private let payers: Payers
     private var loaded: MoneyCatalog?
-    private var scanBudget: Int
+    private var nearby: NearbyGifts
+    private var matchCount = 0
 
     private var organization: OrganizationID { upload.organization }
 
@@ -41,7 +40,7 @@ final class MoneyMatcher {
         self.context = context
         isStatement = upload.isStatement
         self.payers = upload.isStatement ? payers : .own
-        scanBudget = upload.isStatement ? Self.maxScannedGifts.statement : Self.maxScannedGifts.other
+        nearby = NearbyGifts(of: upload.organization)
     }
 
     /// Loads the catalog at most twice: for the first lines, and in full if later ones are older.
@@ -55,18 +54,21 @@ final class MoneyMatcher {
     }
 
     /// Returns the matches of each line, in the order of the lines. Several lines may match the same money.
+    ///
+    /// - Throws: ``DomainError`` `invalid` if there are too many matches.
     func matches(of lines: [LineFacts], _ snapshot: Snapshot) async throws -> [LineMatches] {
         guard let firstDay = lines.map(\.day).min() else { return [] }
         let catalog = try await catalog(from: firstDay, snapshot)
         let finder = DonorFinder(of: organization, in: snapshot)
         let donors = try await finder.donors(of: lines)
         let gifts = try await finder.gifts(of: donors, near: lines.map(\.day))
-        var all = zip(lines, donors).map { line, donors in
+        var all = try zip(lines, donors).map { line, donors in
             let own = donors.flatMap { gifts[$0.id] ?? [] }.compactMap { gift in
                 let match = match(line, gift)
                 return isStatement ? match?.onStatement(line, gift.offline?.payment) : match
             }
             let recorded = own + catalog.recorded(like: line, from: donors, payers: payers)
+            try count(matches: recorded.count)
             return LineMatches(recorded: recorded, due: catalog.due(like: line, from: donors), donors: donors)
         }
         let unrelated = try await addScannedGifts(to: &all, lines, events: catalog.query.events, finder.reader)
@@ -76,6 +78,12 @@ final class MoneyMatcher {
             all[index].recorded.sort { ($0.basis, $0.distance, $0.id.id) < ($1.basis, $1.distance, $1.id.id) }
         }
         return all
+    }
+
+    private func count(matches: Int) throws {
+        matchCount += matches
+        guard matchCount > Self.maxMatches else { return }
+        throw DomainError.invalid("/file", "too-many-rows", "has too many rows that resemble recorded money: divide it")
     }
 
     private func match(_ line: LineFacts, _ gift: DonorFinder.Gift) -> MoneyMatch? {
@@ -107,50 +115,40 @@ final class MoneyMatcher {
         events: [EventID],
         _ reader: DonorReader
     ) async throws -> [[MoneyMatch]] {
-        let gifts = try await scanGifts(near: lines, events: events, reader.snapshot)
-        try await reader.load(gifts.compactMap(\.contact))
-        let byAmount = Dictionary(grouping: gifts, by: \.money.amount)
-            .mapValues { Dictionary(grouping: $0, by: \.date.daysSince1970) }
         var unrelated = [[MoneyMatch]](repeating: [], count: lines.count)
+        guard upload.keepsDecisions, let first = lines.map(\.day).min(), let last = lines.map(\.day).max() else {
+            return unrelated
+        }
+        try await nearby.scan(near: first...last, of: events, reader.snapshot)
+        let isNameless = zip(lines, all).map { $0.entry.donor == nil && $1.donors.isEmpty }
+        var ids: Set<OfflineGiftID> = []
+        for (line, isNameless) in zip(lines, isNameless) {
+            ids.formUnion(nearby.candidates(for: line, isNameless: isNameless))
+        }
+        let stored = try await reader.snapshot.offlineGifts(withIDs: ids.sorted(), of: organization).compactMap(\.self)
+        try await reader.load(stored.compactMap(\.contact))
+        let gifts = Dictionary(uniqueKeysWithValues: stored.map { ($0.id, $0) })
         for (index, line) in lines.enumerated() {
-            guard let byDay = byAmount[line.entry.amount] else { continue }
-            let days = (0...Self.maxDays).flatMap { $0 == 0 ? [line.day] : [line.day - $0, line.day + $0] }
-            let isNameless = line.entry.donor == nil && all[index].donors.isEmpty
             let isUnknownPayer = isStatement && all[index].donors.isEmpty || payers == .any
-            for gift in days.lazy.flatMap({ byDay[$0] ?? [] }).prefix(Self.maxScannedMatches) {
-                guard var match = match(line, .init(gift)), !all[index].recorded.contains(where: { $0.id == match.id })
-                else { continue }
+            var seen = Set(all[index].recorded.map(\.id))
+            let earlierCount = all[index].recorded.count
+            for gift in nearby.candidates(for: line, isNameless: isNameless[index]).compactMap({ gifts[$0] }) {
+                guard var match = match(line, .init(gift)), seen.insert(match.id).inserted else { continue }
                 let owner = gift.contact.flatMap { reader.records[$0]?.root }
                 let isOwn = all[index].donors.contains { $0.id == owner }
-                if match.basis == .name { match.basis = isNameless && owner == nil ? .anonymity : .amount }
+                if match.basis == .name { match.basis = isNameless[index] && owner == nil ? .anonymity : .amount }
                 if isOwn, gift.payment.bouncedOn != nil { match.basis = .total }
-                let mayBeRenamed = isUnknownPayer && gift.method == .transfer && gift.importID == nil
-                if isOwn || match.isSettled || (isNameless || owner == nil || mayBeRenamed) && !gift.isVoid {
+                let mayBeRenamed = isUnknownPayer && gift.isTransferRecordedByStaff
+                if isOwn || match.isSettled || (isNameless[index] || owner == nil || mayBeRenamed) && !gift.isVoid {
                     let possible = isStatement ? match.onStatement(line, gift.payment) : match
                     if let possible { all[index].recorded.append(possible) } else { unrelated[index].append(match) }
                 } else {
                     unrelated[index].append(match)
                 }
             }
+            try count(matches: all[index].recorded.count - earlierCount)
         }
         return unrelated
-    }
-
-    private func scanGifts(
-        near lines: [LineFacts],
-        events: [EventID],
-        _ snapshot: Snapshot
-    ) async throws -> [OfflineGift] {
-        guard upload.keepsDecisions, scanBudget > 0, let first = lines.map(\.day).min(),
-            let last = lines.map(\.day).max()
-        else { return [] }
-        let ranges = events.map { DonorFinder.range(near: first...last, in: DonorKeys.gifts(to: $0, of: organization)) }
-        let keys = try await snapshot.firstKeys(in: ranges, limit: scanBudget).joined().prefix(scanBudget)
-        let ids = try keys.map { try DonorKeys.listed($0).gift }
-        scanBudget -= ids.count
-        let amounts = Set(lines.map(\.entry.amount))
-        return try await snapshot.offlineGifts(withIDs: ids, of: organization).compactMap(\.self)
-            .filter { amounts.contains($0.money.amount) && !$0.isVoidedByImport }
     }
 
     // MARK: Earlier answers

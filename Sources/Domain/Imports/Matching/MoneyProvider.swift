@@ -5,7 +5,7 @@ package import KVStore
 
 /// A capability that records or expects money which may match an imported line, or that depends on imported gifts.
 package protocol MoneyProvider: Capability {
-    /// Returns the recorded and expected money. It reads at most ``MoneyQuery/limit`` records from each of its lists.
+    /// Returns all recorded and expected money. A line whose money were missing would be booked a second time.
     static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem]
 
     /// Returns the gifts and the donors of gifts that an undo must keep.
@@ -15,18 +15,20 @@ package protocol MoneyProvider: Capability {
         in snapshot: Snapshot
     ) async throws -> GiftReliance
 
-    /// Returns whether the capability has a deposit that contains an offline sale.
-    static func isDeposited(
-        _ sale: ReservationID,
+    /// Returns the offline sales that are in one of the capability's deposits.
+    static func deposited(
+        among sales: [ReservationID],
         of organization: OrganizationID,
         in snapshot: Snapshot
-    ) async throws -> Bool
+    ) async throws -> [ReservationID]
 }
 
 extension MoneyProvider {
-    package static func isDeposited(_: ReservationID, of _: OrganizationID, in _: Snapshot) async throws -> Bool {
-        false
-    }
+    package static func deposited(
+        among sales: [ReservationID],
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws -> [ReservationID] { [] }
 }
 
 /// The capability whose promises an imported gift can pay.
@@ -44,10 +46,8 @@ package protocol PromiseProvider: MoneyProvider {
 package typealias OpenPromise = (due: Int64, person: ContactDetails?, user: UserID?, showsName: Bool)
 
 package struct MoneyQuery: Sendable {
-    package static let limit = 2_000
-
     package let organization: OrganizationID
-    /// The organization's newest events, at most ``limit``, newest first.
+    /// The organization's events, newest first.
     package let events: [EventID]
     /// Money that was received earlier can be omitted.
     package let since: CalendarDate

@@ -5,7 +5,7 @@ import DomainCore
 /// Recorded money goes to at most one line, and an amount due is shared among the lines that pay it. Accepting all
 /// proposals therefore never drops a second payment, and money that staff deny one line is offered to the next.
 struct ProposalList {
-    /// Bounds the memory. Rows beyond the limit count as new, and the pages report the file as too large.
+    /// Bounds the memory. A file with more such rows cannot be confirmed.
     static let maxCount = 50_000
 
     struct Line {

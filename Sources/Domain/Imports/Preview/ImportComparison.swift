@@ -31,6 +31,8 @@ final class ImportComparison {
     private var ownCharges: OwnCharges
     private var counter: LineCounter
     private var boundary = BoundaryLines()
+    private var accounts: Set<UInt64?> = []
+    private var hasFurtherFunds = false
     private var key: LineKey?
     private var matcher: MoneyMatcher?
     private var proposals = ProposalList()
@@ -65,10 +67,18 @@ final class ImportComparison {
         let own = try await ownCharges.lines(among: rows, snapshot)
         var lines = LineCounter.Result()
         if upload.keepsDecisions { lines = try await counter.identify(rows, rowReader, key, snapshot) }
-        if upload.isReconciled {
-            guard counter.firstUncountedLine != nil else { return noteBoundary(rows, lines) }
-            throw DomainError.invalid("/file", "too-many-rows", "has too many equal lines: divide it by month")
+        if rowReader.statement.isStatement {
+            guard counter.firstUncountedLine == nil else {
+                throw DomainError.invalid("/file", "too-many-rows", "has too many equal lines: divide it by month")
+            }
+            note(statement: rows, lines, rowReader.statement)
         }
+        if upload.isReconciled {
+            start = rows.last?.row.end ?? start
+            return
+        }
+        // The trial must find no decision for these lines. They get their final ids in `conclude`.
+        for line in rowReader.layout.rules?.separateLines ?? [] { lines.ids[line] = nil }
         proposals.taken.formUnion(lines.decisions.values.flatMap(\.claims))
         try await findOrderLines(among: rows, lines, snapshot)
         var candidates: [Row] = []
@@ -101,11 +111,17 @@ final class ImportComparison {
         try await runTrial(candidates, lines, snapshot)
     }
 
-    private func noteBoundary(_ rows: [ImportAnalysis.ReadRow], _ lines: LineCounter.Result) {
+    private func note(
+        statement rows: [ImportAnalysis.ReadRow],
+        _ lines: LineCounter.Result,
+        _ columns: StatementColumns
+    ) {
+        var start = start
         for (row, reading) in rows {
             defer { start = row.end }
-            guard let payment = reading.payment, let id = lines.ids[row.line] else { continue }
-            boundary.add(payment, id, line: row.line, after: start)
+            if let id = lines.ids[row.line] { boundary.add(reading, id, after: start) }
+            // Two values are enough to show that the column does not name the statement's own account.
+            if accounts.count < 2, reading.payment != nil { accounts.insert(columns.accountID(in: row.cells ?? [])) }
         }
     }
 
@@ -161,9 +177,11 @@ final class ImportComparison {
     ) async throws {
         guard upload.layout?.rules?.isBank == true else { return }
         for (row, reading) in rows where !reading.link.refunds.isEmpty || reading.outcome != .gift {
-            guard let payment = reading.payment, !payment.isNegative,
-                revisedRules?.orderLines.count ?? 0 < ImportPlan.maxQuestions
-            else { continue }
+            guard let payment = reading.payment, !payment.isNegative else { continue }
+            guard revisedRules?.orderLines.count ?? 0 < ImportPlan.maxQuestions else {
+                forecast.open[.size] = 1
+                return
+            }
             let isOrder =
                 if let decision = lines.decision(of: row.line) {
                     decision.target?.kind == .sale
@@ -186,6 +204,7 @@ final class ImportComparison {
         for ((candidate, start, net), matches) in zip(rows, try await matcher?.matches(of: lines, snapshot) ?? []) {
             var question = ImportPlan.Question(.probablyKnown, line: candidate.line, after: start)
             let canDecide = candidate.action == .book && candidate.line < counter.firstUncountedLine ?? .max
+            if candidate.action == .book, !canDecide, !matches.due.isEmpty { forecast.open[.size] = 1 }
             let needsDonor =
                 canDecide && candidate.isInStatement
                 && proposeDonor(in: &question, candidate.payment, candidate.payer.flatMap { known[$0] }, matches.donors)
@@ -278,8 +297,9 @@ final class ImportComparison {
     func conclude(_ rowReader: ImportRowReader) async throws -> (ImportPlan, ImportForecast) {
         let snapshot = try await context.database.snapshot()
         if reader == nil { try await begin(rowReader, snapshot) }
-        if proposals.lines.count >= ProposalList.maxCount { forecast.open[.size] = 1 }
+        if proposals.lines.count >= ProposalList.maxCount || counter.missesDecision { forecast.open[.size] = 1 }
         forecast.known += forecast.ownCharges
+        if accounts.count == 1 { forecast.account = accounts.first ?? nil }
         plan.occurrences = counter.occurrences
         plan.earlierDigests = counter.earlierDigests
         plan.firstUncountedLine = counter.firstUncountedLine
@@ -294,6 +314,11 @@ final class ImportComparison {
             let identity = try await snapshot.identity(of: upload.organization)
             let names = [identity?.profile.legalName, try await snapshot.displayName(of: upload.organization)]
             forecast.misfit = ColumnCheck(rowReader, sample).misfit(ownNames: names.compactMap(\.self))
+            if hasFurtherFunds, forecast.misfit == nil {
+                forecast.misfit =
+                    "The column of funds has more than \(ImportForecast.Fund.maxCount) values. Only the listed ones can "
+                    + "get a cause of their own. Is it the right column?"
+            }
             if forecast.misfit != nil { forecast.open[.columns] = 1 }
         }
         return (plan, forecast)
@@ -324,7 +349,10 @@ final class ImportComparison {
     private func count(_ amount: Int64, inFund cell: String) {
         guard !cell.isEmpty else { return }
         let key = cell.foldedWords
-        guard var fund = funds[key] ?? (funds.count < ImportForecast.Fund.maxCount ? .init(cell) : nil) else { return }
+        guard var fund = funds[key] ?? (funds.count < ImportForecast.Fund.maxCount ? .init(cell) : nil) else {
+            hasFurtherFunds = true
+            return
+        }
         fund.count = fund.count + 1
         fund.sum = fund.sum + amount
         funds[key] = fund

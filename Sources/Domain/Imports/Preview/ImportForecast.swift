@@ -52,7 +52,7 @@ package struct ImportForecast: Record, Hashable {
     package internal(set) var refunding = 0
     /// The new rows that pay an invoice or a promise, or may do so.
     package internal(set) var payments = 0
-    /// The number of gifts that confirming the import now would add, not counting replacements, and their sum after
+    /// The number of gifts that the import would add, not counting replacements, and their sum after
     /// refunds. A row that may be recorded money or a payment counts as a gift until staff answer otherwise.
     package internal(set) var bookable = 0
     package internal(set) var bookableSum: Int64 = 0
@@ -67,6 +67,8 @@ package struct ImportForecast: Record, Hashable {
     var misfit: String?
     /// The version of the organization's ``ContactBook`` when the comparison began.
     var bookVersion: UInt64 = 0
+    /// The ``StatementColumns/accountID(in:)`` of a statement whose lines all name the same account.
+    var account: UInt64?
     package var unknownFields = UnknownFields()
 
     init() {}
@@ -85,8 +87,8 @@ package struct ImportForecast: Record, Hashable {
         case .bank: "Is this file a statement of your organization's bank account?"
         case .payment: "May pay an invoice or a promise: \(rows)."
         case .donor: "From a payer whose donor is not known yet: \(rows)."
-        case .secondPayment: "Equal to an imported line, but with another balance: \(rows)."
-        case .size: "More than \(ImportPlan.maxQuestions) rows resemble or change earlier gifts. Divide the file."
+        case .secondPayment: "Equal to an imported line, but possibly a second payment: \(rows)."
+        case .size: "Too many rows repeat each other, or resemble or change earlier gifts. Divide the file."
         }
     }
 
@@ -110,6 +112,7 @@ package struct ImportForecast: Record, Hashable {
         misfit = try reader.text(ifPresent: 13)
         bookVersion = try reader.number(14)
         payments = try reader.tally(15)
+        account = try reader.number(ifPresent: 16)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -124,6 +127,7 @@ package struct ImportForecast: Record, Hashable {
         writer.text(13, misfit)
         writer.number(14, bookVersion)
         writer.tally(15, payments)
+        writer.number(16, account)
     }
 }
 

@@ -32,7 +32,7 @@ package enum ImportAnswer: UInt64, Hashable, Sendable, CaseIterable {
     var isPayment: Bool { self == .pay || self == .overpay }
 }
 
-/// A kind of question that the pages ask before they confirm an import. The API only warns of these questions.
+/// A kind of question that staff must answer before they can confirm an import.
 /// ``ImportForecast/text(of:)`` has the wording of each. The raw values are persisted.
 package enum ImportDoubt: UInt64, Hashable, Sendable, CaseIterable {
     case columns = 1
@@ -46,8 +46,7 @@ package enum ImportDoubt: UInt64, Hashable, Sendable, CaseIterable {
 
     package var name: String { "\(self)" }
 
-    /// The answers that every row with this doubt accepts. The first applies if the API confirms without an answer,
-    /// except that a bank's line is never deducted without one.
+    /// The answers that every row with this doubt accepts.
     package var choices: [ImportAnswer] {
         switch self {
         case .probablyKnown, .giftAid: [.book, .skip]

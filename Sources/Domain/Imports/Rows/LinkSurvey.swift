@@ -3,8 +3,8 @@ import DomainDonors
 
 /// Finds the ``ImportLinks`` of a file, in whichever order its rows are. It keeps 56 bytes for each payment.
 struct LinkSurvey {
-    /// Bounds the search among the payments of one donor.
-    private static let maxCandidates = 500
+    /// Bounds the search for a refund's payment. A file in which a refund has more candidates is refused.
+    private static let maxCandidates = 10_000
 
     private struct Payment {
         let line: Int
@@ -105,7 +105,8 @@ struct LinkSurvey {
             // A refund that names its payment is never linked to another payment, even if the named one is not in the
             // file.
             let named = refund.relatedID == 0 ? indexes[row.id] : indexes[refund.relatedID] ?? []
-            guard let index = payment(of: row, among: named ?? indexes[row.donor] ?? [], isNamed: named != nil) else {
+            guard let index = try payment(of: row, among: named ?? indexes[row.donor] ?? [], isNamed: named != nil)
+            else {
                 continue
             }
             let gift = payments[index]
@@ -129,15 +130,18 @@ struct LinkSurvey {
     /// Chooses the payment that a refund belongs to. It prefers the same amount or, if the refund names an id, an
     /// earlier day. After that it prefers a payment that is marked as refunded, then a gift, and then the latest
     /// payment.
-    private func payment(of refund: Payment, among indexes: [Int], isNamed: Bool) -> Int? {
+    private func payment(of refund: Payment, among indexes: [Int], isNamed: Bool) throws -> Int? {
+        guard indexes.count <= Self.maxCandidates else {
+            let rule = "must have at most \(Self.maxCandidates) payments of a donor who has a refund: divide it by year"
+            throw DomainError.invalid("/file", "too-many-rows", rule)
+        }
         func rank(_ index: Int) -> (Int, Int, Int) {
             let payment = payments[index]
             let role = payment.role == .returned ? 2 : payment.role == .gift ? 1 : 0
             let fits = isNamed ? payment.day <= refund.day : payment.remaining == refund.amount
             return (fits ? 1 : 0, role, payment.day)
         }
-        return indexes.suffix(Self.maxCandidates)
-            .filter { isNamed || payments[$0].day <= refund.day && payments[$0].remaining >= refund.amount }
+        return indexes.filter { isNamed || payments[$0].day <= refund.day && payments[$0].remaining >= refund.amount }
             .max { rank($0) < rank($1) }
     }
 }

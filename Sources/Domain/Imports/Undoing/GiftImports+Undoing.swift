@@ -7,7 +7,7 @@ import KVStore
 /// Plans the undo of an import. The undo reverses the import's changes to other records, last first, and then deletes
 /// the import's gifts and decisions. ``ImportJob`` commits one planned batch at a time.
 ///
-/// A gift that something relies on stays: see ``ImportDependents``. A gift that another import also contains passes to
+/// Money that something relies on stays: see ``ImportDependents``. A gift that another import also contains passes to
 /// that import. A change to an earlier gift cannot stay in this way, so `checkReversible` refuses the whole undo before
 /// it starts if such a change can no longer be reversed.
 extension GiftImports {
@@ -55,12 +55,18 @@ extension GiftImports {
             LineDecision.byImport,
             under: DecisionKeys.lines(in: upload.id, of: upload.organization)
         )
-        let lines = try await list.collect(limit: .max) { stored in
+        let lines = try await list.collect { stored in
             stored.record.appearances.count == 1 && stored.record.parts.contains(where: \.isKeepers)
         }
-        guard var line = lines.items.map(\.record).min(by: { $0.money.amount < $1.money.amount }) else { return nil }
+        guard var line = lines.map(\.record).min(by: { $0.money.amount < $1.money.amount }) else { return nil }
         var batch = ImportBatch(upload: upload)
+        let changed = try await ImportDependents(lines: [line], in: upload, snapshot, context).changedParts(of: line)
+        for part in changed {
+            guard let id = part.target else { continue }
+            batch.upload.keep(KeptMoney(id, amount: part.amount, on: line.date, because: .staff))
+        }
         batch.reversed = line
+        batch.reversed?.parts.removeAll(where: changed.contains)
         line.parts.removeAll(where: \.isKeepers)
         batch.decisions = [line]
         return batch
@@ -73,16 +79,21 @@ extension GiftImports {
     ) async throws -> ImportBatch {
         var batch = ImportBatch(upload: upload)
         batch.rows = try await snapshot.importedRows(gifts.compactMap(\.row), of: upload)
-        let dependents = try await ImportDependents(of: gifts, rows: batch.rows, in: upload, snapshot, context)
+        let dependents = try await ImportDependents(gifts: gifts, rows: batch.rows, in: upload, snapshot, context)
         batch.keptDonors = dependents.donors
         for gift in gifts {
             let heir = dependents.holders(of: gift, gift.row.flatMap { batch.rows[$0] }).first
-            guard let reason = dependents.reasons[gift.id] ?? (heir == nil ? nil : .otherImport) else {
+            let id = MoneyReference(gift.id)
+            let own = dependents.reason(toKeep: id) ?? (heir == nil ? nil : .otherImport)
+            guard let reason = own ?? dependents.line(thatBooked: gift).flatMap({ dependents.reason(toKeep: $0) })
+            else {
                 batch.remove(gift)
                 continue
             }
             batch.heirs[gift.id] = heir
-            batch.upload.keep(KeptMoney(.init(gift.id), amount: gift.money.amount, on: gift.date, because: reason))
+            var kept = KeptMoney(id, amount: gift.money.amount, on: gift.date, because: reason)
+            kept.isKeptWithLine = own == nil
+            batch.upload.keep(kept)
         }
         return batch
     }
@@ -96,24 +107,30 @@ extension GiftImports {
             LineDecision.byImport,
             under: DecisionKeys.lines(in: upload.id, of: upload.organization)
         )
-        let decisions = try await list.collect(limit: count).items.map(\.record)
-        let gifts = try await snapshot.offlineGifts(withIDs: decisions.compactMap(\.gift), of: upload.organization)
+        let decisions = try await list.page(PageRequest(limit: count)).items.map(\.record)
+        // A line that another import contains stays in any case, and only its sales must be listed.
+        let lines = decisions.filter { $0.appearances.count == 1 || !$0.created(.sale).isEmpty }
+        let dependents = try await ImportDependents(lines: lines, in: upload, snapshot, context)
         for stored in decisions where batch.removedSales.isEmpty {
             var decision = stored
             decision.appearances.removeAll { $0.upload == upload.id }
-            var reason: KeptMoney.Reason? = decision.appearances.isEmpty ? nil : .otherImport
-            let sales = try await snapshot.sales(createdBy: stored)
-            if reason == nil { reason = try await snapshot.reliance(on: sales, of: stored, context) }
-            if reason == nil, stored.gift == nil || !gifts.contains(where: { $0?.id == stored.gift }) {
+            let sales = dependents.sales(of: stored)
+            // A gift that is left although nothing relies on it has passed to another import.
+            let hasGift = !dependents.gifts(of: stored).isEmpty
+            let isShared = !decision.appearances.isEmpty
+            let reason = isShared ? .otherImport : dependents.reason(toKeep: stored) ?? (hasGift ? .otherImport : nil)
+            guard let reason else {
                 batch.removedDecisions.append(stored)
                 batch.removedSales = sales.map(\.id)
                 continue
             }
             batch.decisions.append(decision)
             for sale in sales where stored.appearances.first?.upload == upload.id {
-                let id = MoneyReference(.sale, sale.id.rawValue)
-                let amount = stored.parts.isEmpty ? stored.money.amount : sale.money.amount
-                batch.upload.keep(KeptMoney(id, amount: amount, on: stored.date, because: reason ?? .document))
+                let id = MoneyReference(sale)
+                let own = isShared ? reason : dependents.reason(toKeep: id)
+                var kept = KeptMoney(id, amount: sale.money.amount, on: stored.date, because: own ?? reason)
+                kept.isKeptWithLine = own == nil
+                batch.upload.keep(kept)
             }
         }
         if decisions.isEmpty {
@@ -141,7 +158,7 @@ extension GiftImports {
     private func planReversal(_ upload: GiftImport, count: Int, _ snapshot: Snapshot) async throws -> ImportBatch {
         var batch = ImportBatch(upload: upload)
         let list = snapshot.all(ImportChange.self, under: ImportKeys.changes(of: upload))
-        let listed = try await list.collect(limit: count).items.map(\.record)
+        let listed = try await list.page(PageRequest(limit: count)).items.map(\.record)
         // A change of donors was made by a whole batch, so reversing it also takes a whole batch.
         let ofGifts = listed.prefix(while: \.donors.isEmpty)
         batch.changes = Array(ofGifts.isEmpty ? listed.prefix(1) : ofGifts)
@@ -215,13 +232,19 @@ extension GiftImports {
             return gifts[change.replacement ?? id].map { (change, $0) }
         }
         let rows = try await snapshot.importedRows(changed.compactMap(\.gift.row), of: upload)
-        let dependents = try await ImportDependents(of: changed.map(\.gift), rows: rows, in: upload, snapshot, context)
+        let dependents = try await ImportDependents(
+            gifts: changed.map(\.gift),
+            rows: rows,
+            in: upload,
+            snapshot,
+            context
+        )
         let confirmed = (upload.confirmedAt ?? upload.createdAt, upload.id)
         for (change, gift) in changed {
             let later = dependents.holders(of: gift, gift.row.flatMap { rows[$0] }).last { id in
                 dependents.imports[id].map { ($0, id) > confirmed } == true
             }
-            let isUsed = change.replacement != nil && [.deposit, .promise].contains(dependents.reasons[gift.id])
+            let isUsed = change.replacement != nil && dependents.isInUse(gift)
             guard later != nil || isUsed else { continue }
             let event =
                 later.map { "listed again by import \($0). Undo that import first." }

@@ -3,43 +3,114 @@ import DomainDonors
 import DomainTickets
 import KVStore
 
-/// The records that rely on some of an import's gifts.
+/// What relies on the money that some of an import's rows have booked. An undo, a reopening and a changed decision all
+/// ask this type before they write.
+///
+/// | what relies on the money                 | an undo   | a changed decision |
+/// | ---------------------------------------- | --------- | ------------------ |
+/// | a deposit, a refund, a bounce, a promise | keeps it  | is refused         |
+/// | another line                             | keeps it  | is refused         |
+/// | a corrected sale or movement             | keeps it  | is refused         |
+/// | a corrected or voided gift               | keeps it  | removes it         |
+/// | a document that its payer has            | keeps it  | removes it         |
+///
+/// A changed decision may remove more, because staff have chosen that one line. An undo keeps all gifts and sales of a
+/// line if it keeps one, because the line then stays decided and a later file could not book the others again.
 struct ImportDependents {
-    /// The gifts that something other than an import relies on.
-    private(set) var reasons: [OfflineGiftID: KeptMoney.Reason] = [:]
+    /// The reason to list, if money has several.
+    private static let precedence: [KeptMoney.Reason] = [.deposit, .staff, .document, .promise, .otherImport]
+
     /// The donors that must stay even if they lose their last gift.
     private(set) var donors: Set<DonorID> = []
-    /// The decisions whose lines account for each gift. These are not Gift Aid claims.
-    private(set) var claims: [OfflineGiftID: [LineDecision]] = [:]
     /// The other finished imports that contain one of the gifts, with the time of their confirmation.
     private(set) var imports: [GiftImportID: Instant] = [:]
+    private var reasons: [MoneyReference: Set<KeptMoney.Reason>] = [:]
+    /// The decisions whose lines account for each gift. These are not Gift Aid claims.
+    private var claims: [OfflineGiftID: [LineDecision]] = [:]
+    private var gifts: [OfflineGiftID: OfflineGift] = [:]
+    private var sales: [ReservationID: OfflineSale] = [:]
+    /// The deposits, bounces, refunds and Gift Aid payments of the lines that have changed since they were booked.
+    private var changedParts: [LineID: [LinePart]] = [:]
 
+    /// Examines some gifts and some lines, with everything else that those lines or the gifts' lines have booked.
     init(
-        of gifts: [OfflineGift],
-        rows: [DonorDigest: ImportedRow],
+        gifts wanted: [OfflineGift] = [],
+        rows: [DonorDigest: ImportedRow] = [:],
+        lines: [LineDecision] = [],
         in upload: GiftImport,
         _ snapshot: Snapshot,
         _ context: DonorContext
     ) async throws {
-        if gifts.isEmpty { return }
-        let found = try await snapshot.claims(of: gifts.map { MoneyReference($0.id) }, upload.organization)
-        for (gift, decisions) in zip(gifts, found) { claims[gift.id] = decisions }
-        for gift in gifts where gift.isChangedByStaff { reasons[gift.id] = .staff }
-        for provider in context.moneyProviders {
-            let reliance = try await provider.reliance(on: gifts, of: upload.organization, in: snapshot)
-            donors.formUnion(reliance.donors)
-            for (id, reason) in reliance.gifts where reasons[id] == nil || reason == .deposit {
-                let isOwnPayment = reason == .promise && claims[id]?.contains { $0.kind == .payment } == true
-                if !isOwnPayment { reasons[id] = reason }
+        let organization = upload.organization
+        try await add(wanted, of: organization, snapshot, context)
+        let allLines = lines + wanted.compactMap(line(thatBooked:))
+        let others = Set(allLines.flatMap { $0.created(.offlineGift) }.map { OfflineGiftID($0.id) }).subtracting(
+            gifts.keys
+        )
+        let otherGifts = try await snapshot.offlineGifts(withIDs: others.sorted(), of: organization)
+        try await add(otherGifts.compactMap(\.self), of: organization, snapshot, context)
+        try await addSales(of: allLines, organization, snapshot, context)
+        for line in lines {
+            for part in line.parts where part.isKeepers {
+                let keeper = context.bankKeeper
+                if try await keeper?.hasChanged(since: part, on: line.date, of: organization, in: snapshot) == true {
+                    changedParts[line.id, default: []].append(part)
+                }
             }
         }
-        let others =
-            rows.values.flatMap(\.allHolders).map(\.upload) + found.joined().flatMap(\.appearances).map(\.upload)
-        let keys = Set(others).subtracting([upload.id]).sorted().map(ImportKeys.giftImport)
+        let holders =
+            rows.values.flatMap(\.allHolders).map(\.upload)
+            + claims.values.joined().flatMap(\.appearances).map(\.upload)
+        let keys = Set(holders).subtracting([upload.id]).sorted().map(ImportKeys.giftImport)
         for case let other? in try await snapshot.optionalRecords(GiftImport.self, at: keys) where other.status == .done
         {
             imports[other.id] = other.confirmedAt ?? other.createdAt
         }
+    }
+
+    // MARK: Results
+
+    /// Returns the gifts that a line has created and that still exist.
+    func gifts(of line: LineDecision) -> [OfflineGift] {
+        line.created(.offlineGift).compactMap { gifts[OfflineGiftID($0.id)] }
+    }
+
+    func sales(of line: LineDecision) -> [OfflineSale] {
+        line.created(.sale).compactMap { sales[ReservationID($0.id)] }
+    }
+
+    func changedParts(of line: LineDecision) -> [LinePart] { changedParts[line.id] ?? [] }
+
+    /// Returns why an undo must keep a gift or a sale for its own sake, or nil if nothing relies on it.
+    func reason(toKeep money: MoneyReference) -> KeptMoney.Reason? {
+        Self.precedence.first { reasons[money]?.contains($0) == true }
+    }
+
+    /// Returns why an undo must keep the gifts and sales of a line, or nil if it can remove them all.
+    func reason(toKeep line: LineDecision) -> KeptMoney.Reason? {
+        (line.created(.offlineGift) + line.created(.sale)).compactMap { reason(toKeep: $0) }.first
+    }
+
+    func line(thatBooked gift: OfflineGift) -> LineDecision? {
+        claims[gift.id]?.first { $0.created(.offlineGift).contains(MoneyReference(gift.id)) }
+    }
+
+    /// Returns whether a gift is in a deposit, or staff have attached it to a promise.
+    func isInUse(_ gift: OfflineGift) -> Bool {
+        reasons[MoneyReference(gift.id)]?.isDisjoint(with: gift.isVoid ? [.deposit] : [.deposit, .promise]) == false
+    }
+
+    /// Returns whether a line's decision must stay, because something relies on what the line has booked.
+    func preventsChange(of line: LineDecision) -> Bool {
+        let isGiftNeeded = gifts(of: line).contains { gift in
+            let isShared = claims[gift.id]?.contains { $0.id != line.id } == true
+            let hasMoved = !gift.refunds.isEmpty || gift.payment.bouncedOn != nil || gift.isVoidedByImport
+            return isShared || hasMoved || isInUse(gift)
+        }
+        let isSaleNeeded = sales(of: line).contains { sale in
+            sale.payment.status != .removed && reasons[MoneyReference(sale)]?.isSubset(of: [.document]) == false
+        }
+        return isGiftNeeded || isSaleNeeded || !changedParts(of: line).isEmpty
     }
 
     /// Returns the other imports whose files contain a gift.
@@ -51,6 +122,60 @@ struct ImportDependents {
         let byDecision = (claims[gift.id] ?? []).flatMap(\.appearances)
         return (byRow.map(\.upload) + byDecision.map(\.upload)).filter { imports[$0] != nil }
     }
+
+    // MARK: Reading
+
+    private mutating func add(
+        _ new: [OfflineGift],
+        of organization: OrganizationID,
+        _ snapshot: Snapshot,
+        _ context: DonorContext
+    ) async throws {
+        if new.isEmpty { return }
+        for (gift, lines) in zip(new, try await snapshot.claims(of: new.map { MoneyReference($0.id) }, organization)) {
+            gifts[gift.id] = gift
+            claims[gift.id] = lines
+            if gift.isChangedByStaff { note(.staff, for: MoneyReference(gift.id)) }
+        }
+        for provider in context.moneyProviders {
+            let reliance = try await provider.reliance(on: new, of: organization, in: snapshot)
+            donors.formUnion(reliance.donors)
+            for (id, reason) in reliance.gifts {
+                let isOwnPayment = reason == .promise && claims[id]?.contains { $0.paidPromise(with: id) } == true
+                if !isOwnPayment { note(reason, for: MoneyReference(id)) }
+            }
+        }
+    }
+
+    private mutating func addSales(
+        of lines: [LineDecision],
+        _ organization: OrganizationID,
+        _ snapshot: Snapshot,
+        _ context: DonorContext
+    ) async throws {
+        let ids = Set(lines.flatMap { $0.created(.sale) }.map { ReservationID($0.id) }).sorted()
+        if ids.isEmpty { return }
+        let keys = ids.map { OfflineSale.key($0, of: organization) }
+        let found = try await snapshot.optionalRecords(OfflineSale.self, at: keys).compactMap(\.self)
+        let orders = try await snapshot.reservations(withIDs: found.map { (id: $0.order, holder: $0.holder) })
+        let claims = try await snapshot.claims(of: found.map { MoneyReference($0) }, organization)
+        for (sale, (order, lines)) in zip(found, zip(orders, claims)) {
+            let id = MoneyReference(sale)
+            sales[sale.id] = sale
+            if sale.isVoid || sale.isCorrected || !sale.payment.refunds.isEmpty { note(.staff, for: id) }
+            if order?.isConfirmedAsPaid(thanksTo: sale) == true { note(.document, for: id) }
+            if lines.contains(where: { !$0.created(.sale).contains(id) }) { note(.otherImport, for: id) }
+        }
+        for provider in context.moneyProviders {
+            for id in try await provider.deposited(among: ids, of: organization, in: snapshot) {
+                note(.deposit, for: MoneyReference(.sale, id.rawValue))
+            }
+        }
+    }
+
+    private mutating func note(_ reason: KeptMoney.Reason, for money: MoneyReference) {
+        reasons[money, default: []].insert(reason)
+    }
 }
 
 extension OfflineGift {
@@ -59,27 +184,11 @@ extension OfflineGift {
     }
 }
 
-extension Snapshot {
-    func sales(createdBy decision: LineDecision) async throws -> [OfflineSale] {
-        let keys = decision.created(.sale).map { OfflineSale.key(ReservationID($0.id), of: decision.organization) }
-        return keys.isEmpty ? [] : try await optionalRecords(OfflineSale.self, at: keys).compactMap(\.self)
-    }
-
-    /// Returns what relies on the sales that a line has created, apart from that line.
-    func reliance(
-        on sales: [OfflineSale],
-        of decision: LineDecision,
-        _ context: DonorContext
-    ) async throws -> KeptMoney.Reason? {
-        let organization = decision.organization
-        for sale in sales {
-            if sale.isVoid || sale.isCorrected || !sale.payment.refunds.isEmpty { return .staff }
-            for provider in context.moneyProviders
-            where try await provider.isDeposited(sale.id, of: organization, in: self) {
-                return .deposit
-            }
-        }
-        let lines = try await claims(of: sales.map { MoneyReference(.sale, $0.id.rawValue) }, organization)
-        return lines.joined().contains { $0.id != decision.id } ? .otherImport : nil
+extension LineDecision {
+    /// Returns whether the line itself has applied a gift to a promise. The line's other gifts, such as the excess over
+    /// an invoice, pay a promise only if staff have attached them.
+    fileprivate func paidPromise(with gift: OfflineGiftID) -> Bool {
+        if parts.isEmpty { return target?.kind == .promise && self.gift == gift }
+        return parts.contains { $0.action == .pay && $0.target == MoneyReference(gift) }
     }
 }

@@ -9,7 +9,7 @@ package struct KeptMoney: Record, Hashable {
         case otherImport = 1
         /// The money is part of a recorded bank deposit.
         case deposit
-        /// A receipt or statement that the donor has, or a Gift Aid claim.
+        /// A receipt or statement that the donor has, a Gift Aid claim, or the email that a buyer's order is paid.
         case document
         /// Staff have since refunded, bounced, voided or corrected the money, or excluded the gift from Gift Aid.
         case staff
@@ -27,6 +27,8 @@ package struct KeptMoney: Record, Hashable {
     /// The day of the gift, or else of the imported line.
     package let date: CalendarDate
     package let reason: Reason
+    /// Whether the reason applies to another gift or sale of the same line, and not to this money itself.
+    package internal(set) var isKeptWithLine = false
     package var unknownFields = UnknownFields()
 
     init(_ id: MoneyReference, amount: Int64, on date: CalendarDate, because reason: Reason) {
@@ -41,6 +43,7 @@ package struct KeptMoney: Record, Hashable {
         amount = try reader.signed(2)
         date = try reader.day(3)
         reason = try reader.choice(4)
+        isKeptWithLine = try reader.flag(ifPresent: 5) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -48,6 +51,7 @@ package struct KeptMoney: Record, Hashable {
         writer.signed(2, amount)
         writer.text(3, date.description)
         writer.choice(4, reason)
+        writer.flag(5, isKeptWithLine ? true : nil)
     }
 }
 

@@ -66,11 +66,13 @@ package final class CardTesting: Sendable {
         _ = try await snapshot.scan(limits.map { $0.0.range(after: nil) }, limit: pageSize)
         var blockedUntil = now
         for case (let prefix, let limit?) in limits {
-            let newest = try await ListCursor(pageSize: pageSize) {
+            let newest = ListCursor(pageSize: pageSize) {
                 try await snapshot.records(DeclinedCard.self, under: prefix, $0)
-            }.collect(limit: limit).items
-            // The limit is reached for as long as the oldest of these declines is within the window.
-            guard newest.count == limit, let decline = newest.last?.record else { continue }
+            }
+            // The limit is reached for as long as the oldest of that many declines is within the window.
+            guard let decline = try await newest.dropFirst(limit - 1).first(where: { _ in true })?.record else {
+                continue
+            }
             blockedUntil = max(blockedUntil, decline.at.advanced(by: Self.window))
         }
         guard blockedUntil > now else { return }

@@ -52,8 +52,7 @@ extension Snapshot {
         return try await ListCursor(pageSize: 10, after: cursor) {
             try await page(GatewayPayout.byState, under: lists, $0)
         }
-        .collect(limit: 1) { $0.record.money.currency == payout.money.currency && !$0.record.isReturned }
-        .items.first?.record
+        .first { $0.record.money.currency == payout.money.currency && !$0.record.isReturned }?.record
     }
 
     /// Returns the gateway's id of the payout that a settlement transfer books.

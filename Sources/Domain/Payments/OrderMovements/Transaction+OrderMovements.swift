@@ -35,7 +35,7 @@ extension Snapshot {
     /// Returns the oldest movements that no charity has booked, as many as fit into a commit.
     package func unbookedOrderMovements() async throws -> (batch: [OrderMovement], hasMore: Bool) {
         let page = try await all(OrderMovement.unbooked, under: OrderMovement.unbookedKey)
-            .collect(limit: Reconciliation.batchSize)
+            .page(PageRequest(limit: Reconciliation.batchSize))
         return (page.items.map(\.record), page.next != nil)
     }
 }

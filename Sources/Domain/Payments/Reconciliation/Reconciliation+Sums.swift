@@ -1,5 +1,6 @@
 import DomainAccounts
 package import DomainCore
+import DomainEvents
 import KVStore
 
 extension Table {
@@ -66,8 +67,7 @@ extension Reconciliation {
 
     /// Passes the ledger's view of the gateway's balance to the keepers. Returns false if movements are still due.
     private func passOnBalance(to charity: OrganizationID, at snapshot: Snapshot) async throws -> Bool {
-        let due = try await snapshot.page(BalanceEntry.toPassOn, under: BalanceEntry.toPassOnKey, PageRequest(limit: 1))
-        guard due.items.isEmpty else { return false }
+        guard try await !snapshot.hasRows(under: BalanceEntry.toPassOnKey) else { return false }
         let balance = try await expectedBalance(in: snapshot)
         for keeper in keepers { try await keeper.explain(balance, for: charity, at: snapshot, services) }
         return true

@@ -66,11 +66,12 @@ extension Reconciliation {
         let snapshot = try await services.database.snapshot()
         let run = try await snapshot.record(ReconciliationRun.self, at: ReconciliationKeys.lastRun)?.record ?? .init()
         let limit = ReconciliationReport.listLimit
-        let unmatched = try await snapshot.all(UnmatchedCharge.self, under: ReconciliationKeys.unmatched).collect(
-            limit: limit
+        let unmatched = try await snapshot.all(UnmatchedCharge.self, under: ReconciliationKeys.unmatched).page(
+            PageRequest(limit: limit)
         )
-        let waiting = try await snapshot.all(BalanceEntry.self, under: ReconciliationKeys.waiting).collect(limit: limit)
-        { $0.record.obstacle != nil }
+        let waiting = try await snapshot.all(BalanceEntry.self, under: ReconciliationKeys.waiting).page(
+            PageRequest(limit: limit)
+        ) { $0.record.obstacle != nil }
         let intents: [UnmatchedIntent?] = try await snapshot.optionalRecords(
             at: unmatched.items.map { PaymentKeys.unmatched($0.record.intent) }
         )

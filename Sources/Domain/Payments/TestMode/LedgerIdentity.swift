@@ -95,7 +95,7 @@ package final class LedgerIdentity: Sendable {
             let clearing = LedgerAccount.platform(.gatewayClearing, home)
             for prefix in [LedgerKeys.entries(of: clearing), LedgerKeys.holds(at: clearing)] {
                 let rows = ListCursor(pageSize: 1) { try await snapshot.entries(under: prefix, $0) }
-                if try await !rows.collect(limit: 1).items.isEmpty { return true }
+                if try await !rows.isEmpty() { return true }
             }
         }
         return false

@@ -51,8 +51,7 @@ struct SupportRenameIndexing: Job {
 extension SupportCapability: ProfileObserver {
     package static func profileChanged(from old: User, to new: User, in txn: Transaction) async throws {
         guard new.profile.name != old.profile.name else { return }
-        let first = try await txn.allEntries(under: SupportKeys.cases(raisedBy: new.id)).collect(limit: 1)
-        if first.items.isEmpty { return }
+        if try await txn.allEntries(under: SupportKeys.cases(raisedBy: new.id)).isEmpty() { return }
         let now = try await txn.startTimestamp()
         let job = SupportRenameIndexing(new.id, revision: now.rawValue, after: nil)
         try txn.schedule(job, at: Home(of: new.id), due: now.instant)

@@ -3,9 +3,6 @@ import DomainEvents
 import KVStore
 
 extension Transaction {
-    /// The maximum number of promo codes that move with their event. It bounds the size of the commit.
-    private static let maxMovedCodes = 1_000
-
     /// Moves the dates of an event's ticket types and promo codes with the event, by the rules of ``DateMove``.
     ///
     /// Buyers keep their rights: sold tickets never get an earlier deadline for returns than they were sold with, and
@@ -32,10 +29,7 @@ extension Transaction {
             try schedule(job, at: Home(of: event.id), due: now)
         }
         let codes: ListCursor<Stored<PromoCode>, TransactionError> = all(under: TicketKeys.promoCodes(of: event.id))
-        let following = try await codes.collect(limit: Self.maxMovedCodes) {
-            $0.record.moved(from: old, to: new, at: now) != nil
-        }
-        for code in following.items.compactMap({ $0.record.moved(from: old, to: new, at: now) }) {
+        for code in try await codes.collect().compactMap({ $0.record.moved(from: old, to: new, at: now) }) {
             put(code, at: code.key)
         }
     }

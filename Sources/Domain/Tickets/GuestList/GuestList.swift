@@ -108,8 +108,8 @@ package struct GuestList: Sendable {
         if words.matchesNothing { return Page(items: [], places: [], next: nil) }
         if words.isEmpty {
             if filter == GuestFilter() { return try await reader.entries(reader.snapshot.tickets(of: id, page)) }
-            let all = ListCursor(pageSize: 500, after: page.after) { try await reader.snapshot.tickets(of: id, $0) }
-            return try await reader.entries(all.collect(limit: page.limit) { filter.admits($0.record) })
+            let all = ListCursor(pageSize: 500) { try await reader.snapshot.tickets(of: id, $0) }
+            return try await reader.entries(all.page(page) { filter.admits($0.record) })
         }
         let index = try await TicketSearch(
             words,
@@ -119,11 +119,11 @@ package struct GuestList: Sendable {
             in: reader.snapshot
         )
         let pageSize = index == nil ? 500 : max(page.limit, PageRequest.usualLimit)
-        let candidates = ListCursor(pageSize: pageSize, after: page.after) { request in
+        let candidates = ListCursor(pageSize: pageSize) { request in
             guard let index else { return try await reader.entries(reader.snapshot.tickets(of: id, request)) }
             return try await reader.entries(index.candidates(request))
         }
-        return try await candidates.collect(limit: page.limit) {
+        return try await candidates.page(page) {
             filter.admits($0.ticket) && words.matches($0.name, $0.buyerName, $0.company, $0.email, $0.typeName)
         }
     }

@@ -8,10 +8,12 @@ extension TicketHolders {
     package func listByDate(of user: UserID, _ page: PageRequest) async throws -> Page<VisibleTicket> {
         let list = try await TicketsByDate(of: user, context)
         let size = min(page.limit + 1, PageRequest.limits.upperBound)
-        // Read one extra ticket, to find out whether there is a next page.
-        let found = try await ListCursor(pageSize: size, after: page.after, list.page).collect(limit: page.limit + 1)
-        guard found.items.count > page.limit else { return found }
-        return Page(items: found.items.dropLast(), places: found.places.dropLast(), next: found.places[page.limit - 1])
+        let found = try await ListCursor(pageSize: size, list.page).page(page)
+        // The second section may be empty, so a cursor does not prove that there is a next page.
+        guard let next = found.next, try await ListCursor(pageSize: 1, after: next, list.page).isEmpty() else {
+            return found
+        }
+        return Page(items: found.items, places: found.places, next: nil)
     }
 }
 

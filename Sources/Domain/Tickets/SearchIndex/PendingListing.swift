@@ -97,6 +97,7 @@ extension Snapshot {
         let pending = ListCursor(pageSize: min(count, PageRequest.limits.upperBound)) {
             try await records(PendingListing.self, under: Table.pendingListings.rows(ownedBy: event), $0)
         }
-        return try await pending.collect(limit: count).items.flatMap(\.record.tickets)
+        // The counter is exact, so the scan need not pass over the deleted rows that follow.
+        return try await pending.prefix(count).reduce(into: []) { $0 += $1.record.tickets }
     }
 }

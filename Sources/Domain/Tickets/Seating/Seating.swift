@@ -20,13 +20,13 @@ package struct Seating: Sendable {
     package func chart(of event: EventID, for user: UserID) async throws -> SeatingChart {
         let reader = try await GuestList(context: context).reader(of: event, for: user)
         guard reader.isOrganizer else { throw DomainError.notFound }
-        let tickets = try await reader.snapshot.allTickets(of: event).collect(limit: Self.guestsLimit + 1) {
+        let tickets = try await reader.snapshot.allTickets(of: event).collect(atMost: Self.guestsLimit) {
             $0.record.isLive || $0.record.status == .suspended
         }
-        guard tickets.items.count <= Self.guestsLimit else {
+        guard let tickets else {
             throw DomainError(.conflict, "too-many-guests", "Seating is for up to \(Self.guestsLimit) guests.")
         }
-        let guests = try await reader.entries(tickets.items.map(\.record))
+        let guests = try await reader.entries(tickets.map(\.record))
         return SeatingChart(try await SeatingPlan.read(of: event, reader.snapshot), guests)
     }
 

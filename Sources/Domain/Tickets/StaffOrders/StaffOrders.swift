@@ -41,7 +41,7 @@ package struct StaffOrders: Sendable {
 
     /// The default time that a guest has to pay.
     static let usualTerm = Duration.days(14)
-    private static let longestTerm = Duration.days(366)
+    static let longestTerm = Duration.days(366)
 
     let reservations: Reservations
     let observers: [any SaleObserver.Type]

@@ -63,6 +63,18 @@ import Testing
         }
     }
 
+    @Test(arguments: [("001234", true), ("5678", false)])
+    func aStatementContinuesOnlyItsOwnAccount(number: String, hasGap: Bool) async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable()
+            for (account, rows) in [("1234", Self.december), (number, Self.february)] {
+                let lines = ["Account Number," + TreasurerScene.statementHeader] + rows.map { "\(account),\($0)" }
+                try await table.upload(lines.joined(separator: "\n"), to: scene.event)
+            }
+            expectEqual(table.page.text.contains("The balances before and after differ"), hasGap)
+        }
+    }
+
     @Test func filesWithTooManyLinesAreJoinedByTheirEnds() async throws {
         let january = (1...20).map { "2031-01-\($0 + 9),Chess Club,,1.00,,\(105 + $0).00" }
         try await TreasurerScene.run { scene in

@@ -228,6 +228,17 @@ import Testing
         }
     }
 
+    @Test func theNextClosingListsTheRefundOfAChequeThatWasRecordedLate() async throws {
+        try await TreasurerScene.run { scene in
+            var table = try await scene.bankTable(with: ["2030-12-10,Alan Alder,,,30.00,"])
+            try await table.confirm()
+            try await scene.close("2030-12")
+            try await expect(!scene.closingPage(of: "2031-01").contains("possibly a refund"))
+            try await scene.cheque(10_000, on: "2030-12-05")
+            try await scene.closingPage(of: "2031-01").expect(has: "possibly a refund: 1", "Alan Alder")
+        }
+    }
+
     @Test(arguments: [("COUNTER CREDIT", true), ("SHAW T ROOF", false)])
     func aGiftWhoseLineNamesNobodyMayBeRefundedByAnyTransfer(text: String, isListed: Bool) async throws {
         let file = """

@@ -12,6 +12,7 @@ import Testing
     private static func book(_ rows: String..., in scene: TreasurerScene) async throws -> String {
         let header = "Transaction ID,Name,Amount,Date,Method"
         let upload = try await scene.previewStatement(rows.map { $0 + ",2031-03-05,cheque" }, header: header)
+        try await scene.json(.patch, upload, #"{"otherAnswers": {"replacing": "replace"}}"#)
         try await scene.create(upload + "/confirm")
         return upload
     }
@@ -77,6 +78,24 @@ import Testing
             let correction = try await Self.book("T1,Ada,110", in: scene)
             try await expectEqual(scene.get("/deposits").text, before.replacing(":10000", with: ":11000"))
             try await scene.undoStatement(correction)
+            try await expectEqual(scene.get("/deposits").text, before)
+        }
+    }
+
+    @Test func aDepositWithABouncedChequeOutlastsItsLine() async throws {
+        try await TreasurerScene.run { scene in
+            let cheque = try await scene.cheque(10_000, on: "2031-03-01")
+            var table = try await scene.bankTable(with: ["2031-03-05,Branch Counter,,100.00,,"])
+            try await table.decideFirst(as: "Deposit")
+            try await scene.create(scene.uri + "/offline-payments/\(cheque)/bounce", #"{"date": "2031-03-08"}"#)
+            let upload = try await "/v1/imports/" + require(scene.items("/imports").first?["id"].string)
+            let before = try await scene.get("/deposits").text
+
+            let body = #"{"decision": "open"}"#
+            let reopened = try await scene.client.send(.put, upload + "/decisions/2", as: scene.tess, body: body)
+            expectEqual(reopened.code, "import-changed-since")
+            try await expectEmpty(scene.bankTable().rows)
+            try await expectEqual(scene.undoStatement(upload), [KeptRow(amount: 10_000, reason: "staff")])
             try await expectEqual(scene.get("/deposits").text, before)
         }
     }

@@ -69,9 +69,10 @@ import Testing
                 scene.undoStatement(upload),
                 [KeptRow(amount: 150_000, reason: "import"), KeptRow(amount: 400_000, reason: "import")]
             )
-            try await expectEqual(scene.undoStatement(again), [])
-            try await expectEqual(Self.due(order, scene), [150_000, 400_000])
-            try await expectEqual(scene.openQuestions(of: scene.previewStatement(Self.rows)).count, 3)
+            try await expectEqual(scene.undoStatement(again), [KeptRow(amount: 150_000, reason: "document")])
+            try await browser.open(scene.importPage(again)).text.expect(has: "The buyer has been told")
+            try await expectEqual(Self.due(order, scene), [0, 400_000])
+            try await expectEqual(scene.openQuestions(of: scene.previewStatement(Self.rows)).map(\.line), [2, 4])
         }
     }
 
@@ -113,6 +114,43 @@ import Testing
         }
     }
 
+    @Test func anUndoRemovesAPartPayment() async throws {
+        try await Self.afterDinner { scene, order in
+            let upload = try await scene.previewStatement(["2031-03-09,Acme Ltd,INV-000001,700.00,,700.00"])
+            try await scene.confirmStatement(upload)
+            try await expectEqual(Self.due(order, scene), [80_000, 400_000])
+            try await expectEqual(scene.undoStatement(upload), [])
+            try await expectEqual(Self.due(order, scene), [150_000, 400_000])
+        }
+    }
+
+    @Test(arguments: [false, true]) func anExcessStaysWithItsPaymentOrItsPromise(isAttached: Bool) async throws {
+        try await Self.afterDinner { scene, order in
+            let rows = ["2031-03-09,Acme Ltd,INV-000001,2000.00,,2000.00"]
+            let upload = try await scene.previewStatement(rows)
+            try await scene.confirmStatement(upload, #""answers": [{"line": 2, "answer": "pay"}]"#)
+            if isAttached {
+                let gift = try await require(scene.offlineGiftIDs().first)
+                try await scene.create(
+                    "/v1/events/\(scene.event)/promisers/\(order)/attached-gifts",
+                    #"{"giftId": "\#(gift)"}"#
+                )
+                let body = #"{"decision": "open"}"#
+                let reopened = try await scene.client.send(.put, upload + "/decisions/2", as: scene.tess, body: body)
+                expectEqual(reopened.code, "import-changed-since")
+            }
+            try await expectEqual(
+                scene.undoStatement(upload),
+                [
+                    KeptRow(amount: 50_000, reason: isAttached ? "promise" : "document"),
+                    KeptRow(amount: 150_000, reason: "document"),
+                ]
+            )
+            try await expectEqual(Self.due(order, scene), [0, isAttached ? 350_000 : 400_000])
+            try await scene.expectNoEffect(of: scene.previewStatement(rows))
+        }
+    }
+
     @Test func anExcessCanBeMoneyToReturn() async throws {
         try await Self.afterDinner { scene, order in
             let upload = try await scene.previewStatement(["2031-03-09,Acme Ltd,INV-000001,1600.00,,1600.00"])
@@ -142,24 +180,26 @@ import Testing
         }
     }
 
-    @Test func aLineStaysOpenIfStaffRecordItsPaymentFirst() async throws {
+    @Test func confirmingAsksAgainIfStaffHaveRecordedThePaymentMeanwhile() async throws {
         try await Self.afterDinner { scene, order in
             let upload = try await scene.previewStatement([Self.rows[1]])
-            try await scene.json(.patch, upload, #"{"acceptProposals": true}"#)
+            try await scene.json(.patch, upload, #"{"bank": true, "acceptProposals": true}"#)
             try await Self.pay(150_000, of: order, scene)
-            try await scene.create(upload + "/confirm")
-            try await expectEqual(scene.json(.get, upload)["progress"]["unpaid"].int, 1)
+            try await expectEqual(scene.post(upload + "/confirm").code, "import-has-questions")
             try await expectEqual(
-                scene.openQuestions(of: scene.previewStatement([Self.rows[1]])),
+                scene.openQuestions(of: upload),
                 [OpenQuestion(line: 2, topic: "probablyKnown", proposal: "skip")]
             )
         }
     }
 
-    @Test func withoutAnswersTheAPIBooksGiftsWhichCanBeDecidedAgain() async throws {
+    @Test func rowsNeedAnswersAndCanBeDecidedAgain() async throws {
         try await Self.afterDinner { scene, order in
             let upload = try await scene.previewStatement(Self.rows)
-            try await scene.create(upload + "/confirm")
+            try await scene.json(.patch, upload, #"{"bank": true, "otherAnswers": {"payment": "book"}}"#)
+            try await expectEqual(scene.post(upload + "/confirm").code, "import-has-questions")
+            try await expectEqual(scene.validGifts(), [])
+            try await scene.confirmStatement(upload, #""otherAnswers": {"probablyKnown": "book"}"#)
             try await expectEqual(scene.validGifts().count, 3)
             let changes = [(2, #""recorded""#), (3, #""payment""#), (4, #""payment", "promise": true"#)]
             for (line, decision) in changes + changes {

@@ -68,6 +68,7 @@ extension Clerk {
     func undoImport() async throws {
         guard let position = dice.pick(imported.imports.indices) else { return }
         let undone = imported.imports.remove(at: position)
+        let confirmed = paymentsOfPaidOrders
         try await send(.post, "/v1/imports/\(undone.id)/undo")
         try await runJobsAndReadMail()
         imported.overlooked = imported.overlooked.filter { imported.firstImport(of: $0) != nil }
@@ -81,6 +82,7 @@ extension Clerk {
             }
             entries[index] = nil
         }
+        try requireKept(confirmed)
         try await forgetUndoneDonors()
     }
 

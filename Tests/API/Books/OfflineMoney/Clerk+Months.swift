@@ -102,6 +102,7 @@ extension Clerk {
         if rows.isEmpty { return }
         let file = (["Date,Name,Amount"] + rows).joined(separator: "\n")
         let upload = try await request(.post, "/imports?eventId=\(id(of: .roof))", file).json["id"].plain
+        try await send(.patch, "/v1/imports/\(upload)", ["otherAnswers": ["probablyKnown": "book", "payment": "book"]])
         try await send(.post, "/v1/imports/\(upload)/confirm")
         try await runJobsAndReadMail()
     }

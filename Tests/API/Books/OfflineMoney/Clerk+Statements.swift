@@ -80,6 +80,7 @@ extension Clerk {
     func undoStatement() async throws {
         guard let position = dice.pick(statements.uploads.indices) else { return }
         let undone = statements.uploads.remove(at: position)
+        let confirmed = paymentsOfPaidOrders
         try await send(.post, "/v1/imports/\(undone.id)/undo")
         try await runJobsAndReadMail()
         // Nothing else may change, which the final comparison checks.
@@ -87,6 +88,7 @@ extension Clerk {
             statements.decided.remove(line)
             if statements.booked.remove(line) != nil { try await noteUndo(of: line) }
         }
+        try requireKept(confirmed)
         try await forgetUndoneDonors()
     }
 
@@ -98,7 +100,7 @@ extension Clerk {
     }
 
     /// What a line has booked stays if staff have built on it since. A payment then keeps its line decided.
-    private func noteUndo(of number: Int) async throws {
+    func noteUndo(of number: Int) async throws {
         let line = charity.statement[number]
         switch line.subject {
         case .transfer(let index):

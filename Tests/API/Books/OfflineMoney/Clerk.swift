@@ -69,6 +69,8 @@ final class Clerk {
     var statements = StatementRecords()
     var imported = ImportRecords()
     var hasNamesake = false
+    /// Whether the clerk also reopens decided lines between the other actions.
+    var reopensLines = false
     var documents = HeldDocuments()
     var firstOpenDay: CalendarDate
     /// The export of each closed period, by its path.
@@ -129,6 +131,8 @@ final class Clerk {
         for action in dice.shuffled(actions.flatMap { repeatElement($0, count: $0.weight) }) {
             pass(days: dice.number(in: 0...3))
             try await perform(action)
+            if reopensLines, dice.oneIn(2) { try await reopenSomeLine() }
+            try await checkDues()
             if dice.oneIn(8) { try await runJobsAndReadMail() }
         }
     }

@@ -11,6 +11,14 @@ import Testing
         try await check(seed) { try await $0.run() }
     }
 
+    @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "3,4", long: "1..300"))
+    func aReopenedLineLosesItsMoneyUnlessSomethingReliesOnIt(seed: UInt64) async throws {
+        try await check(seed) { clerk in
+            clerk.reopensLines = true
+            try await clerk.run()
+        }
+    }
+
     /// In seed 15, a part of a payment in hand is refunded to another person's account.
     @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "1,2,5,15,223", long: "1..500"))
     func unreadPreselectionsHideNoDifferenceFromTheBank(seed: UInt64) async throws {

@@ -328,7 +328,7 @@ struct BalanceScenario: Scenario {
             let gifts = all.flatMap(\.gifts)
             if Set(gifts.map(\.reference)).count < gifts.count { return "a gift pays for two people" }
             let reader = try await GiftReader(of: organization, event: event, in: snapshot, details: [])
-            let received = try await reader.all().collect(limit: 10_000) { !$0.isVoid }.items
+            let received = try await reader.all().collect { !$0.isVoid }
             let kept = received.filter { gift in
                 gift.source == .online || gift.offline?.method == .cheque
                     || gifts.contains { $0.reference.id == gift.id }
