@@ -14,7 +14,10 @@ let capabilities: [Target] = [
     .capability("Events", uses: ["Accounts", "Ledger", "Notifications"]),
     .capability("Payments", uses: ["Accounts", "Calendar", "Events", "Ledger", "Notifications"]),
     .capability("Donations", uses: ["Accounts", "Configuration", "Events", "Ledger", "Notifications", "Payments"]),
-    .capability("RecurringGifts", uses: ["Accounts", "Donations", "Events", "Ledger", "Notifications", "Payments"]),
+    .capability(
+        "RecurringGifts",
+        uses: ["Accounts", "Calendar", "Donations", "Events", "Ledger", "Notifications", "Payments"]
+    ),
     .capability(
         "Tickets",
         uses: ["Accounts", "Calendar", "Donations", "Events", "Ledger", "Notifications", "Payments"]
@@ -65,7 +68,7 @@ let capabilities: [Target] = [
         "Queries",
         uses: [
             "Accounts", "Calendar", "Dispatch", "Donations", "Donors", "Events", "Ledger", "Meetings", "Payments",
-            "Tickets",
+            "RecurringGifts", "Tickets",
         ]
     ),
     .capability("Reports", uses: ["Accounts", "Calendar", "Configuration", "Notifications", "Payments", "Queries"]),

@@ -128,6 +128,9 @@ public struct SandboxBook: Sendable {
         case .act(let id, let isWilling): return act(id, isWilling)
         case .refund(let id, let amount, let metadata): return refund(id, amount, metadata)
         case .makeCustomer: return .customer(newCustomer())
+        case .deleteCustomer(let id):
+            savedCards = savedCards.filter { $0.value.customer != id }
+            return customers.remove(id) == nil ? .missing : .customerDeleted(id)
         case .detach(let method):
             return savedCards.removeValue(forKey: method) == nil ? .missing : .detached(method: method)
         case .delivered(let event):

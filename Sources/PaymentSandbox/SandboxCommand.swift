@@ -21,6 +21,8 @@ public enum SandboxCommand: Codable, Hashable, Sendable {
     case refund(intent: String, amount: Int64?, metadata: [String: String])
     /// Creates a customer, for whom cards can be saved.
     case makeCustomer
+    /// Deletes a customer and their saved cards, as staff can in the dashboard.
+    case deleteCustomer(String)
     /// Removes a saved card.
     case detach(method: String)
     /// Records that an event's callback was delivered.
@@ -98,6 +100,8 @@ public enum SandboxResponse: Hashable, Sendable {
     case serverError
     /// The ID of a new customer.
     case customer(String)
+    /// A customer was deleted.
+    case customerDeleted(String)
     /// A saved card was removed.
     case detached(method: String)
     /// The command is invalid in the current state: HTTP 400.

@@ -12,6 +12,6 @@ package enum BooksFeature: PageFeature {
         DeclarationPages.self,
         GiftAidClaimPages.self, GiftAidExclusionPages.self, OwnDeclarationPages.self, ReceiptPages.self,
         DocumentCorrectionPages.self,
-        ReceiptSettingsPages.self, StatementPages.self, DonorSuggestionPages.self,
+        ReceiptSettingsPages.self, StatementPages.self, DonorSuggestionPages.self, RecurringGiftListPages.self,
     ]
 }

@@ -77,7 +77,7 @@ package protocol DonationObserver: Capability {
         in txn: Transaction
     ) async throws
 
-    /// Called in the transaction that records a lost dispute.
+    /// Called in the transaction that records a chargeback, and again if its dispute is lost.
     static func donationChargedBack(
         _ donation: Donation,
         at now: Instant,

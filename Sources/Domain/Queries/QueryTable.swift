@@ -10,6 +10,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
     case allSales = "all_sales"
     case allRefunds = "all_refunds"
     case allDonations = "all_donations"
+    case recurringGifts = "recurring_gifts"
 
     /// A sentence for users that says what the table's rows are.
     package var about: String {
@@ -17,6 +18,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         case .allGifts: "A row for each gift: online, offline or imported."
         case .allDonations: "A row for each gift, even if it has bounced, and a negative row for each bounce."
         case .gifts: "A row for each online gift. Cheques, cash and imported gifts are only in all_gifts."
+        case .recurringGifts: "A row for each cause's share of a recurring gift that has not ended."
         case .tickets: "A row for each ticket."
         case .refunds: "A row for each refund to a card or wallet."
         case .allSales: "A row for each ticket. If it is paid offline, a row for its share of each payment and bounce."
@@ -75,6 +77,14 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
                 [.donor, .message, .source, .donorId].contains($0.field)
             }
             return first + event + [currency, (.amount, "The amount given; negative for a bounce"), returned] + shared
+        case .recurringGifts:
+            return [(.id, "The id of its latest transaction"), (.at, "When it began")] + event + [
+                currency, (.amount, "The share of each gift"), (.interval, "weekly, monthly or yearly"),
+                (.yearly, "The income to expect in a year; 0 if it has lapsed or is paused"),
+                (.status, "active, retrying, lapsed or paused"), (.reason, "Why it is not active"),
+                (.nextAt, "When it is next charged"), (.lastPaidAt, "When it was last paid"),
+                (.donor, "The donor's name; null if anonymous or deleted"), donorID,
+            ]
         case .tickets:
             return [(.id, "The ticket's id"), (.at, "When it was sold")] + event + [
                 currency, (.amount, "The price paid by card or wallet"), returned,
@@ -154,6 +164,7 @@ enum QueryField: String, Hashable, Sendable {
     case type, status, holder, usedAt, gate, tableNumber, paidOffline
     case price, paid, paidBack, due
     case reason, account, kind
+    case interval, yearly, nextAt, lastPaidAt
     case meetingId, meeting, answer, attendee
     case service, zone, outcome, minutes, requester, associate, closedAt, invoice
     case discount, tax, tip, commission, earnings
@@ -167,6 +178,8 @@ enum QueryField: String, Hashable, Sendable {
         case .amount, .returned, .discount, .tax, .tip, .commission, .earnings, .net, .coveredFee, .fee, .paidOffline:
             .money
         case .price, .paid, .paidBack, .due, .netDiscount, .netTax, .netTip, .netCommission, .netEarnings: .money
+        case .nextAt, .lastPaidAt: .time
+        case .yearly: .money
         case .minutes, .tableNumber: .integer
         default: .text
         }

@@ -1,3 +1,4 @@
+import DomainCalendar
 public import DomainCore
 public import DomainDonations
 import DomainEvents
@@ -10,16 +11,16 @@ package import DomainPayments
 ///         └── first donation declined ──▶ declined                  any status ──▶ ended
 ///
 /// A gift from a wallet begins as `active`. A failed payment leaves the gift active, and is retried up to three times
-/// before the gift is paused. The gift is also paused by its donor, when one of its events closes or is over, or when
-/// its card must not be charged again: see ``PauseReason`` and ``StopCause``. While one of its events is hidden or its
-/// donor is blocked, the gift stays active and its dates pass without a donation.
+/// before the gift is paused. The gift is also paused by its donor, by its organizations, when its events have closed,
+/// or when its card must not be charged again: see ``PauseReason`` and ``StopCause``. Each date charges only the shares
+/// whose events accept gifts then: see ``Installment``. While its donor is blocked, its dates pass without a donation.
 ///
 /// Only an active gift has a current ``Renewal`` job, which saving the record schedules. The job carries a
 /// ``revision``. Every change of the schedule increments the revision, so a job that is already running or was retried
 /// does nothing.
 ///
 /// At most one donation awaits the payment gateway's decision (``undecided``), and the next renewal waits for it.
-/// Pausing does not stop that payment. Ending the gift cancels only a first donation that still waits at the checkout.
+/// Pausing does not stop that payment. Ending the gift cancels only a donation that still waits at the checkout.
 public struct RecurringGift: Record, Hashable {
     public let id: RecurringGiftID
     /// The donation to make on each date.
@@ -40,6 +41,9 @@ public struct RecurringGift: Record, Hashable {
     var nextTry: Instant
     /// The day of the month chosen by the donor. Dates return to it after shorter months.
     var day: Int
+    /// The time zone of ``day``: that of the first event's organization when the day was chosen. It is UTC if the day
+    /// was chosen below feature level 9.
+    var zone: NamedTimeZone
     /// The revision of the current timer. A job with any other revision is stale.
     var revision: UInt64 = 0
     /// The number of consecutive failed attempts, even across dates. A payment, resuming or choosing a new date resets
@@ -55,7 +59,14 @@ public struct RecurringGift: Record, Hashable {
     package internal(set) var stopCause: StopCause?
     /// When the donor was last told of a ``DataGap``.
     var announcedGap: Instant?
-    /// The URL at which the donor must confirm the first payment. Copied from the payment; not stored in this record.
+    /// The events whose shares the donor knows to be skipped. It decides only whether to notify the donor, because each
+    /// date asks the events again.
+    var skipped: [EventID] = []
+    /// Whether the donor knows that the shares which are not skipped are too small for a card payment.
+    var isTooSmall = false
+    /// The events whose organizations have paused their shares.
+    package internal(set) var withheld: [EventID] = []
+    /// The URL at which the donor must pay or confirm a payment. Copied from the payment; not stored in this record.
     public internal(set) var nextAction: String?
     public var unknownFields = UnknownFields()
 
@@ -64,6 +75,17 @@ public struct RecurringGift: Record, Hashable {
 
     /// Whether the gift is active after a failed payment. ``next`` is the earlier of a retry and the next renewal.
     public var isTriedAgain: Bool { status == .active && failures > 0 && undecided == nil }
+
+    /// The events that are ``skipped`` or ``withheld``.
+    package var uncharged: [EventID] {
+        gift.allocations.map(\.event).filter { skipped.contains($0) || withheld.contains($0) }
+    }
+
+    /// Whether the first donation or a repair, both of which the donor has begun, awaits the gateway's decision.
+    package var awaitsDonorsPayment: Bool { status == .processing || undecided?.isRepair == true }
+
+    /// Whether the first donation was paid and the gift has not ended.
+    var isRunning: Bool { status == .active || status == .paused }
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
         /// The first donation awaits the gateway's decision.
@@ -102,8 +124,11 @@ public struct RecurringGift: Record, Hashable {
         case donor = 1
         /// Payment failed several times in a row, or a ``StopCause`` applies.
         case notPaid = 2
-        /// One of its events is closed, cancelled or over. The shares of its other events stop too.
+        /// Its events are closed or cancelled, except for shares that are too small for a card payment. Below feature
+        /// level 9, one event that was closed or over was enough.
         case eventClosed = 3
+        /// Its organizations have paused all its shares.
+        case organizer = 4
 
         /// The name used in the API.
         public var name: String {
@@ -111,6 +136,7 @@ public struct RecurringGift: Record, Hashable {
             case .donor: "donor"
             case .notPaid: "not-paid"
             case .eventClosed: "event-closed"
+            case .organizer: "organizer"
             }
         }
     }
@@ -121,13 +147,21 @@ public struct RecurringGift: Record, Hashable {
         /// The ``RecurringGift/revision`` when the donation began. If it differs now, the donor has made a change
         /// since.
         let revision: UInt64
+        /// Whether the donor pays a failed date at the checkout. See `RecurringGifts+Repair.swift`.
+        var isRepair = false
     }
 
     /// - Parameters:
     ///   - donation: The first donation.
     ///   - status: `active` if that donation was paid immediately.
-    init(_ id: RecurringGiftID, _ draft: RecurringGiftDraft, first donation: Donation, made: Instant, _ status: Status)
-    {
+    init(
+        _ id: RecurringGiftID,
+        _ draft: RecurringGiftDraft,
+        first donation: Donation,
+        made: Instant,
+        in zone: NamedTimeZone,
+        _ status: Status
+    ) {
         self.id = id
         gift = draft.gift
         interval = draft.interval
@@ -135,10 +169,18 @@ public struct RecurringGift: Record, Hashable {
         self.made = made
         self.status = status
         lastDonation = donation.id
-        day = made.dayOfMonth
-        date = interval.dates(until: made, from: made, day: day).next
+        self.zone = zone
+        day = zone.date(at: made).day
+        date = interval.dates(until: made, from: made, day: day, in: zone).next
         nextTry = date
         if status == .processing { undecided = Undecided(donation: donation.id, revision: 0) }
+    }
+
+    /// Returns the last date at or before `time`, and the date after it.
+    ///
+    /// - Parameter first: A date that has been reached. By default, it is ``date``.
+    func dates(until time: Instant, from first: Instant? = nil) -> (last: Instant, next: Instant) {
+        interval.dates(until: time, from: first ?? date, day: day, in: zone)
     }
 
     /// Applies a life-cycle event.
@@ -189,10 +231,15 @@ public struct RecurringGift: Record, Hashable {
         }
         card = try reader.record(ifPresent: 21)
         cardChange = try reader.record(ifPresent: 22)
-        stopCause = try reader.choice(ifPresent: 23)
+        stopCause = try StopCause(stored: reader.number(ifPresent: 23))
         gift.options = try reader.record(ifPresent: 24) ?? GiftOptions()
         gift.guest = try reader.record(ifPresent: 30)
         announcedGap = try reader.instant(ifPresent: 40)
+        zone = NamedTimeZone(storedOrUTC: try reader.text(ifPresent: 50))
+        skipped = try reader.numbers(51).map { EventID($0) }
+        isTooSmall = try reader.flag(ifPresent: 52) ?? false
+        withheld = try reader.numbers(53).map { EventID($0) }
+        if try reader.flag(ifPresent: 54) == true { undecided?.isRepair = true }
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -222,6 +269,11 @@ public struct RecurringGift: Record, Hashable {
         if !gift.options.isEmpty { writer.record(24, gift.options) }
         writer.record(30, gift.guest)
         writer.instant(40, announcedGap)
+        writer.text(50, zone == .utc ? nil : zone.name)
+        writer.numbers(51, skipped.map(\.rawValue))
+        writer.flag(52, isTooSmall ? true : nil)
+        writer.numbers(53, withheld.map(\.rawValue))
+        writer.flag(54, undecided?.isRepair == true ? true : nil)
     }
 
     /// The stored form of an allocation.

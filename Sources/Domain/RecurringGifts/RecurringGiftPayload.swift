@@ -50,10 +50,6 @@ package struct RecurringGiftPayload: WebhookPayload, Equatable {
     }
 }
 
-extension RecurringGift {
-    fileprivate var isRunning: Bool { status == .active || status == .paused }
-}
-
 extension Transaction {
     /// Saves a recurring gift, and reports a change of its status or amounts to webhooks.
     func update(_ gift: RecurringGift, replacing old: RecurringGift) async throws(TransactionError) {

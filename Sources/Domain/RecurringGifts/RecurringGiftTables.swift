@@ -22,7 +22,7 @@ extension RecurringGiftsCapability {
 }
 
 extension RecurringGift: TableRecord {
-    /// Lists the gifts that closing an event may have to pause.
+    /// Lists the gifts to an event, for its organization and for its closing.
     static let byEvent = TableIndex<RecurringGift>(
         .recurringGiftsOfEvents,
         "event-recurring-gifts",

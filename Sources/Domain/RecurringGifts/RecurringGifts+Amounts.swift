@@ -6,27 +6,19 @@ import KVStore
 /// Changing the amount of a recurring gift. The change applies from the next donation that begins.
 extension RecurringGifts {
     func changeAmounts(_ change: Change, of gift: inout RecurringGift, in txn: Transaction) throws {
+        guard let allocations = try change.newAllocations(for: gift.gift.allocations.map(\.event)) else { return }
+        try setAllocations(allocations, of: &gift, at: change.amountPointer, in: txn)
+    }
+
+    /// - Parameter pointer: The JSON pointer for validation errors.
+    func setAllocations(
+        _ allocations: [Gift.Allocation],
+        of gift: inout RecurringGift,
+        at pointer: String,
+        in txn: Transaction
+    ) throws {
         var wanted = gift.gift
-        let pointer = change.amount == nil ? "/allocations" : "/amount"
-        if let amount = change.amount {
-            guard wanted.allocations.count == 1 else {
-                throw DomainError.invalid(
-                    pointer,
-                    "several-events",
-                    "must be absent with several events: use allocations"
-                )
-            }
-            wanted.allocations[0].amount = amount
-        } else if let allocations = change.allocations {
-            guard allocations.map(\.event).sorted() == wanted.allocations.map(\.event).sorted() else {
-                throw DomainError.invalid(
-                    pointer,
-                    "other-events",
-                    "must name each event of the recurring donation once"
-                )
-            }
-            wanted.allocations = allocations
-        }
+        wanted.allocations = allocations
         guard wanted != gift.gift else { return }
         try wanted.validate()
         var faults = ValidationErrorCollector()
@@ -39,18 +31,42 @@ extension RecurringGifts {
         // The donor names the amount to charge, so a covered fee is part of it.
         if wanted.options.coveredFee > 0 { wanted.options.coveredFee = donations.cardFee.part(of: wanted.total.amount) }
         try gift.revise(in: txn) { $0.gift = wanted }
+        gift.isTooSmall = false
+    }
+}
+
+extension RecurringGifts.Change {
+    var amountPointer: String { amount == nil ? "/allocations" : "/amount" }
+
+    /// Returns the new shares of `events`, or nil if the change has no amounts.
+    func newAllocations(for events: [EventID]) throws(DomainError) -> [Gift.Allocation]? {
+        if let amount {
+            guard events.count == 1 else {
+                throw .invalid(amountPointer, "several-events", "must be absent with several events: use allocations")
+            }
+            return [Gift.Allocation(event: events[0], amount: amount)]
+        }
+        guard let allocations else { return nil }
+        guard allocations.map(\.event).sorted() == events.sorted() else {
+            throw .invalid(amountPointer, "other-events", "must name each event of the recurring donation once")
+        }
+        return allocations
     }
 }
 
 extension RecurringGift {
     /// Changes the gift's amount or source, and keeps its dates. A renewal that has read the old values becomes stale.
     mutating func revise(in txn: Transaction, _ change: (inout RecurringGift) -> Void) throws(TransactionError) {
-        guard status == .active else { return change(&self) }
+        guard status == .active else {
+            // The revision also tells the gift's notifications apart.
+            invalidateTimer()
+            return change(&self)
+        }
         let open = undecided?.revision == revision ? undecided : nil
         invalidateTimer()
         change(&self)
         try wait(for: date, until: nextTry == date ? nil : nextTry, in: txn)
         // A payment in progress is still retried if it fails.
-        if let open { undecided = Undecided(donation: open.donation, revision: revision) }
+        if let open { undecided = Undecided(donation: open.donation, revision: revision, isRepair: open.isRepair) }
     }
 }

@@ -1,4 +1,5 @@
 import DomainAccounts
+import DomainCalendar
 public import DomainCore
 public import DomainDonations
 import DomainEvents
@@ -45,26 +46,20 @@ public struct RecurringGifts: Sendable {
         let snapshot = try await services.database.snapshot()
         let now = snapshot.timestamp.instant
         try await snapshot.requireNotOver(draft.gift, at: now, unlessSeen: key)
-        guard let card = draft.card else { return try await make(id, draft, at: now, once: key, answer) }
+        let zone = try await snapshot.scheduleZone(of: draft.gift, at: services.database.level)
+        guard let card = draft.card else { return try await make(id, draft, at: now, in: zone, once: key, answer) }
         var order = try await donations.order(draft.gift, by: card.cardSource, title: draft.interval.checkoutItem)
         order.order.keepsCard = true
         order.order.begun = now
         order.donation.recurringGift = id
         order.donation.date = now
-        let made = RecurringGift(id, draft, first: order.donation, made: now, .processing)
+        let made = RecurringGift(id, draft, first: order.donation, made: now, in: zone, .processing)
         order.order.occurrence = made.occurrence(on: now)
         return try await donations.pay(order, once: key) { txn throws(TransactionError) in
             try await txn.insert(made)
         } answer: { donation, txn in
             // An earlier attempt of the request may have created it under another id.
-            guard let id = donation.recurringGift,
-                var gift = try await txn.record(
-                    RecurringGift.self,
-                    at: RecurringGiftKeys.gift(id, of: donation.donor)
-                )?.record
-            else { throw TransactionError.unreadable("a recurring gift was begun and has no record") }
-            gift.nextAction = donation.nextAction
-            return answer(gift)
+            answer(try await txn.recurringGift(awaiting: donation))
         }
     }
 
@@ -73,13 +68,14 @@ public struct RecurringGifts: Sendable {
         _ id: RecurringGiftID,
         _ draft: RecurringGiftDraft,
         at now: Instant,
+        in zone: NamedTimeZone,
         once key: RequestKey,
         _ answer: (RecurringGift) -> RecordedResponse
     ) async throws -> IdempotentResult {
         var donation = try await donations.place(draft.gift)
         donation.recurringGift = id
         donation.date = now
-        let made = RecurringGift(id, draft, first: donation, made: now, .active)
+        let made = RecurringGift(id, draft, first: donation, made: now, in: zone, .active)
         return try await donations.give(donation, of: draft.gift, once: key, answer(made)) {
             txn throws(TransactionError) in
             var gift = made
@@ -91,7 +87,7 @@ public struct RecurringGifts: Sendable {
 
     // MARK: Queries
 
-    /// Returns a recurring gift, querying the gateway if its first payment or a card change is still processing.
+    /// Returns a recurring gift, querying the gateway if its first payment, a repair or a card change is still processing.
     ///
     /// - Throws: ``DomainError`` `not-found`, also if it has ended or belongs to another user; or ``TransactionError``.
     public func gift(_ id: RecurringGiftID, for user: UserID) async throws -> Stored<RecurringGift> {
@@ -103,11 +99,11 @@ public struct RecurringGifts: Sendable {
             _ = try await readSession(change.session, of: id, user)
             return try await find(id, user, services.database.snapshot())
         }
-        guard found.record.status == .processing else { return found }
-        let first = try await donations.donation(found.record.lastDonation, for: user, isPrivileged: false).record
+        guard found.record.awaitsDonorsPayment else { return found }
+        let last = try await donations.donation(found.record.lastDonation, for: user, isPrivileged: false).record
         let latest = try await find(id, user, services.database.snapshot())
         var gift = latest.record
-        if gift.status == .processing { gift.nextAction = first.nextAction }
+        if gift.awaitsDonorsPayment { gift.nextAction = last.nextAction }
         return Stored(gift, version: latest.version)
     }
 
@@ -115,6 +111,11 @@ public struct RecurringGifts: Sendable {
     package func hasEnded(_ id: RecurringGiftID, of user: UserID) async throws(TransactionError) -> Bool {
         let key = RecurringGiftKeys.gift(id, of: user)
         return try await services.database.snapshot().record(RecurringGift.self, at: key)?.record.status == .ended
+    }
+
+    /// Returns whether a donation of the gift is disputed, so that nothing can be charged.
+    package func hasOpenDispute(_ gift: RecurringGift) async throws(TransactionError) -> Bool {
+        try await services.database.snapshot().hasOpenDispute(gift)
     }
 
     /// Returns the recurring gifts of a donor and their guest users, newest first, omitting declined and ended ones.
@@ -149,7 +150,7 @@ public struct RecurringGifts: Sendable {
 
     // MARK: Changing
 
-    /// A donor's update. Nil fields are left unchanged.
+    /// An update by the donor or by an organization. Nil fields are left unchanged.
     public struct Change: Sendable {
         /// True to resume, false to pause. Donations whose dates have passed during a pause are skipped.
         public var isActive: Bool?
@@ -170,7 +171,7 @@ public struct RecurringGifts: Sendable {
     ///
     /// - Parameter version: The version that the donor last read.
     /// - Throws: ``DomainError``: `not-found`, `precondition-failed`, `invalid`, `illegal-transition`, `event-closed`,
-    ///   `new-card-needed`; or ``TransactionError``.
+    ///   `new-card-needed`, `dispute-open`; or ``TransactionError``.
     public func change(
         _ id: RecurringGiftID,
         _ change: Change,
@@ -194,29 +195,32 @@ public struct RecurringGifts: Sendable {
     private func apply(_ change: Change, to gift: inout RecurringGift, in txn: Transaction) async throws {
         if change.isActive == nil, change.next == nil, change.amount == nil, change.allocations == nil { return }
         try gift.requireStarted()
-        try changeAmounts(change, of: &gift, in: txn)
         let now = try await txn.now()
-        let isActive = change.isActive ?? (gift.status == .active)
-        try Self.check(change.next, isActive: isActive, at: now)
-        guard isActive else { return try gift.pause(.donor, at: now, in: txn) }
-        let isResumed = try gift.take(.resume)
-        guard isResumed || change.next != nil else { return }
-        for allocation in gift.gift.allocations where isResumed {
-            guard try await txn.isOpenCause(allocation.event, in: gift.gift.currency) else {
-                throw DomainError(.conflict, "event-closed", "Event \(allocation.event) no longer accepts donations.")
-            }
+        let amounts = gift.gift.allocations
+        try changeAmounts(change, of: &gift, in: txn)
+        if gift.gift.allocations != amounts { try gift.notify(.amountChanged, now, at: now, in: txn) }
+        try Self.check(change.next, isActive: change.isActive ?? (gift.status == .active), at: now)
+        if change.isActive == false {
+            // The organization must not resume what the donor has paused too.
+            if gift.pauseReason == .organizer { gift.pauseReason = .donor }
+            try gift.pause(.donor, at: now, in: txn)
+        } else if change.isActive == true {
+            if !gift.withheld.isEmpty { try gift.revise(in: txn) { $0.withheld = [] } }
+            if gift.status == .paused { try await resume(&gift, in: txn) }
         }
-        if isResumed { try await txn.requireNotOver(gift.gift, at: now) }
-        guard gift.stopCause != .cardUnusable else { throw DomainError.newCardNeeded }
+        guard let next = change.next else { return }
         gift.failures = 0
-        gift.stopCause = nil
-        if let next = change.next {
-            gift.day = next.dayOfMonth
-            try gift.wait(for: next, in: txn)
-        } else {
-            let dates = gift.interval.dates(until: now, from: gift.date, day: gift.day)
-            try gift.wait(for: gift.date > now ? gift.date : dates.next, in: txn)
-        }
+        gift.zone = try await txn.scheduleZone(of: gift.gift, at: txn.level)
+        gift.day = gift.zone.date(at: next).day
+        try gift.wait(for: next, in: txn)
+    }
+
+    /// Resumes a paused gift, if something can be charged.
+    func resume(_ gift: inout RecurringGift, in txn: Transaction) async throws {
+        guard try await installment(of: gift, in: txn).gift != nil else { throw DomainError.noOpenShare }
+        guard gift.stopCause != .cardUnusable else { throw DomainError.newCardNeeded }
+        if try await txn.hasOpenDispute(gift) { throw DomainError.disputeOpen }
+        try gift.resume(at: await txn.now(), in: txn)
     }
 
     private static func check(_ next: Instant?, isActive: Bool, at now: Instant) throws(DomainError) {
@@ -229,8 +233,8 @@ public struct RecurringGifts: Sendable {
         }
     }
 
-    /// Ends a recurring gift permanently. Idempotent. A payment in progress is not affected, except that the first
-    /// donation is cancelled if it still waits at the gateway's checkout.
+    /// Ends a recurring gift permanently, and confirms that to the donor. Idempotent. A payment in progress is not
+    /// affected, except that it is cancelled if it still waits at the gateway's checkout.
     ///
     /// - Throws: ``DomainError`` `not-found`, also if it belongs to another user; or ``TransactionError``.
     public func end(_ id: RecurringGiftID, by user: UserID) async throws {
@@ -242,6 +246,8 @@ public struct RecurringGifts: Sendable {
             var gift = old
             try await end(&gift, in: txn)
             if gift != old { try await txn.update(gift, replacing: old) }
+            guard old.isRunning, try await !txn.isErased(user) else { return }
+            try gift.notify(.endedByDonor, services.now, at: services.now, in: txn)
         }
     }
 
@@ -249,18 +255,37 @@ public struct RecurringGifts: Sendable {
         let status = gift.status
         guard try gift.take(.end) else { return }
         if status == .active { gift.invalidateTimer() }
-        if status == .processing { try await closeCheckout(of: gift, in: txn) }
+        if gift.undecided != nil { try await closeCheckout(of: gift, in: txn) }
         // A payment in progress still needs the card, which is then deleted once the payment is decided.
         if let card = gift.card, gift.undecided == nil {
             try txn.schedule(CardDeletion(card, of: gift.id), at: Home(namedBy: gift.id), due: services.now)
         }
     }
 
-    /// Closes the gateway's page if the first donation is still waiting for the donor there.
+    /// Closes the gateway's page if the last donation is still waiting for the donor there.
     private func closeCheckout(of gift: RecurringGift, in txn: Transaction) async throws(TransactionError) {
         let donor = gift.gift.donor
-        let first = try await txn.donation(gift.lastDonation, of: donor)?.record
-        guard let first, let payment = try await txn.payment(of: first), payment.checkout != nil else { return }
+        let last = try await txn.donation(gift.lastDonation, of: donor)?.record
+        guard let last, let payment = try await txn.payment(of: last), payment.checkout != nil else { return }
         try await Payments.abandon(payment.id, of: donor, at: services.now, in: txn)
     }
+}
+
+extension Transaction {
+    /// Returns the recurring gift of a donation that the donor has begun, with the URL at which they must act.
+    func recurringGift(awaiting donation: Donation) async throws(TransactionError) -> RecurringGift {
+        guard let id = donation.recurringGift, var gift = try await recurringGift(id, of: donation.donor)?.record else {
+            throw .unreadable("a recurring gift was begun and has no record")
+        }
+        gift.nextAction = donation.nextAction
+        return gift
+    }
+}
+
+extension DomainError {
+    static let noOpenShare = DomainError(
+        .conflict,
+        "event-closed",
+        "Its events accept no recurring donations now, or the remaining shares are too small for a card payment."
+    )
 }

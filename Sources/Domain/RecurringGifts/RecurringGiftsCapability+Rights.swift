@@ -1,8 +1,8 @@
 package import DomainAccounts
 package import DomainCore
 
-/// While its donor is blocked or one of its events is hidden, a recurring gift stays active and skips its dates. It
-/// resumes afterwards, and the skipped dates are not charged.
+/// A recurring gift skips its dates while its donor is blocked, and the share of an event while that is hidden. It
+/// stays active, and what it has skipped is not charged later.
 extension RecurringGiftsCapability: RightsProvider {
     package static let grants = [
         Grant("recurring-gifts", endsWith: [.block, .hiding], jobs: [WalletPayer.kind, CardPayer.kind])

@@ -10,6 +10,9 @@ package import KVStore
 /// - A ``RecurringGift`` holds the `Gift` to repeat, its ``GiftInterval`` and its next date. Each payment is an
 ///   ordinary `Donation` that refers back to it. ``RecurringGifts`` has the operations.
 /// - A ``Renewal`` is the job that begins the next donation. Gala does not use the payment gateway's subscriptions.
+/// - An ``Installment`` is what one date charges: the shares whose events accept gifts then.
+/// - A *repair* is the donor's payment of a failed date at the checkout. It saves the card and resumes the gift.
+/// - A ``ReceivedRecurringGift`` is the part of a gift that one organization sees, and can stop, pause or lower.
 /// - A ``CardChange`` replaces the card on the gateway's hosted page. The old card is used until the new one is saved.
 ///
 /// The first donation is made at once. Each later date is charged at most once, because the commit that begins its
@@ -18,7 +21,7 @@ package import KVStore
 /// that the store does not know.
 ///
 /// A wallet's renewal is one commit. A card's renewal commits a payment, and the transaction that records the gateway's
-/// decision also updates the recurring gift. When an event closes, a ``GiftOfClosedCause`` job pauses each recurring
+/// decision also updates the recurring gift. When an event closes, a ``GiftOfClosedCause`` job visits each recurring
 /// gift to it. Donors are notified by further jobs.
 package enum RecurringGiftsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
@@ -44,7 +47,8 @@ package enum RecurringGiftsCapability: NotificationProvider {
     package static let templates = [
         Notices.recurringGiftFailed, Notices.recurringGiftPaused, Notices.recurringGiftStopped,
         Notices.recurringGiftUpcoming, Notices.recurringGiftNeedsCard, Notices.recurringGiftDisputed,
-        Notices.recurringGiftEnded, Notices.recurringGiftRestored,
+        Notices.recurringGiftEnded, Notices.recurringGiftRestored, Notices.recurringGiftReduced,
+        Notices.recurringGiftChanged,
     ]
 }
 
@@ -76,7 +80,7 @@ extension RecurringGiftsCapability: DonationObserver {
         in txn: Transaction
     ) async throws {
         guard donation.recurringGift != nil, let occurrence = memo.occurrence else { return }
-        try await txn.continueRecurringGift(after: donation, of: gift, occurrence)
+        try await txn.continueRecurringGift(after: donation, of: gift, occurrence, keepsCard: memo.keepsCard)
     }
 
     package static func donationChargedBack(

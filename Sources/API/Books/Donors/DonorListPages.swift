@@ -134,7 +134,7 @@ struct DonorListPages: PlatformPageGroup {
     }
 
     /// Reads the amount in each of the organization's currencies that can express it.
-    private static func amounts(_ form: inout Form, _ visit: DonorsVisit) -> [Money]? {
+    static func amounts(_ form: inout Form, _ visit: DonorsVisit) -> [Money]? {
         let currencies = Set(visit.overview.events.map(\.currency)).sorted()
         guard let typed = form.text("amount"), let first = currencies.first else { return nil }
         let found = currencies.compactMap { currency in
@@ -239,6 +239,7 @@ struct ReceivedGiftRow: Sendable {
     let numbers: String
     let receiptLink: String?
     let refundLink: String?
+    let recurringLink: String?
     let moveLink: String?
 
     init(_ gift: ReceivedGift, _ visit: DonorsVisit, namesDonor: Bool = true) {
@@ -249,9 +250,11 @@ struct ReceivedGiftRow: Sendable {
         email = namesDonor ? gift.donor?.email : nil
         cause = gift.cause
         day = DonorsText.day(gift.date)
+        let isRecurring = gift.online?.recurringGift != nil
+        recurringLink = isRecurring ? "\(visit.root)/recurring-gifts/\(id)" : nil
         let parts = [
             gift.methodText, gift.reference,
-            gift.recurring.map { "recurring (\($0.name))" },
+            isRecurring ? "recurring" + (gift.recurring.map { " (\($0.name))" } ?? "") : nil,
         ]
         how = parts.compactMap(\.self).joined(separator: ", ")
         message = gift.message

@@ -6,25 +6,14 @@ import APISiteServices
 struct DonorProfileView: Sendable {
     /// The change that has led to the page.
     enum Outcome: String {
-        case merged, separated, moved, stopped
+        case merged, separated, moved
 
         var text: String {
             switch self {
             case .merged: "The donors are merged."
             case .separated: "They are kept as separate donors."
             case .moved: "The gift is moved."
-            case .stopped: "The recurring gift is stopped."
             }
-        }
-    }
-
-    struct Series: Sendable {
-        let id: String
-        let text: String
-
-        init(_ series: DonorProfile.Series) {
-            id = series.id.description
-            text = "\(MoneyText.short(series.money)) \(series.interval.name), \(series.status.name)"
         }
     }
 
@@ -34,7 +23,7 @@ struct DonorProfileView: Sendable {
     let consentDay: String?
     let merged: [DonorCard]
     let similar: [DonorCard]
-    let series: [Series]
+    let series: [ReceivedRecurringRow]
     let outcome: String?
 
     init(_ profile: DonorProfile, _ visit: DonorsVisit, outcome: String? = nil) {
@@ -47,7 +36,7 @@ struct DonorProfileView: Sendable {
             isCurrent ? donor.consentAt.map { DonorsText.day(NamedTimeZone(storedOrUTC: nil).date(at: $0)) } : nil
         merged = donor.records.dropFirst().map { DonorCard($0.id, $0.details, visit) }
         similar = profile.duplicates.map { DonorCard($0, visit) }
-        series = profile.recurringGifts.map(Series.init)
+        series = profile.recurringGifts.map { ReceivedRecurringRow($0, visit) }
         self.outcome = outcome.flatMap(Outcome.init)?.text
     }
 }

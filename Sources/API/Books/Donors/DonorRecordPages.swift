@@ -3,7 +3,7 @@ import APIRequestHandling
 import APISiteServices
 import KVStore
 
-/// Merges and separates donors, moves their gifts, and stops their recurring gifts.
+/// Merges and separates donors, and moves their gifts.
 struct DonorRecordPages: SimplePageGroup {
     private static let path = "/organizations/{organization}"
     private static let pageSize = 25
@@ -15,7 +15,6 @@ struct DonorRecordPages: SimplePageGroup {
         [
             PageRoute(Self.path + "/duplicate-donors", for: .users, show: showDuplicates),
             PageRoute(Self.path + "/donors/{donor}/merge", for: .users, show: showMerging, send: merge),
-            PageRoute(Self.path + "/donors/{donor}/recurring/{gift}", for: .users, show: showStopping, send: stop),
             PageRoute(Self.path + "/gifts/{gift}/move", for: .users, show: showMoving, send: move),
         ]
     }
@@ -143,30 +142,5 @@ struct DonorRecordPages: SimplePageGroup {
         let gift = try call.id("gift", as: TransferID.self).rawValue
         let donor = try call.read { $0.required("donorId", "Donor", .id(DonorID.self)) }
         return try await change(call, donor, .moved) { try await directory.move(gift, to: donor, of: $0, by: $1) }
-    }
-
-    private struct StopView {
-        let donor: DonorCard
-        let series: DonorProfileView.Series
-    }
-
-    @Sendable private func showStopping(_ call: PageCall) async throws -> PageReply {
-        let visit = try await DonorsVisit(call, platform)
-        let profile = try await directory.profile(call.id("donor"), of: visit.organization, for: visit.user)
-        let id = try call.id("gift", as: RecurringGiftID.self)
-        let donor = profile.summary.whole
-        let card = DonorCard(donor.id, donor.details, visit)
-        guard let found = profile.recurringGifts.first(where: { $0.id == id }) else { return .redirect(card.link) }
-        return .page(
-            "stop-donor-series",
-            StopView(donor: card, series: .init(found)),
-            title: "Stop this recurring gift?"
-        )
-    }
-
-    @Sendable private func stop(_ call: PageCall) async throws -> PageReply {
-        let id: RecurringGiftID = try call.id("gift")
-        let donor: DonorID = try call.id("donor")
-        return try await change(call, donor, .stopped) { try await directory.stop(id, from: donor, of: $0, by: $1) }
     }
 }

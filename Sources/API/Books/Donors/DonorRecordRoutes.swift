@@ -126,14 +126,15 @@ private enum DonorSchemas {
         ]
     )
 
-    private static let series = ResponseSchema<DonorProfile.Series>(
+    /// A donor's profile has no anonymous gifts, so their ids may be shown.
+    private static let series = ResponseSchema<ListedRecurringGift>(
         "DonorRecurringGift",
         [
-            .id("id") { $0.id },
-            .integer("amount", "The organization's share.") { $0.money.amount },
-            .currency("currency") { $0.money.currency },
-            .choice("interval", GiftInterval.allCases.map(\.name)) { $0.interval.name },
-            .choice("status", RecurringGift.Status.allCases.map(\.name)) { $0.status.name },
+            .id("id") { $0.gift.record.id },
+            .integer("amount", "The organization's share.") { $0.gift.money.amount },
+            .currency("currency") { $0.gift.money.currency },
+            .choice("interval", GiftInterval.allCases.map(\.name)) { $0.gift.record.interval.name },
+            .choice("status", RecurringGift.Status.allCases.map(\.name)) { $0.gift.record.status.name },
         ]
     )
 

@@ -19,6 +19,7 @@ extension DonorsCapability: PageProvider {
             rank: 10,
             covering: [root + "/offline-gifts", root + "/offline-payments"]
         ),
+        MenuEntry("Recurring gifts", root + "/recurring-gifts", in: .donors, rank: 15),
         MenuEntry("Record a gift", root + "/offline-gifts/new", in: .donors, rank: 20),
         MenuEntry("Messages", root + "/messages", in: .donors, rank: 40),
     ]

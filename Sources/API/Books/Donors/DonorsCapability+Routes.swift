@@ -4,7 +4,7 @@ package import APISiteServices
 extension DonorsCapability: RouteProvider {
     package static let routeGroups: [any RouteGroup.Type] = [
         DonorListRoutes.self, OfflineGiftRoutes.self, GiftImportRoutes.self, OrganizerMessageRoutes.self,
-        DonorRecordRoutes.self, DonorDataRoutes.self, OfflinePaymentRoutes.self,
+        DonorRecordRoutes.self, DonorDataRoutes.self, OfflinePaymentRoutes.self, RecurringGiftListRoutes.self,
     ]
 }
 

@@ -36,6 +36,9 @@ struct RecurringChangePages: SimplePageGroup {
         let shares: [Share]
         let isFromCard: Bool
         let hasCheckout: Bool
+        /// Whether a card payment has failed. The gift's own page then takes the card, together with that payment.
+        let isDue: Bool
+        let own: String
         let coversFee: Bool
         let back: String
     }
@@ -61,6 +64,7 @@ struct RecurringChangePages: SimplePageGroup {
                 field: FormField(name: name, value: value, error: error)
             )
         }
+        let last = try await gifts.lastDonations(of: [gift])[0].record
         let view = View(
             names: gift.names(events),
             amount: MoneyText.short(gift.gift.total),
@@ -69,6 +73,8 @@ struct RecurringChangePages: SimplePageGroup {
             shares: shares,
             isFromCard: gift.isFromCard,
             hasCheckout: platform.payments.hasGateway,
+            isDue: gift.dueDate(after: last, at: platform.services.now) != nil,
+            own: "/me/recurring/\(gift.id)",
             coversFee: gift.gift.options.coveredFee > 0,
             back: back
         )

@@ -8,12 +8,12 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
     static let about = """
         A recurring gift donates from the donor's wallet or card immediately, and then every week, month or year. A \
         failed payment is retried after 1, 3 and 7 days, unless the next one is due by then. Four failures in a row \
-        pause the recurring gift, and so does a card that must not be charged again. Each installment is a donation \
-        with a `recurringGiftId`. Dates are in UTC.
+        pause the recurring gift, and so do a dispute and a card that must not be charged again. The share of an event \
+        that is closed, hidden or over is skipped. Each installment is a donation with a `recurringGiftId`. Dates \
+        follow the time zone of the first event's organization.
         """
-    static let problems = [newCardNeeded]
+    static let problems = [ProblemKind.newCardNeeded, .disputeOpen, .nothingDue]
 
-    private static let newCardNeeded = ProblemKind("new-card-needed", 409, "The card must not be charged again.")
     private static let path = "/v1/recurring-gifts"
 
     let platform: Platform
@@ -85,7 +85,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 hasVersion: true,
                 body: RecurringGiftSchemas.change,
                 reply: .stored(RecurringGiftSchemas.gift.stored),
-                problems: [.illegalTransition, .eventClosed, Self.newCardNeeded]
+                problems: [.illegalTransition, .eventClosed, .newCardNeeded, .disputeOpen]
             ) { call in
                 try await gifts.change(call.id("gift"), call.body, seen: call.version, by: call.user())
             },
@@ -94,12 +94,13 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 "Opens a page on which the donor enters a new card.",
                 details: """
                     Send the donor to `nextAction`, then poll `Location` until `cardChange` is no longer `processing`. \
-                    Nothing is charged. The card replaces the old one or the wallet. A paused gift stays paused.
+                    Nothing is charged. The card replaces the old one or the wallet. It resumes a gift that \
+                    is paused because its payments failed, from its next date.
                     """,
                 for: .users(foreign: 404),
                 guests: .confirmedObject(.recurringGift),
                 key: .optional,
-                body: RecurringGiftSchemas.cardChange,
+                body: RecurringGiftSchemas.returnURL,
                 reply: .recorded(RecurringGiftSchemas.gift, statuses: [202]),
                 problems: [.illegalTransition] + ProblemKind.cardProblems
             ) { call in
@@ -112,10 +113,34 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 )
             },
             Route(
+                .repairRecurringGift,
+                "Opens a page on which the donor pays the date whose card payment has failed.",
+                details: """
+                    Send the donor to `nextAction`, then poll the donation `donationId`. Its success saves the card \
+                    and resumes the gift. Of several unpaid dates, only the latest is charged.
+                    """,
+                for: .users(foreign: 404),
+                guests: .confirmedObject(.recurringGift),
+                key: .required,
+                body: RecurringGiftSchemas.returnURL,
+                reply: .recorded(RecurringGiftSchemas.gift, statuses: [201, 202]),
+                problems: [
+                    .nothingDue, .paymentInProgress, .disputeOpen, .eventClosed, .balanceLimit, .paymentDeclined,
+                    .tooManyUnsettled,
+                ] + ProblemKind.cardProblems
+            ) { call in
+                try await gifts.repair(
+                    call.id("gift"),
+                    returnURL: call.body,
+                    once: call.requiredKey,
+                    answer: RecurringGiftSchemas.answer
+                )
+            },
+            Route(
                 .delete(path),
                 "Ends a recurring gift.",
                 details: """
-                    Idempotent. A first donation that still waits at the checkout is cancelled. Any other donation in \
+                    Idempotent. A donation that still waits at the checkout is cancelled. Any other donation in \
                     progress is not stopped. The payment gateway deletes the card.
                     """,
                 for: .users(foreign: 404),
@@ -130,4 +155,11 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
 
 extension Endpoint {
     package static let changeCard = Endpoint.post("/v1/recurring-gifts/{gift}/card")
+    static let repairRecurringGift = Endpoint.post("/v1/recurring-gifts/{gift}/payment")
+}
+
+extension ProblemKind {
+    package static let newCardNeeded = ProblemKind("new-card-needed", 409, "The card must not be charged again.")
+    package static let disputeOpen = ProblemKind("dispute-open", 409, "A donation of the gift is disputed.")
+    static let nothingDue = ProblemKind("nothing-due", 409, "No card payment of the gift has failed.")
 }

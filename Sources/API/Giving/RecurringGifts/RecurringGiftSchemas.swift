@@ -12,14 +12,21 @@ package enum RecurringGiftSchemas {
                 RecurringGift.Status.allCases.map(\.name),
                 "`processing` while the payment gateway has not decided about the first donation."
             ) { $0.status.name },
-            .text("pausedBecause", .orAbsent, "`donor`, `not-paid`, `card-unusable`, `disputed` or `event-closed`.") {
+            .text(
+                "pausedBecause",
+                .orAbsent,
+                "`donor`, `organizer`, `not-paid`, `card-unusable`, `disputed` or `event-closed`."
+            ) {
                 $0.pauseName
             },
             .choice("interval", GiftInterval.allCases.map(\.name)) { $0.interval.name },
             .time("nextAt", .orAbsent, "The time of the next donation, if one is scheduled.") { $0.next },
-            .integer("amount", "The total of each donation.") { $0.gift.total.amount },
+            .integer("amount", "The total of all shares.") { $0.gift.total.amount },
             .currency("currency") { $0.gift.currency },
             .member("allocations", .list(of: allocation), "Each event's share.") { $0.gift.allocations },
+            .member("skippedEventIds", .list(of: .id), .orAbsent, "The events whose shares were last left out.") {
+                $0.uncharged.isEmpty ? nil : $0.uncharged.map(\.rawValue)
+            },
             .member("source", source, "The payment source.") { $0.isFromCard },
             .flag("anonymous") { $0.gift.isAnonymous },
             .text("message", .orAbsent) { $0.gift.message },
@@ -32,7 +39,7 @@ package enum RecurringGiftSchemas {
                 "nextAction",
                 PaymentSchemas.nextAction,
                 .orAbsent,
-                "Present while the donor must enter a card or confirm the first payment."
+                "Present while the donor must enter a card or confirm a payment."
             ) { $0.nextAction ?? $0.cardChange?.url },
             .text("cardChange", .orAbsent, "The latest change of card: `processing`, `succeeded` or `expired`.") {
                 $0.cardChange?.status.name
@@ -53,9 +60,9 @@ package enum RecurringGiftSchemas {
         [.choice("type", ["wallet", "card"]) { isFromCard in isFromCard ? "card" : "wallet" }]
     )
 
-    /// Returns the response for the donor: 202 while the first payment is pending, otherwise 201.
+    /// Returns the response for the donor: 202 while their payment is pending, otherwise 201.
     @Sendable package static func answer(_ made: RecurringGift) -> RecordedResponse {
-        gift.recorded(made, status: made.status == .processing ? 202 : 201, location: "/v1/recurring-gifts/\(made.id)")
+        gift.recorded(made, status: made.awaitsDonorsPayment ? 202 : 201, location: "/v1/recurring-gifts/\(made.id)")
     }
 
     /// A donation request and its interval.
@@ -83,15 +90,19 @@ package enum RecurringGiftSchemas {
     }
 
     @Sendable package static func change(_ body: inout Body) -> RecurringGifts.Change {
-        let status = body.change("status", .choice(RequestedStatus.self), "Pauses or resumes donations.")
-        var change = RecurringGifts.Change(
-            isActive: status.map { $0 == .active },
-            next: body.change(
-                "nextAt",
-                .time,
-                "The next donation's time, up to a year ahead. Later ones follow from it at the gift's interval."
-            )
+        var change = statusAndAmounts(&body)
+        change.next = body.change(
+            "nextAt",
+            .time,
+            "The next donation's time, up to a year ahead. Later ones follow from it at the gift's interval."
         )
+        return change
+    }
+
+    /// Reads the members that both the donor and an organization can change.
+    @Sendable package static func statusAndAmounts(_ body: inout Body) -> RecurringGifts.Change {
+        let status = body.change("status", .choice(RequestedStatus.self), "Pauses or resumes donations.")
+        var change = RecurringGifts.Change(isActive: status.map { $0 == .active })
         change.amount = body.change("amount", .amount, "The amount of later donations, if there is one event.")
         change.allocations = body.alternative(
             "allocations",
@@ -107,8 +118,8 @@ package enum RecurringGiftSchemas {
         return change
     }
 
-    /// Reads a request for a new card, and returns its `returnUrl`.
-    @Sendable static func cardChange(_ body: inout Body) -> String {
+    /// Reads a request for the gateway's page, and returns its `returnUrl`.
+    @Sendable static func returnURL(_ body: inout Body) -> String {
         body.required("source", CheckoutSourceRule(), "The gateway's card page.")
     }
 

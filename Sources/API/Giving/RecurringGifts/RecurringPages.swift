@@ -5,10 +5,12 @@ import HTTPTypes
 import Hummingbird
 import KVStore
 
-/// Lists, pauses, resumes and ends a donor's recurring gifts. They are created on a cause's page.
+/// Lists, pauses, resumes, repairs and ends a donor's recurring gifts. They are created on a cause's page.
 struct RecurringPages: SimplePageGroup {
     private static let path = "/me/recurring"
     private static let pageSize = 20
+    /// The query parameter with which a donor returns from the checkout.
+    private static let returnMarker = "paid"
 
     /// The action of a button in the list.
     enum Step: String {
@@ -52,9 +54,12 @@ struct RecurringPages: SimplePageGroup {
         let page = try await call.recurringGifts(platform, limit: Self.pageSize)
         let last = try await gifts.lastDonations(of: page.items.map(\.record))
         let events = try await platform.events.events(page.items.flatMap { $0.record.gift.allocations.map(\.event) })
-        let now = platform.services.now
+        var rows: [RecurringRow] = []
+        for (gift, last) in zip(page.items, last) {
+            rows.append(try await RecurringRow(gift, last: last, events, platform))
+        }
         let view = ListView(
-            gifts: zip(page.items, last).map { gift, last in RecurringRow(gift, last: last, events, now: now) },
+            gifts: rows,
             next: call.next(page),
             hasEnded: call.request.isRead && call.query["ended"] != nil,
             hasChanged: call.request.isRead && call.query["changed"] != nil
@@ -72,10 +77,13 @@ struct RecurringPages: SimplePageGroup {
             return ResultView(.off, tr("Your recurring gift has ended"), tr("You will not be charged again."), links)
                 .page()
         }
-        let last = try await gifts.lastDonations(of: [stored.record])
+        if call.request.isRead, call.query[Self.returnMarker] != nil {
+            return .redirect("/me/gifts/\(stored.record.lastDonation)")
+        }
+        let last = try await gifts.lastDonations(of: [stored.record])[0]
         let events = try await platform.events.events(stored.record.gift.allocations.map(\.event))
         let view = ListView(
-            gifts: last.map { RecurringRow(stored, last: $0, events, now: platform.services.now) },
+            gifts: [try await RecurringRow(stored, last: last, events, platform)],
             next: nil,
             hasEnded: false,
             hasChanged: call.request.isRead && call.query["changed"] != nil,
@@ -89,6 +97,7 @@ struct RecurringPages: SimplePageGroup {
     /// Pauses or resumes a recurring gift. The form carries the version that the donor saw, so a late submission cannot
     /// undo a newer change.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
+        if call.form.text("step") == "pay" { return try await repair(call) }
         // The gift in the path takes precedence. Only the list's form names a gift, and `donor(of:)` checks a guest's
         // pass for it.
         let named = call.part("gift").isEmpty ? call.form.text("gift") : call.part("gift")
@@ -129,10 +138,14 @@ struct RecurringPages: SimplePageGroup {
             case DomainError.stale.code: tr("This gift has changed since you opened the page. Please review it")
             case DomainError.notFound.code: tr("This gift has already ended")
             case ProblemKind.eventClosed.code:
-                tr("One of its causes no longer accepts gifts. You can only end this gift")
+                tr("Its causes do not accept this gift now")
+            case ProblemKind.disputeOpen.code:
+                tr("One of the gifts is disputed. Nothing is charged until your bank has decided.")
+            case ProblemKind.nothingDue.code, ProblemKind.paymentInProgress.code:
+                tr("This gift has changed since you opened the page. Please review it")
             default: error.detail
             }
-        return FormRejection(form: call.form.withNotice(words), status: Problem(error).status.code)
+        return FormRejection(form: call.form.renewed().withNotice(words), status: Problem(error).status.code)
     }
 
     /// Returns the page for an unknown outcome, from which the form can be resubmitted unchanged.
@@ -142,6 +155,30 @@ struct RecurringPages: SimplePageGroup {
             tr("Check again in a moment to make sure the change was saved."),
             call
         ).reply
+    }
+
+    // MARK: Paying a failed date
+
+    private func repair(_ call: PageCall) async throws -> PageReply {
+        let id: RecurringGiftID = try call.id("gift")
+        let key = try call.key(for: .repairRecurringGift.with(id), nil)
+        let query = CheckoutReturn.query(for: call)
+        let returnURL =
+            call.site(or: platform.site) + "\(Self.path)/\(id)" + (query.isEmpty ? "?" : query + "&")
+            + Self.returnMarker
+        do {
+            _ = try await call.runIdempotent {
+                try await gifts.repair(id, returnURL: returnURL, once: key, answer: RecurringGiftSchemas.answer)
+            }
+        } catch TransactionError.unknown, TransactionError.noLeader {
+            let lead = tr("Check again in a moment. You will not be charged twice.")
+            return ConfirmingView(tr("We are still confirming your gift"), lead, call).reply
+        } catch {
+            if let rejection = FormRejection(card: error, call.form) { throw rejection }
+            throw (error as? DomainError).map { Self.refusal(of: $0, call) } ?? error
+        }
+        let donation = try await gifts.gift(id, for: key.caller).record.lastDonation
+        return .redirect("/me/gifts/\(donation)?" + CheckoutView.forward)
     }
 
     // MARK: Ending

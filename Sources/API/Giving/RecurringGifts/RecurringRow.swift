@@ -17,6 +17,13 @@ struct RecurringRow: Sendable {
         let outcome: String
     }
 
+    /// The offer to pay a date whose card payment has failed.
+    struct Repair: Sendable {
+        let amount: String
+        /// The date of the gift after it.
+        let next: Moment
+    }
+
     let id: String
     /// The record's version, which forms send back so that a concurrent change is detected.
     let version: String
@@ -31,7 +38,12 @@ struct RecurringRow: Sendable {
     let about: String
     /// The date shown after ``about``.
     let due: Moment?
+    /// Which shares are not charged, if others are.
+    let skipped: String?
     let latest: Latest
+    let repair: Repair?
+    /// Whether the donor has begun a payment that they can finish on the page of ``latest``.
+    let isPaying: Bool
     let button: Button?
     let isChangeable: Bool
 
@@ -40,28 +52,45 @@ struct RecurringRow: Sendable {
         _ stored: Stored<RecurringGift>,
         last: Stored<Donation>,
         _ events: [EventID: Stored<Event>],
-        now: Instant
-    ) {
+        _ platform: Platform
+    ) async throws {
         let gift = stored.record
+        let now = platform.services.now
+        let own = gift.gift.allocations.compactMap { events[$0.event]?.record }
+        let installment = platform.recurringGifts.installment(of: gift, among: own, at: now)
+        let isDisputed = try await gift.stopCause != nil ? platform.recurringGifts.hasOpenDispute(gift) : false
+        let isOnHold = gift.status == .active && installment.gift == nil
         id = "\(gift.id)"
         version = "\(stored.version.rawValue)"
         names = gift.names(events)
-        amount = MoneyText.exact(gift.gift.total)
+        amount = MoneyText.exact((installment.gift ?? gift.gift).total)
         often = gift.interval.words
         paidWith = gift.isFromCard ? tr("from your card") : tr("from your wallet")
         (state, tone) =
             switch gift.status {
             case .processing: (tr("Pending"), "wait")
+            case .active where isOnHold: (tr("Paused"), "")
             case .active: gift.isTriedAgain ? (tr("Not paid yet"), "warn") : (tr("Active"), "good")
             case .paused: (tr("Paused"), "")
             case .declined: (tr("Declined"), "bad")
             case .ended: (tr("Ended"), "")
             }
-        about = gift.nextStepText
-        due = gift.next.map { Moment($0, now: now) }
+        about = gift.nextStepText(installment, isDisputed: isDisputed)
+        due = isOnHold ? nil : gift.next.map { Moment($0, now: now) }
+        skipped = installment.gift.flatMap { gift.skippedText(charging: $0, events) }
         latest = Latest(last, now: now)
-        button = gift.button
-        isChangeable = gift.status == .active || gift.status == .paused && gift.pauseReason != .eventClosed
+        let mayCharge = !isDisputed && !gift.awaitsDonorsPayment
+        if mayCharge, let payable = installment.gift, let date = gift.dueDate(after: last.record, at: now) {
+            let next = Moment(gift.nextDate(afterPaying: date), now: now)
+            repair = Repair(amount: MoneyText.short(payable.total), next: next)
+        } else {
+            repair = nil
+        }
+        isPaying = gift.awaitsDonorsPayment && gift.status != .processing
+        // Resuming would skip the date that a repair pays, so a lapsed gift offers only the repair.
+        let mayResume = mayCharge && repair == nil && gift.stopCause != .cardUnusable
+        button = gift.button(mayResume: mayResume && (installment.gift != nil || gift.pauseReason == .organizer))
+        isChangeable = (gift.status == .active || gift.status == .paused) && own.contains { $0.status == .open }
     }
 }
 
@@ -86,10 +115,16 @@ extension RecurringGift {
         gift.allocations.map { events[$0.event]?.record.details.name ?? "Event \($0.event)" }.joined(separator: ", ")
     }
 
-    /// The next step, or the reason there is none. The template appends the due date, if any.
-    fileprivate var nextStepText: String {
+    /// Returns the next step, or the reason there is none. The template appends the due date, if any.
+    fileprivate func nextStepText(_ installment: Installment, isDisputed: Bool) -> String {
         switch (status, pauseReason) {
         case (.processing, _): tr("The first gift has not been paid yet.")
+        case (.declined, _): tr("The first gift was not paid, so no recurring gift was set up.")
+        case (.ended, _): tr("You ended it.")
+        case (.paused, .organizer?): tr("The organizers paused it. You will not be charged until it is resumed.")
+        case _ where installment.isTooSmall:
+            tr("One share is not charged now, and the rest is too small for a card. Raise the amount to continue.")
+        case _ where installment.gift == nil: tr("The cause does not accept gifts now, so you are not charged.")
         case (.active, _):
             if isTriedAgain {
                 isFromCard
@@ -98,33 +133,31 @@ extension RecurringGift {
             } else {
                 tr("Next on")
             }
+        case _ where isDisputed: tr("One of the gifts is disputed. Nothing is charged until your bank has decided.")
+        case _ where stopCause == .cardUnusable: tr("Your bank does not allow us to charge this card without you.")
         case (.paused, .eventClosed?):
-            gift.allocations.count == 1
-                ? tr("The cause no longer accepts gifts.")
-                : tr("One of the causes no longer accepts gifts, so the whole gift has stopped.")
-        case (.paused, _) where stopCause == .cardUnusable:
-            tr("Your bank does not allow this card to be charged again. Change the card, then resume.")
-        case (.paused, _) where stopCause == .cardReplaced:
-            tr("Your new card is saved. You will not be charged until you resume.")
+            tr("It was paused when a cause stopped accepting gifts. You will not be charged until you resume.")
         case (.paused, .notPaid?) where stopCause == .disputed:
-            tr("Your bank reversed one of the gifts. You will not be charged until you resume.")
+            tr("One of the gifts was disputed. You will not be charged until you resume.")
         case (.paused, .notPaid?):
             isFromCard
-                ? tr("Several card payments failed. Resume if the card works again, or change it first.")
+                ? tr("Several card payments failed, and no money was taken.")
                 : tr("Your wallet balance was too low several times. Add money, then resume.")
         case (.paused, _): tr("You paused it. You will not be charged until you resume.")
-        case (.declined, _): tr("The first gift was not paid, so no recurring gift was set up.")
-        case (.ended, _): tr("You ended it.")
         }
     }
 
-    /// The available action. A paused gift has none if it was paused because a cause has closed or is over, or if the
-    /// card must be changed first.
-    fileprivate var button: RecurringRow.Button? {
+    fileprivate func skippedText(charging charged: Gift, _ events: [EventID: Stored<Event>]) -> String? {
+        let others = gift.allocations.filter { !charged.allocations.contains($0) }
+        if others.isEmpty { return nil }
+        let names = others.map { events[$0.event]?.record.details.name ?? "Event \($0.event)" }.joined(separator: ", ")
+        return tr("Not charged now: \(names).")
+    }
+
+    fileprivate func button(mayResume: Bool) -> RecurringRow.Button? {
         switch status {
         case .active: RecurringRow.Button(step: RecurringPages.Step.pause.rawValue, text: tr("Pause"))
-        case .paused where pauseReason != .eventClosed && stopCause != .cardUnusable:
-            RecurringRow.Button(step: RecurringPages.Step.resume.rawValue, text: tr("Resume"))
+        case .paused where mayResume: RecurringRow.Button(step: RecurringPages.Step.resume.rawValue, text: tr("Resume"))
         default: nil
         }
     }

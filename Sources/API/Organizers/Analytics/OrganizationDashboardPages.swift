@@ -1,3 +1,4 @@
+import APIGiving
 import APIPageFramework
 import APIRequestHandling
 import APISiteServices
@@ -9,9 +10,6 @@ import KVStore
 /// An organization's overview: pending tasks, this year's income by month, and the live figures of all its events.
 /// `Analytics.dashboard` refuses anybody but its managers and owners.
 struct OrganizationDashboardPages: SimplePageGroup {
-    /// Bounds the reads for the number of regular donors: those with an active recurring gift to an open event.
-    private static let maxRecurringGifts = 500
-
     let platform: Platform
     private var analytics: Analytics { platform.analytics }
 
@@ -29,7 +27,7 @@ struct OrganizationDashboardPages: SimplePageGroup {
         let nextSteps: NextSteps?
         let waiting: [NextSteps.Step]
         let years: [YearByMonth]
-        let regularDonors: String?
+        let recurringIncome: String?
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
@@ -39,22 +37,18 @@ struct OrganizationDashboardPages: SimplePageGroup {
         let figures = OrganizationFigures(dashboard.events)
         let steps = try await NextSteps(hasGifts: figures.gifts != "0", platform)
         let books = try await Books(of: id, for: actor.user, platform.services).overview()
+        let open = dashboard.events.filter { $0.status == .open }.map(\.id)
+        let recurring = RecurringGiftTotals(try await platform.services.database.snapshot().recurringGifts(to: open))
         let view = View(
             organization: id.description,
             isTimeLate: platform.services.database.isTimeLate,
             figures: figures,
             nextSteps: steps,
-            waiting: try await WaitingWork(of: id, books, for: actor.user, platform).steps,
+            waiting: try await WaitingWork(of: id, books, recurring, for: actor.user, platform).steps,
             years: YearByMonth.all(books, of: id),
-            regularDonors: try await regularDonors(of: dashboard.events)
+            recurringIncome: recurring.expectedText
         )
         return .page("organization-dashboard", view, title: "Overview", feed: "/dashboards/\(id)/live")
-    }
-
-    private func regularDonors(of events: [EventFigures]) async throws -> String? {
-        let (count, isComplete) = try await platform.services.database.snapshot()
-            .recurringDonors(of: events.filter { $0.status == .open }.map(\.id), limit: Self.maxRecurringGifts)
-        return count == 0 ? nil : (isComplete ? "" : "At least ") + CountText.of(Int64(count), "donor")
     }
 
     @Sendable private func live(_ call: PageCall) async throws -> PageReply {

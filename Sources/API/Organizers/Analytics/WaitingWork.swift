@@ -7,8 +7,18 @@ struct WaitingWork: Sendable {
     private let home: String
     private(set) var steps: [NextSteps.Step] = []
 
-    init(of id: OrganizationID, _ books: BookOverview, for user: UserID, _ platform: Platform) async throws {
+    init(
+        of id: OrganizationID,
+        _ books: BookOverview,
+        _ recurring: RecurringGiftTotals,
+        for user: UserID,
+        _ platform: Platform
+    ) async throws {
         home = "/organizations/\(id)"
+        if recurring.lapsed > 0 {
+            let reason = "\(CountText.of(Int64(recurring.lapsed), "recurring gift")) no longer being paid."
+            add("Follow up lapsed gifts", reason, at: "/recurring-gifts?status=lapsed")
+        }
         let snapshot = try await platform.services.database.snapshot()
         let lines = try await snapshot.openLineCount(of: id)
         if lines > 0 {

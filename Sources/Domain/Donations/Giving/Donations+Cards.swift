@@ -208,14 +208,14 @@ public struct DonationPurpose: PaymentPurpose {
         }
     }
 
-    /// Records the chargeback in the donation, and notifies the observers of a lost dispute.
+    /// Records the chargeback in the donation, and notifies the observers when a dispute opens or is lost.
     public func disputed(
         _ payment: Payment,
         _ news: DisputeUpdate
     ) async throws -> @Sendable (Transaction) async throws -> Void {
         { txn in
             try await recordChargebacks(of: payment, in: txn)
-            guard news == .lost, let donation = try await txn.record(Donation.self, at: Self.key(of: payment))?.record
+            guard news != .won, let donation = try await txn.record(Donation.self, at: Self.key(of: payment))?.record
             else { return }
             for observer in observers { try await observer.donationChargedBack(donation, at: services.now, in: txn) }
         }

@@ -3,7 +3,7 @@ package import DomainCore
 package import DomainDonations
 import DomainEvents
 import DomainNotifications
-package import DomainRecurringGifts
+import DomainRecurringGifts
 package import KVStore
 
 /// Everything that staff see about one donor, except the list of gifts.
@@ -13,15 +13,7 @@ package struct DonorProfile: Sendable {
     package let isBounced: Bool
     package let duplicates: [DonorDuplicate]
     /// The recurring gifts that have not ended and are not anonymous.
-    package let recurringGifts: [Series]
-
-    /// A recurring gift, without its shares for other organizations.
-    package struct Series: Sendable {
-        package let id: RecurringGiftID
-        package let money: Money
-        package let interval: GiftInterval
-        package let status: RecurringGift.Status
-    }
+    package let recurringGifts: [ListedRecurringGift]
 }
 
 /// The operations of managers and owners on their organization's donors. ``DonorLists`` lists the donors.
@@ -39,12 +31,14 @@ package struct DonorDirectory: Sendable {
         summary.donor.withdrawConsent(
             ifAmong: try await reader.snapshot.unsubscribed(among: addresses, from: organization, .events, tokens)
         )
-        let series = summary.recurringGifts.filter { $0.gift.status != .ended && $0.share.amount > 0 }
+        let series = try await reader.snapshot.shares(of: summary.recurringGifts.map(\.gift)) {
+            $0.organizationID == organization
+        }
         return DonorProfile(
             summary: summary,
             isBounced: try await isBounced(summary.whole, reader.snapshot),
             duplicates: try await reader.duplicates(of: summary.whole),
-            recurringGifts: series.map { .init(id: $0.id, money: $1, interval: $0.interval, status: $0.status) }
+            recurringGifts: try await reader.snapshot.listed(series, of: organization)
         )
     }
 
@@ -79,18 +73,7 @@ package struct DonorDirectory: Sendable {
         let reader = DonorReader(of: organization, in: try await context.snapshot(for: user, of: organization))
         let summary = try await reader.summaries(of: [reader.requiredDonor(donor)], reader.zone())[0]
         guard let found = summary.recurringGifts.first(where: { $0.gift.id == id }) else { throw DomainError.notFound }
-        _ = try await context.database.transact { txn in
-            try await context.authorize(user, for: organization, in: txn)
-            guard try await recurring.end(id, of: found.gift.gift.donor, for: organization, in: txn) else { return }
-            try await context.services.recordActivity(
-                .recurringGiftEnded,
-                by: user,
-                for: organization,
-                subject: id.rawValue,
-                amount: found.share,
-                in: txn
-            )
-        }
+        try await stop(found.gift, amount: found.share, loggedAs: id.rawValue, organization, user)
     }
 }
 

@@ -120,6 +120,11 @@ extension Payments {
             }
         }
         var response = await create(request)
+        if case .failure(let error) = response, error.code == "resource_missing", request.customer != nil {
+            // Staff can delete a customer in the gateway's dashboard. The card is then saved for a new customer.
+            request.customer = nil
+            response = await create(request)
+        }
         if case .failure(let error) = response, error.code == "email_invalid" {
             // The gateway is stricter about email addresses than earlier releases were. Its page asks for a new one.
             request.customerEmail = nil

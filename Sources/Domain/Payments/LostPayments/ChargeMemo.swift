@@ -12,7 +12,7 @@ package struct ChargeMemo: Record, Hashable {
     let payer: UserID
     let purpose: Payment.Purpose
     package let begun: Instant
-    let keepsCard: Bool
+    package let keepsCard: Bool
     /// The purpose's own description of the purchase.
     let details: [UInt8]?
     package var occurrence: Occurrence?

@@ -5,6 +5,7 @@ import DomainDonors
 import DomainLedger
 import DomainMeetings
 import DomainPayments
+import DomainRecurringGifts
 import DomainTickets
 
 /// The values that a column or a function can have, where they are fewer than those of its type.
@@ -31,6 +32,9 @@ enum ValueDomain: Equatable {
             case (.status, .tickets), (.status, .allSales): .choice(Ticket.Status.allCases.map(\.name))
             case (.status, .refunds), (.status, .allRefunds): .choice(Refund.Status.allCases.map(\.name))
             case (.status, .orders): .choice(Order.Status.allCases.map(\.name))
+            case (.status, .recurringGifts): .choice(RecurringGiftState.Status.allCases.map(\.name))
+            case (.reason, .recurringGifts): .choice(RecurringGiftState.Reason.allCases.map(\.name))
+            case (.interval, _): .choice(GiftInterval.allCases.map(\.name))
             case (.settlement, _): .choice(OrderSettlement.allCases.map(\.name))
             case (.outcome, _): .choice(Order.Outcome.allCases.map(\.name))
             case (.answer, _): .choice(MeetingAnswer.allCases.map(\.name))

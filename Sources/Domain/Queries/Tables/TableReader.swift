@@ -72,6 +72,11 @@ struct TableReader: Sendable {
         }
         guard let sections, !isAtEnd else { return [] }
         let section = sections[position.section]
+        if case .recurringGifts(let gifts) = section {
+            let rows = try await builder.recurringGifts(gifts, of: organization)
+            position = TablePosition(section: position.section + 1)
+            return rows
+        }
         var scan = scan ?? startScan(of: section)
         let entries = try await scan.next(in: snapshot)
         let rows = entries.isEmpty ? [] : try await rows(from: entries, of: section)
@@ -97,6 +102,7 @@ struct TableReader: Sendable {
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
         case .offlineSales: return reversed([OfflineSale.keys(of: organization)])
         case .offlineGifts, .refundsOfOfflineGifts: return forward(GiftScan.offlineGifts(of: organization))
+        case .recurringGifts: preconditionFailure("a section of recurring gifts is not scanned")
         case .orders: return reversed([OrderKeys.orders(of: organization)])
         case .event(let event):
             let gifts = event.homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
@@ -115,6 +121,7 @@ struct TableReader: Sendable {
     ) async throws -> [[QueryValue]] {
         switch (section, table) {
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
+        case (.recurringGifts, _): preconditionFailure("a section of recurring gifts has no entries")
         case (.orders(let events), _): try await builder.orders(entries, events: events)
         case (.event(let event), .tickets), (.event(let event), .allSales):
             try await builder.tickets(entries, of: event, in: table, zone)

@@ -2,6 +2,7 @@ import DomainCore
 import DomainEvents
 import DomainMeetings
 import DomainPayments
+import DomainRecurringGifts
 import KVStore
 
 /// What the rows of an event have in common, and what is needed to find them.
@@ -36,13 +37,15 @@ enum TableSection: Sendable {
     case offlineGifts(count: Int)
     case refundsOfOfflineGifts(events: [EventID: String])
     case offlineSales(events: [EventID: String])
+    /// The rows are in memory, because a position in their index would be the id of a gift that may be anonymous.
+    case recurringGifts([ReceivedRecurringGift])
 
     /// The number of entries, or 0 if it is unknown.
     var expectedEntries: Int {
         switch self {
         case .event(let event): event.gifts
         case .offlineGifts(let count): count
-        case .meeting, .orders, .refundsOfOfflineGifts, .offlineSales: 0
+        case .meeting, .orders, .refundsOfOfflineGifts, .offlineSales, .recurringGifts: 0
         }
     }
 
@@ -54,7 +57,7 @@ enum TableSection: Sendable {
         of table: QueryTable,
         _ organization: OrganizationID,
         in snapshot: Snapshot
-    ) async throws(TransactionError) -> [TableSection] {
+    ) async throws -> [TableSection] {
         var events: [EventSummary] = []
         let ids = try await snapshot.eventIDs(of: organization)
         for start in stride(from: 0, to: ids.count, by: PageRequest.limits.upperBound) {
@@ -65,6 +68,11 @@ enum TableSection: Sendable {
         switch table {
         case .answers: return try await meetings(of: organization, events, in: snapshot)
         case .orders: return [.orders(events: names)]
+        case .recurringGifts:
+            let gifts = Array(try await snapshot.recurringGifts(to: ids).reversed())
+            return stride(from: 0, to: gifts.count, by: PageRequest.usualLimit).map {
+                .recurringGifts(Array(gifts[$0...].prefix(PageRequest.usualLimit)))
+            }
         case .refunds: break
         case .allRefunds:
             return events.map { .event($0) } + [.refundsOfOfflineGifts(events: names), .offlineSales(events: names)]

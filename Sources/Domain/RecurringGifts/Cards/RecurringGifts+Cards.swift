@@ -3,13 +3,11 @@ package import DomainDonations
 import DomainPayments
 import KVStore
 
-/// Replacing the card of a recurring gift. The old card stays in use until the gateway has saved the new one. A paused
-/// gift stays paused until the donor resumes it.
+/// Replacing the card of a recurring gift. The old card stays in use until the gateway has saved the new one. The new
+/// card resumes a gift that has lapsed because its payments failed.
 extension RecurringGifts {
     /// How long a session is polled if the gateway never says how it ended.
     private static let cardChangeTimeout = Duration.days(3)
-    /// How long an old card is kept for a payment in progress. No confirmation is sent later than that.
-    private static let cardGracePeriod = Duration.hours(1)
 
     /// Opens a page on which the donor enters a new card. It replaces the present card or the wallet, and any page that
     /// was opened before.
@@ -136,27 +134,10 @@ extension RecurringGifts {
             else { return }
             var gift = old
             gift.cardChange?.end(as: session.keptCard == nil ? .expired : .succeeded)
-            if let card = session.keptCard { try replaceCard(of: &gift, with: card, number, in: txn) }
+            if let card = session.keptCard { try await gift.replaceCard(with: card, number, at: txn.now(), in: txn) }
             try await txn.update(gift, replacing: old)
         }
         return response
-    }
-
-    private func replaceCard(
-        of gift: inout RecurringGift,
-        with card: KeptCard,
-        _ number: UInt64,
-        in txn: Transaction
-    ) throws {
-        if let old = gift.card, old != card {
-            let due = services.now.advanced(by: gift.undecided == nil ? .zero : Self.cardGracePeriod)
-            try txn.schedule(CardDeletion(old, of: gift.id, number: number), at: Home(namedBy: gift.id), due: due)
-        }
-        try gift.revise(in: txn) {
-            $0.card = card
-            $0.isFromCard = true
-        }
-        if gift.stopCause == .cardUnusable { gift.stopCause = .cardReplaced }
     }
 
     var cardChangeHandler: JobHandler {
@@ -201,12 +182,36 @@ extension RecurringGifts {
 }
 
 extension RecurringGift {
+    /// How long an old card is kept for a payment in progress. No confirmation is sent later than that.
+    private static let cardGracePeriod = Duration.hours(1)
+
+    /// Uses a new card from now on, and resumes the gift if it has lapsed.
+    ///
+    /// - Parameter number: A unique number for the job that deletes the old card.
+    mutating func replaceCard(
+        with new: KeptCard,
+        _ number: UInt64,
+        at now: Instant,
+        in txn: Transaction
+    ) throws(TransactionError) {
+        if let old = card, old != new {
+            let due = now.advanced(by: undecided == nil ? .zero : Self.cardGracePeriod)
+            try txn.schedule(CardDeletion(old, of: id, number: number), at: Home(namedBy: id), due: due)
+        }
+        try revise(in: txn) {
+            $0.card = new
+            $0.isFromCard = true
+        }
+        if hasLapsed { try resume(at: now, in: txn) }
+        if stopCause == .cardUnusable { stopCause = nil }
+    }
+
     fileprivate func awaitsCard(from session: String) -> Bool {
         status != .ended && cardChange?.session == session && cardChange?.status == .processing
     }
 
     /// Throws unless the first donation was paid and the gift has not ended.
     func requireStarted() throws(DomainError) {
-        guard status == .active || status == .paused else { throw .illegalTransition(from: status.name, possible: []) }
+        guard isRunning else { throw .illegalTransition(from: status.name, possible: []) }
     }
 }

@@ -1,10 +1,11 @@
+import DomainCalendar
 import DomainCore
 import DomainPayments
 
 /// The time between two dates of a recurring gift.
 ///
-/// Dates are in UTC. A monthly donation that starts on 31 January at 18:30 recurs on 28 February and 31 March, always
-/// at 18:30.
+/// Dates follow the clocks of a time zone. A monthly donation that starts on 31 January at 18:30 recurs on 28 February
+/// and 31 March, always at 18:30 local time.
 public struct GiftInterval: Hashable, Sendable, CaseIterable {
     /// The length in months, or 0 if it is given by ``seconds``.
     let months: Int
@@ -51,7 +52,10 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
 
     // MARK: Dates
 
-    /// An upper bound on the time between two dates, in milliseconds.
+    /// The number of dates in a year.
+    var datesPerYear: Int64 { Int64(months > 0 ? 12 / months : 365 * .secondsPerDay / seconds) }
+
+    /// An upper bound on the time between two dates, in milliseconds, apart from changes of the clocks.
     private var maxMilliseconds: UInt64 { UInt64(months > 0 ? months * 31 * .secondsPerDay : seconds) * 1_000 }
 
     /// An upper bound on the time between two dates.
@@ -61,39 +65,47 @@ public struct GiftInterval: Hashable, Sendable, CaseIterable {
     ///
     /// - Parameters:
     ///   - first: A date that has been reached.
-    ///   - day: The UTC day of the month of the gift's start, or of the next date that the donor last set.
-    func dates(until time: Instant, from first: Instant, day: Int) -> (last: Instant, next: Instant) {
+    ///   - day: The local day of the month of the gift's start, or of the next date that the donor last set.
+    func dates(
+        until time: Instant,
+        from first: Instant,
+        day: Int,
+        in zone: NamedTimeZone
+    ) -> (last: Instant, next: Instant) {
         let elapsed = time > first ? time.milliseconds - first.milliseconds : 0
-        // An estimate that never overshoots and is at most a few steps short.
-        var count = Int(elapsed / maxMilliseconds)
+        // The estimate is a few steps short, and does not overshoot even if the clocks have gone back.
+        var count = max(0, Int(elapsed / maxMilliseconds) - 1)
         while true {
-            let next = date(count + 1, after: first, day: day)
-            if next > time || next == .latest { return (date(count, after: first, day: day), next) }
+            let next = date(count + 1, after: first, day: day, in: zone)
+            if next > time || next == .latest { return (date(count, after: first, day: day, in: zone), next) }
             count += 1
         }
     }
 
     /// Returns the date `count` intervals after `first`.
-    private func date(_ count: Int, after first: Instant, day: Int) -> Instant {
+    private func date(_ count: Int, after first: Instant, day: Int, in zone: NamedTimeZone) -> Instant {
         if count == 0 { return first }
-        if months == 0 { return first.advanced(by: .seconds(count * seconds)) }
-        let start = first.utcDay
+        guard seconds.isMultiple(of: .secondsPerDay) else { return first.advanced(by: .seconds(count * seconds)) }
+        let start = zone.localTime(at: first)
+        guard let date = calendarDate(count, after: start.date, day: day) else { return .latest }
+        let time = zone.instant(of: LocalDateTime(date, minute: start.minuteOfDay))
+        // A clock change that skips the last hour of the day must not move the date into the next month.
+        guard zone.date(at: time) <= date else { return zone.startOfDay(date) }
+        return time.advanced(by: .milliseconds(first.milliseconds % 60_000))
+    }
+
+    /// Returns nil after the year 9999.
+    private func calendarDate(_ count: Int, after start: CalendarDate, day: Int) -> CalendarDate? {
+        if months == 0 {
+            let date = CalendarDate(daysSince1970: start.daysSince1970 + count * seconds / .secondsPerDay)
+            return CalendarDate(year: date.year, month: date.month, day: date.day)
+        }
         let month = start.year * 12 + start.month - 1 + count * months
         for day in stride(from: day, through: min(day, 28), by: -1) {
-            guard let date = CalendarDate(year: month / 12, month: month % 12 + 1, day: day) else { continue }
-            return Instant(
-                milliseconds: UInt64(date.daysSince1970) * .millisecondsPerDay + first.milliseconds
-                    % .millisecondsPerDay
-            )
+            if let date = CalendarDate(year: month / 12, month: month % 12 + 1, day: day) { return date }
         }
-        // After the year 9999.
-        return .latest
+        return nil
     }
-}
-
-extension Instant {
-    /// The day of the month, in UTC.
-    var dayOfMonth: Int { utcDay.day }
 }
 
 extension GiftInterval {

@@ -1,3 +1,4 @@
+import DomainCalendar
 import DomainCore
 import DomainDonations
 import DomainPayments
@@ -14,13 +15,15 @@ extension RecurringGift {
 
     /// Returns the description of one date of this gift that is stored with its charge at the payment gateway.
     func occurrence(on date: Instant) -> ChargeMemo.Occurrence {
-        .init(of: id, at: date, schedule: [interval.months, interval.seconds, day].map { UInt64($0) })
+        // A fourth number says that the day is in the organization's time zone.
+        let schedule = [interval.months, interval.seconds, day] + (zone == .utc ? [] : [1])
+        return .init(of: id, at: date, schedule: schedule.map { UInt64($0) })
     }
 
     /// Returns whether a charge that has no payment counts as the donation of `date`.
     func isPaid(on date: Instant, by charge: PaymentIntent) -> Bool {
         if let paid = charge.memo?.occurrence, paid.subject == id.rawValue {
-            return interval.dates(until: paid.date, from: paid.date, day: day).next > date
+            return dates(until: paid.date, from: paid.date).next > date
         }
         // Earlier releases name no date.
         return charge.created.map { $0.advanced(by: Self.clockMargin) >= date } ?? true
@@ -42,25 +45,40 @@ extension RecurringGift {
 extension Transaction {
     /// Moves a recurring gift past the date of a rebuilt donation, or creates the gift if it was lost too.
     ///
+    /// - Parameter keepsCard: Whether the charge has saved its card, as a first donation and a repair do.
     /// - Throws: ``RebuildObstacle`` if the date has another donation.
-    func continueRecurringGift(after donation: Donation, of gift: Gift, _ paid: ChargeMemo.Occurrence) async throws {
-        guard let id = donation.recurringGift, paid.schedule.count == 3, (1...31).contains(paid.schedule[2]),
+    func continueRecurringGift(
+        after donation: Donation,
+        of gift: Gift,
+        _ paid: ChargeMemo.Occurrence,
+        keepsCard: Bool
+    ) async throws {
+        guard let id = donation.recurringGift, (3...4).contains(paid.schedule.count),
+            (1...31).contains(paid.schedule[2]),
             let interval = GiftInterval(months: paid.schedule[0], seconds: paid.schedule[1])
         else { throw RebuildObstacle.damagedMemo }
         let day = Int(paid.schedule[2])
+        let zone = paid.schedule.count == 4 ? try await scheduleZone(of: gift, at: .managedRecurringGifts) : .utc
         guard let old = try await record(RecurringGift.self, at: RecurringGiftKeys.gift(id, of: gift.donor))?.record
         else {
             let draft = RecurringGiftDraft(gift, interval, from: .init(source: ""))
-            var made = RecurringGift(id, draft, first: donation, made: paid.date, .processing)
+            var made = RecurringGift(id, draft, first: donation, made: paid.date, in: zone, .processing)
             made.day = day
             return try await insert(made)
         }
         try await requireUnpaid(paid.date, of: old)
-        let next = interval.dates(until: paid.date, from: paid.date, day: day).next
-        guard next > old.date, old.status == .active || old.status == .paused else { return }
+        guard old.isRunning else { return }
         var recurring = old
         recurring.lastDonation = donation.id
+        let isRepair = keepsCard && paid.date > old.made && old.undecided == nil
+        if isRepair { recurring.undecided = .init(donation: donation.id, revision: old.revision, isRepair: true) }
+        let next = interval.dates(until: paid.date, from: paid.date, day: day, in: zone).next
+        guard next > old.date else {
+            if isRepair { try await update(recurring, replacing: old) }
+            return
+        }
         recurring.day = day
+        recurring.zone = zone
         recurring.failures = 0
         // The donor has lowered the amount, either in the gap or since.
         if gift.total.amount < old.gift.total.amount, gift.allocations.map(\.event) == old.gift.allocations.map(\.event)

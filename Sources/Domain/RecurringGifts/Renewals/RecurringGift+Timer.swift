@@ -38,16 +38,24 @@ extension RecurringGift {
     /// Makes the current renewal job stale, even if it is running or was retried. Saving the gift cancels it.
     mutating func invalidateTimer() { revision += 1 }
 
-    /// Pauses an active recurring gift until the donor resumes it. Notifies the donor unless they paused it.
+    /// Pauses an active recurring gift until it is resumed. Notifies the donor unless a person has paused it.
     mutating func pause(_ reason: PauseReason, at now: Instant, in txn: Transaction) throws(TransactionError) {
         guard (try? take(.pause)) == true else { return }
         pauseReason = reason
         invalidateTimer()
         switch reason {
-        case .donor: break
+        case .donor, .organizer: break
         case .notPaid: try notify(.paused, now, at: now, in: txn)
         case .eventClosed: try notify(.eventClosed, now, at: now, in: txn)
         }
+    }
+
+    /// Resumes a paused gift from its next date. The dates that have passed are not charged.
+    mutating func resume(at now: Instant, in txn: Transaction) throws(TransactionError) {
+        guard (try? take(.resume)) == true else { return }
+        failures = 0
+        stopCause = nil
+        try wait(for: date > now ? date : dates(until: now).next, in: txn)
     }
 
     /// Records a failed payment, then schedules a retry or pauses the recurring gift.
@@ -85,6 +93,8 @@ extension RecurringGift {
         at now: Instant,
         in txn: Transaction
     ) throws(TransactionError) {
+        // Below the level, only the confirmations of a donor's own changes get here. They are omitted.
+        if content.isSinceLevel9, txn.level < .managedRecurringGifts { return }
         try txn.schedule(RecurringGiftNotification(self, content, time), at: home, due: now)
     }
 }

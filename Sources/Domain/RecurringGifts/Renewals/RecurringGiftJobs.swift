@@ -92,8 +92,7 @@ extension RecurringGifts {
                     return run.now.duration(since: run.firstTry) > Self.cardDeletionTimeout
                         ? .dead : .again(after: Self.retryDelay(job, run))
                 }
-            ), CauseClosed.handler(), GiftOfClosedCause.handler(), RecurringGiftNotification.handler(notifier),
-            cardChangeHandler,
+            ), CauseClosed.handler(), closedCauseHandler, notificationHandler, cardChangeHandler,
         ]
     }
 

@@ -1,3 +1,4 @@
+import DomainAccounts
 import DomainCore
 import DomainDonations
 import DomainEvents
@@ -9,22 +10,21 @@ import KVStore
 /// crashes and retries. After an outage, only the latest missed date is charged. The store may have lost that commit,
 /// so a card's renewal first asks the gateway.
 extension RecurringGifts {
-    /// How long a renewal is postponed while the previous donation awaits the gateway's decision.
-    private static let undecidedDelay = Duration.hours(1)
+    /// How long a renewal is postponed while the previous donation is undecided, or an upgrade is not finished.
+    private static let postponement = Duration.hours(1)
 
     /// Makes the next donation from the wallet.
     func renew(_ job: Renewal<WalletPayer>, _ run: JobRun) async throws -> JobChanges {
         guard let known = try await job.due(in: run.snapshot) else { return { _ in } }
-        if try await run.snapshot.isSuspended(known.gift) { return { txn in try await skip(job, txn) } }
-        let donations = donations
-        let now = run.now
-        guard try await run.snapshot.acceptsDonations(known.gift) else {
-            return { txn in try await close(job, now, txn) }
+        let installment = try await dueInstallment(of: known, run.snapshot)
+        guard let installment, let payable = chargeableGift(of: installment) else {
+            return { txn in try await skip(job, installment, txn) }
         }
-        var prepared = try await donations.place(known.gift)
+        let donations = donations
+        var prepared = try await donations.place(payable)
         // If an event is not yet open in the donor's partition, credit the events in their own homes.
         if try await !run.snapshot.acceptsDonations(prepared) {
-            prepared = try await donations.place(known.gift, in: .none)
+            prepared = try await donations.place(payable, in: .none)
         }
         let donation = prepared
         let gap = known.unannouncedGap(among: try await run.snapshot.dataGaps())
@@ -33,7 +33,8 @@ extension RecurringGifts {
             guard let old = try await job.begin(in: txn) else { return }
             var gift = old
             let now = try await txn.now()
-            let dates = gift.interval.dates(until: now, from: gift.date, day: gift.day)
+            let dates = gift.dates(until: now)
+            try gift.follow(installment, at: now, in: txn)
             if let gap {
                 try gift.announce(gap, at: now, in: txn)
             } else if try await txn.counter(wallet) < donation.total.amount {
@@ -51,32 +52,34 @@ extension RecurringGifts {
     func renew(_ job: Renewal<CardPayer>, _ run: JobRun) async throws {
         guard let known = try await job.due(in: run.snapshot) else { return }
         let database = services.database
-        let now = run.now
-        if try await run.snapshot.isSuspended(known.gift) {
-            _ = try await database.transact { txn in try await skip(job, txn) }
-            return
-        }
-        guard try await run.snapshot.acceptsDonations(known.gift) else {
-            _ = try await database.transact { txn in try await close(job, now, txn) }
+        let installment = try await dueInstallment(of: known, run.snapshot)
+        guard let installment, let payable = chargeableGift(of: installment) else {
+            _ = try await database.transact { txn in try await skip(job, installment, txn) }
             return
         }
         // Rebuilding a lost donation moves the gift to its next date, which makes this job stale.
         let unexplained = try await unexplainedCharges(of: known)
         let gap = known.unannouncedGap(among: try await database.snapshot().dataGaps())
-        let order = try await order(of: known)
+        let order = try await order(payable, chargedTo: known.card)
         let copied = try await run.snapshot.record(Effects.Setting.self, at: Effects.key)?.record.copiedUntil
         let skipped = try await database.transact { txn -> Instant? in
             guard let old = try await job.begin(in: txn) else { return nil }
             var gift = old
             var skipped: Instant?
             let now = try await txn.now()
-            let dates = gift.interval.dates(until: now, from: gift.date, day: gift.day)
+            let dates = gift.dates(until: now)
+            try gift.follow(installment, at: now, in: txn)
             if gift.undecided != nil {
-                try gift.wait(for: gift.date, until: now.advanced(by: Self.undecidedDelay), in: txn)
+                try gift.wait(for: gift.date, until: now.advanced(by: Self.postponement), in: txn)
+            } else if try await txn.hasOpenDispute(gift) {
+                // A dispute pauses the gift when it opens, but one that opened under an earlier release has not.
+                try gift.stop(.disputed, at: now, in: txn)
             } else if let unexplained, unexplained.contains(where: { old.isPaid(on: dates.last, by: $0) }) {
+                gift.failures = 0
                 try gift.wait(for: dates.next, in: txn)
             } else if unexplained == nil, let copied, gift.nextTry <= copied {
                 // The cluster from which the data was copied may already have charged this date.
+                gift.failures = 0
                 try gift.wait(for: dates.next, in: txn)
                 skipped = dates.last
             } else if let gap {
@@ -100,7 +103,7 @@ extension RecurringGifts {
 
     /// Returns the latest charges of the gift's card that have no payment record, or nil if the gateway cannot list
     /// them.
-    private func unexplainedCharges(of gift: RecurringGift) async throws -> [PaymentIntent]? {
+    func unexplainedCharges(of gift: RecurringGift) async throws -> [PaymentIntent]? {
         guard let card = gift.card, let payments = donations.payments else { return [] }
         // The renewal is postponed anyway, unless the payment ends just now. The new one then asks the gateway itself.
         if gift.undecided != nil { return [] }
@@ -108,36 +111,37 @@ extension RecurringGifts {
     }
 
     /// Prepares the next payment. Returns nil if there is no saved card, or if cards cannot pay the amount.
-    private func order(of gift: RecurringGift) async throws -> (CardGift, Payment)? {
-        guard let card = gift.card else { return nil }
-        if donations.payments?.gateway?.fault(in: gift.gift.total) != nil { return nil }
-        var next = gift.gift
-        // The share of the event that the Gift Aid declaration names may have ended.
-        if let named = next.options.taxDetails?.giftAid?.event, !next.allocations.contains(where: { $0.event == named })
-        {
-            next.options.taxDetails?.giftAid = nil
-        }
-        var order = try await donations.order(next, by: .token(card.method, returnURL: nil))
+    private func order(_ gift: Gift, chargedTo card: KeptCard?) async throws -> (CardGift, Payment)? {
+        guard let card, donations.payments?.gateway?.fault(in: gift.total) == nil else { return nil }
+        var order = try await donations.order(gift, by: .token(card.method, returnURL: nil))
         order.order.keptCard = card
         try await donations.openCauses(of: order.donation)
         return (order, try await order.payments.prepare(order.order))
     }
 
-    /// Lets a date pass without a donation, because the donor is blocked or one of the events is hidden. The gift stays
-    /// active, and the date is not charged later.
-    private func skip(_ job: Renewal<some RenewalPayer>, _ txn: Transaction) async throws {
+    /// Returns nil while the donor is blocked, because they could not end the gift.
+    private func dueInstallment(of gift: RecurringGift, _ snapshot: Snapshot) async throws -> Installment? {
+        guard try await snapshot.blocked(among: [gift.gift.donor]).isEmpty else { return nil }
+        return try await installment(of: gift, in: snapshot)
+    }
+
+    private func chargeableGift(of installment: Installment) -> Gift? {
+        installment.awaitsUpgrade(from: services.database.level) ? nil : installment.gift
+    }
+
+    /// Lets a date pass without a donation. The date is not charged later, unless it only waits for an upgrade.
+    ///
+    /// - Parameter installment: Nil if the donor is blocked.
+    private func skip(_ job: Renewal<some RenewalPayer>, _ installment: Installment?, _ txn: Transaction) async throws {
         guard let old = try await job.begin(in: txn) else { return }
         var gift = old
         let now = try await txn.now()
-        try gift.wait(for: gift.interval.dates(until: now, from: gift.date, day: gift.day).next, in: txn)
-        try await txn.update(gift, replacing: old)
-    }
-
-    /// Pauses the gift because one of its events is closed or over.
-    private func close(_ job: Renewal<some RenewalPayer>, _ now: Instant, _ txn: Transaction) async throws {
-        guard let old = try await job.due(in: txn) else { return }
-        var gift = old
-        try gift.pause(.eventClosed, at: now, in: txn)
+        if installment?.gift != nil || installment?.awaitsUpgrade(from: txn.level) == true {
+            try gift.wait(for: gift.date, until: now.advanced(by: Self.postponement), in: txn)
+        } else {
+            try gift.wait(for: gift.dates(until: now).next, in: txn)
+            if let installment { try gift.follow(installment, at: now, in: txn) }
+        }
         try await txn.update(gift, replacing: old)
     }
 }
@@ -156,13 +160,6 @@ extension RecurringGift {
 }
 
 extension Snapshot {
-    /// Returns whether all events of `gift` are open and not over.
-    func acceptsDonations(_ gift: Gift) async throws(TransactionError) -> Bool {
-        guard try await eventThatIsOver(of: gift, at: timestamp.instant) == nil else { return false }
-        let keys = gift.allocations.map { EventKeys.openCause($0.event, gift.currency).bytes }
-        return try await get(keys).allSatisfy { $0 != nil }
-    }
-
     /// Returns whether all events are open in the homes in which `donation` would be written.
     fileprivate func acceptsDonations(_ donation: Donation) async throws(TransactionError) -> Bool {
         let keys = donation.legs.map { EventKeys.openCause($0.event, donation.currency, in: $0.home).bytes }
@@ -188,11 +185,15 @@ extension Transaction {
         case (.processing, _):
             _ = try? gift.take(.decline)
         case (.ended, _):
-            // The donor ended it before the payment was decided.
-            let first = try await card(of: donation)
-            if let card = gift.card ?? first {
-                try schedule(CardDeletion(card, of: id), at: Home(namedBy: id), due: now)
+            // The gift was ended before the payment was decided.
+            if let card = gift.card { try schedule(CardDeletion(card, of: id), at: Home(namedBy: id), due: now) }
+            if let card = try await card(of: donation), gift.card == nil || undecided.isRepair {
+                try schedule(CardDeletion(card, of: id, number: donation.id.rawValue), at: Home(namedBy: id), due: now)
             }
+        case (_, .succeeded) where undecided.isRepair:
+            try gift.finishRepair(paidBy: donation, with: await card(of: donation), at: now, in: self)
+        // The donor was present, and the gift is as it was before they tried.
+        case (_, _) where undecided.isRepair: break
         case (_, .declined) where failed?.cause == .cardUnusable && failed?.keptCard == gift.card:
             try gift.stop(.cardUnusable, at: now, in: self)
         case (.active, .declined) where failed?.cause?.isPlatformFailure == true:
@@ -219,9 +220,10 @@ extension Transaction {
         _ = try? gift.take(.begin)
         gift.card = try await card(of: donation)
         // The decision may have come after the next date.
-        let dates = gift.interval.dates(until: now, from: gift.made, day: gift.day)
-        try gift.wait(for: dates.next, in: self)
-        if isClosed { try gift.pause(.eventClosed, at: now, in: self) }
+        try gift.wait(for: gift.dates(until: now, from: gift.made).next, in: self)
+        guard isClosed else { return }
+        let job = GiftOfClosedCause(RecurringGiftIndexEntry(gift), at: gift.gift.allocations[0].event)
+        try schedule(job, at: job.home, due: now)
     }
 
     private func card(of donation: Donation) async throws(TransactionError) -> KeptCard? {

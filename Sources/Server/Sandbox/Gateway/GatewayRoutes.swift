@@ -42,6 +42,10 @@ struct GatewayRoutes: Sendable {
             _ = try await form(request, ["name", "email", "description", "metadata", "expand"])
             return try await perform(.makeCustomer, request)
         }
+        router.delete("/v1/customers/{id}") { request, context in
+            _ = try await form(request, [])
+            return try await perform(.deleteCustomer(try context.parameters.require("id")), request)
+        }
         router.post("/v1/payment_methods/{id}/detach") { request, context in
             _ = try await form(request, ["expand"])
             return try await perform(.detach(method: try context.parameters.require("id")), request)
@@ -234,6 +238,8 @@ extension StripeRenderer {
         case .serverError:
             return StripeView.error("api_error", "", "An unknown error occurred.").response(.internalServerError)
         case .customer(let id): return customer(id, created: GatewayJournal.now).response()
+        case .customerDeleted(let id):
+            return StripeView.object(["id": .text(id), "object": "customer", "deleted": .flag(true)]).response()
         case .detached(let method): return detachedMethod(method, created: GatewayJournal.now).response()
         case .refused("idempotency_error", let message):
             return StripeView.error("idempotency_error", "", message).response(.badRequest)

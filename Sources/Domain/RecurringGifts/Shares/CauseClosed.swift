@@ -3,11 +3,11 @@ import DomainDonations
 import DomainEvents
 import KVStore
 
-/// Pauses the recurring gifts to an event that was closed or cancelled. Hiding an event pauses none. A gift to several
-/// events is paused as a whole, and only its donor can resume it.
+/// Tells the donors of an event that was closed or cancelled that their shares for it have stopped. An event that is
+/// hidden or over may return before a gift's next date, so its donors are told only when a date skips their share.
 typealias CauseClosed = FanOut<GiftOfClosedCause>
 
-/// Pauses one recurring gift to a closed event. The job is stored in the donor's home.
+/// Applies the closing of an event to one recurring gift. The job is stored in the donor's home.
 struct GiftOfClosedCause: FanOutPart {
     static let kind = JobKind(51, "gift-of-closed-cause")
     /// Schedules a job for each recurring gift to a closed event.
@@ -42,16 +42,21 @@ struct GiftOfClosedCause: FanOutPart {
     static func list(of event: EventID) -> DomainKey { RecurringGiftKeys.gifts(to: event) }
 
     static func key(of gift: UInt64, in list: DomainKey) -> DomainKey { list.appending(gift) }
+}
 
-    static func handler() -> JobHandler {
+extension RecurringGifts {
+    var closedCauseHandler: JobHandler {
         JobHandler.commit(GiftOfClosedCause.self) { job, run in
             { txn in
-                let key = RecurringGiftKeys.gift(job.gift, of: job.donor)
-                guard let old = try await txn.record(RecurringGift.self, at: key)?.record else { return }
+                guard let old = try await txn.recurringGift(job.gift, of: job.donor)?.record else { return }
                 var gift = old
                 switch gift.status {
-                case .active: try gift.pause(.eventClosed, at: run.now, in: txn)
-                // The first donation may still succeed. Its settlement then pauses the recurring gift.
+                case .active:
+                    let installment = try await installment(of: gift, in: txn)
+                    // The gift's next date notifies the donor instead.
+                    if installment.awaitsUpgrade(from: txn.level) { return }
+                    try gift.follow(installment, at: run.now, in: txn)
+                // The first donation may still succeed. Its settlement then schedules this job again.
                 case .processing: gift.pauseReason = .eventClosed
                 case .paused, .declined, .ended: return
                 }
@@ -62,7 +67,7 @@ struct GiftOfClosedCause: FanOutPart {
 }
 
 extension Transaction {
-    /// Schedules pausing the recurring gifts to an event that is closed or cancelled in this transaction.
+    /// Schedules ``CauseClosed`` for an event that is closed or cancelled in this transaction.
     func stopRecurringGifts(to event: EventID, at now: Instant) async throws(TransactionError) {
         let first = try await scan(RecurringGiftKeys.gifts(to: event).range, limit: 1)
         // After many recent deletions, a scan can return no entries and still have more to read.

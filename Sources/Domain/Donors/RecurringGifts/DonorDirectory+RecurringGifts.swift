@@ -1,0 +1,191 @@
+import DomainAccounts
+package import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainPayments
+package import DomainRecurringGifts
+import KVStore
+
+/// Selects recurring gifts. A gift must match every member that is set.
+package struct RecurringGiftFilter: Sendable {
+    /// The id of one of its transactions, the gateway's id of one of its payments, or words of its donor's details.
+    /// Words never find an anonymous gift.
+    package var search = ""
+    package var event: EventID?
+    package var status: RecurringGiftState.Status?
+    /// In each currency that it may be meant in: the organization's part, or one share.
+    package var amounts: [Money]?
+    /// A day on which it was paid, in the organization's time zone.
+    package var paidOn: CalendarDate?
+
+    package init() {}
+
+    fileprivate func admits(_ gift: ReceivedRecurringGift) -> Bool {
+        let own = [gift.money] + gift.shares.map(\.money)
+        return gift.shares.contains { $0.event == event ?? $0.event && $0.state.status == status ?? $0.state.status }
+            && amounts?.contains(where: own.contains) ?? true
+    }
+}
+
+/// An organization's recurring gifts, for its managers and owners. Each is named by the id of any of its transactions.
+extension DonorDirectory {
+    /// Returns a page of the running gifts that match, newest first, and the totals of all that match.
+    ///
+    /// - Throws: ``GatewayUnavailable`` if the search is for a gateway's id that cannot be looked up now.
+    package func recurringGifts(
+        of organization: OrganizationID,
+        _ filter: RecurringGiftFilter,
+        _ page: PageRequest,
+        for user: UserID
+    ) async throws -> (page: Page<ListedRecurringGift>, totals: RecurringGiftTotals) {
+        let snapshot = try await context.snapshot(for: user, of: organization)
+        let reader = try await GiftReader(of: organization, in: snapshot, details: [])
+        let all = try await snapshot.recurringGifts(to: reader.causes.keys.sorted())
+        var gifts = try await search(all.filter(filter.admits), for: filter.search, reader)
+        if let day = filter.paidOn {
+            let paid = try await reader.recurringGifts(paidOn: day)
+            gifts.removeAll { !paid.contains($0.record.id) }
+        }
+        let cursors = Self.cursors(of: gifts)
+        let rest = gifts.indices.drop { !(page.after ?? []).lexicographicallyPrecedes(cursors[$0]) }
+        let shown = rest.prefix(page.limit)
+        let items = try await snapshot.listed(shown.map { gifts[$0] }, of: organization)
+        let places = shown.map { cursors[$0] }
+        let next = rest.count > shown.count ? places.last : nil
+        return (Page(items: items, places: places, next: next), RecurringGiftTotals(gifts))
+    }
+
+    /// A cursor is the time of the first donation and a number among gifts of the same time. It holds no id.
+    private static func cursors(of gifts: [ReceivedRecurringGift]) -> [[UInt8]] {
+        var counts: [Instant: UInt64] = [:]
+        return gifts.map(\.record.made).map { made in
+            counts[made, default: 0] += 1
+            return [made.milliseconds, ~counts[made, default: 0]].flatMap([UInt8].newestFirst)
+        }
+    }
+
+    private func search(
+        _ gifts: [ReceivedRecurringGift],
+        for typed: String,
+        _ reader: GiftReader
+    ) async throws -> [ReceivedRecurringGift] {
+        let words = TextSearch(typed)
+        if words.isEmpty { return gifts }
+        // Documents group the digits of an id, and exports put a number sign before it.
+        let number = typed.filter { !$0.isWhitespace && $0 != "#" }
+        let found: RecurringGiftID?
+        if let transaction = TransferID(number) {
+            found = try await reader.donation(behind: transaction)?.recurringGift
+        } else {
+            found = try await recurring.gift(withGatewayPayment: number)
+        }
+        if let found { return gifts.filter { $0.record.id == found } }
+        let named = try await reader.snapshot.listed(
+            gifts.filter { !$0.record.gift.isAnonymous },
+            of: reader.organization
+        )
+        return named.filter { words.matches($0.donor?.searchTexts ?? []) }.map(\.gift)
+    }
+
+    /// Returns nil if the organization's part of the gift has ended.
+    ///
+    /// - Throws: `not-found` unless the transaction is the organization's and belongs to a recurring gift.
+    package func recurringGift(
+        _ transaction: TransferID,
+        of organization: OrganizationID,
+        for user: UserID
+    ) async throws -> ListedRecurringGift? {
+        let snapshot = try await context.snapshot(for: user, of: organization)
+        let gift = try await snapshot.recurringGift(behind: transaction, of: organization)
+        let own = try await snapshot.shares(of: [gift]) { $0.organizationID == organization }
+        return try await snapshot.listed(own, of: organization).first
+    }
+
+    /// Lowers, pauses or resumes the organization's shares, and notifies the donor. Idempotent.
+    package func changeRecurringGift(
+        _ transaction: TransferID,
+        _ change: RecurringGifts.Change,
+        of organization: OrganizationID,
+        by user: UserID
+    ) async throws {
+        let snapshot = try await context.snapshot(for: user, of: organization)
+        let gift = try await snapshot.recurringGift(behind: transaction, of: organization)
+        _ = try await context.database.transact { txn in
+            try await context.authorize(user, for: organization, in: txn)
+            guard try await recurring.change(gift.id, of: gift.gift.donor, for: organization, change, by: user, in: txn)
+            else { return }
+            try await context.services.recordActivity(
+                .recurringGiftChanged,
+                by: user,
+                for: organization,
+                subject: transaction.rawValue,
+                in: txn
+            )
+        }
+    }
+
+    /// Ends the organization's shares, and notifies the donor. The whole gift ends if the other shares are too small
+    /// for a card payment. Idempotent.
+    package func stopRecurringGift(
+        _ transaction: TransferID,
+        of organization: OrganizationID,
+        by user: UserID
+    ) async throws {
+        guard let found = try await recurringGift(transaction, of: organization, for: user) else { return }
+        try await stop(found.gift.record, amount: found.gift.money, loggedAs: transaction.rawValue, organization, user)
+    }
+
+    /// - Parameter subject: The id for the activity log, which must not be that of an anonymous gift.
+    func stop(
+        _ gift: RecurringGift,
+        amount: Money,
+        loggedAs subject: UInt64,
+        _ organization: OrganizationID,
+        _ user: UserID
+    ) async throws {
+        _ = try await context.database.transact { txn in
+            try await context.authorize(user, for: organization, in: txn)
+            guard try await recurring.end(gift.id, of: gift.gift.donor, for: organization, in: txn) else { return }
+            try await context.services.recordActivity(
+                .recurringGiftEnded,
+                by: user,
+                for: organization,
+                subject: subject,
+                amount: amount,
+                in: txn
+            )
+        }
+    }
+}
+
+extension Snapshot {
+    fileprivate func recurringGift(
+        behind transaction: TransferID,
+        of organization: OrganizationID
+    ) async throws -> RecurringGift {
+        let donation = try await GiftReader(of: organization, in: self, details: []).donation(behind: transaction)
+        guard let donation, let id = donation.recurringGift, let found = try await recurringGift(id, of: donation.donor)
+        else { throw DomainError.notFound }
+        return found.record
+    }
+}
+
+extension GiftReader {
+    fileprivate func donation(behind transaction: TransferID) async throws -> Donation? {
+        try await rows(withIDs: [transaction.rawValue]).first?.online
+    }
+
+    fileprivate func recurringGifts(paidOn day: CalendarDate) async throws -> Set<RecurringGiftID> {
+        var filter = ReceivedGiftFilter()
+        filter.source = .online
+        filter.from = day
+        filter.to = day
+        let timeline = try await GiftTimeline(self, filter)
+        let gifts = try await ListCursor { try await timeline.page($0) }.collect()
+        return Set(gifts.filter(filter.admits).compactMap { $0.online?.recurringGift })
+    }
+}
+
+extension ActivityAction {
+    static let recurringGiftChanged = ActivityAction("recurring-gift-changed", "changed a recurring gift")
+}

@@ -1,0 +1,156 @@
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainNotifications
+import KVStore
+
+/// Notifies the donor about a recurring gift. Receipts for its donations are sent separately.
+struct RecurringGiftNotification: Job {
+    static let kind = JobKind(52, "recurring-gift-news")
+
+    enum Content: UInt64, Hashable {
+        /// A payment failed and will be retried.
+        case failed = 1
+        /// Repeated payment failures have paused the recurring gift.
+        case paused = 2
+        /// Its events have closed, so it is paused.
+        case eventClosed = 3
+        /// A yearly donation is due in a week.
+        case upcoming = 4
+        /// The bank does not allow the card to be charged again.
+        case cardUnusable = 5
+        /// One of its donations is disputed.
+        case disputed = 6
+        /// An organization has ended its shares.
+        case endedByOrganization = 7
+        /// Changes since a backup may be lost, so the next donation is postponed.
+        case dataLost = 8
+        /// Some shares are skipped. See ``Installment``.
+        case sharesSkipped = 9
+        case amountChanged = 10
+        case endedByDonor = 11
+        case loweredByOrganization = 12
+        case pausedByOrganization = 13
+        case resumedByOrganization = 14
+
+        var isSinceLevel9: Bool { rawValue > Self.dataLost.rawValue }
+    }
+
+    let gift: RecurringGiftID
+    let donor: UserID
+    let content: Content
+    /// The time mentioned in the notification.
+    let time: Instant
+    /// The recurring gift's revision when this job was scheduled.
+    let giftRevision: UInt64
+    /// The organization that has changed its shares, if any.
+    var organization: OrganizationID?
+    /// The member of ``organization`` whose quota the email counts against, if they can cause it repeatedly.
+    var actor: UserID?
+    var subject: UInt64 { gift.rawValue }
+    var revision: UInt64 {
+        content.isSinceLevel9 ? content.rawValue << 56 | giftRevision : giftRevision << 3 | content.rawValue % 8
+    }
+    var unknownFields = UnknownFields()
+
+    init(_ gift: RecurringGift, _ content: Content, _ time: Instant) {
+        self.gift = gift.id
+        donor = gift.gift.donor
+        self.content = content
+        self.time = time
+        giftRevision = gift.revision
+    }
+
+    init(from reader: inout RecordReader) throws(RecordError) {
+        gift = try reader.id(1)
+        donor = try reader.id(2)
+        content = try reader.choice(3)
+        time = try reader.instant(4)
+        giftRevision = try reader.number(5)
+        organization = try reader.id(ifPresent: 6)
+        actor = try reader.id(ifPresent: 7)
+    }
+
+    func write(to writer: inout RecordWriter) {
+        writer.id(1, gift)
+        writer.id(2, donor)
+        writer.choice(3, content)
+        writer.instant(4, time)
+        writer.number(5, giftRevision)
+        writer.id(6, organization)
+        writer.id(7, actor)
+    }
+
+    /// Returns the template and its variant.
+    fileprivate func template(for installment: Installment) -> (notice: Notice, variant: String?) {
+        switch content {
+        case .failed: (Notices.recurringGiftFailed, nil)
+        case .paused: (Notices.recurringGiftPaused, nil)
+        case .eventClosed: (Notices.recurringGiftStopped, installment.isTooSmall ? "too-small" : nil)
+        case .upcoming: (Notices.recurringGiftUpcoming, nil)
+        case .cardUnusable: (Notices.recurringGiftNeedsCard, nil)
+        case .disputed: (Notices.recurringGiftDisputed, nil)
+        case .endedByOrganization: (Notices.recurringGiftEnded, nil)
+        case .endedByDonor: (Notices.recurringGiftEnded, "donor")
+        case .dataLost: (Notices.recurringGiftRestored, nil)
+        case .sharesSkipped where installment.isTooSmall: (Notices.recurringGiftReduced, "too-small")
+        case .sharesSkipped: (Notices.recurringGiftReduced, installment.gift == nil ? "waiting" : nil)
+        case .amountChanged: (Notices.recurringGiftChanged, nil)
+        case .loweredByOrganization: (Notices.recurringGiftChanged, "lowered")
+        case .pausedByOrganization: (Notices.recurringGiftChanged, "paused")
+        case .resumedByOrganization: (Notices.recurringGiftChanged, "resumed")
+        }
+    }
+
+    /// Returns whether the message has become untrue while it waited.
+    fileprivate func isObsolete(for recurring: RecurringGift, _ installment: Installment) -> Bool {
+        switch content {
+        case .upcoming: recurring.status != .active || recurring.revision != giftRevision || installment.gift == nil
+        case .sharesSkipped: recurring.status == .ended || installment.skipped.isEmpty && !installment.isTooSmall
+        default: false
+        }
+    }
+
+    fileprivate func cause(for gift: Gift) -> MailCause {
+        if let actor { return .account(actor, for: organization) }
+        // A guest who has only typed an address must not be able to flood it by changing the amount.
+        return content == .amountChanged && gift.guest?.isConfirmed == false ? .visitor : .recipient
+    }
+}
+
+extension RecurringGifts {
+    var notificationHandler: JobHandler {
+        JobHandler.commit(RecurringGiftNotification.self) { job, run in
+            guard let recurring = try await run.snapshot.recurringGift(job.gift, of: job.donor)?.record else {
+                throw RecordError("recurring gift \(job.gift) is missing")
+            }
+            let events = try await run.snapshot.requiredEvents(recurring.gift.allocations.map(\.event))
+            let installment = installment(of: recurring, among: events, at: run.now)
+            if job.isObsolete(for: recurring, installment) { return { _ in } }
+            let gift = installment.gift ?? recurring.gift
+            let (notice, variant) = job.template(for: installment)
+            var facts = [NoticeArgument("amount", .money(gift.total)), NoticeArgument("time", .instant(job.time))]
+            // No email repeats the name of a hidden event, which may be why the event is hidden.
+            for share in gift.allocations where job.content != .endedByOrganization {
+                guard let event = events.first(where: { $0.id == share.event }), !event.isHidden else { continue }
+                facts.append(
+                    NoticeArgument("causes", .share(of: event.details.name, Money(share.amount, gift.currency)))
+                )
+            }
+            if let id = job.organization {
+                facts.append(NoticeArgument("sender", .text(try await run.snapshot.displayName(of: id) ?? "")))
+            }
+            if job.content == .dataLost { facts.append(NoticeArgument("next", .instant(recurring.nextTry))) }
+            if let variant { facts.append(.variant(variant)) }
+            let message = Notifier.Message(
+                user: job.donor,
+                notice: notice,
+                subject: NoticeSubject("recurring-gift", job.gift.rawValue),
+                facts: facts,
+                cause: job.cause(for: gift)
+            )
+            return try await notifier.notify(message, run)
+        }
+    }
+}

@@ -1,0 +1,95 @@
+import DomainAccounts
+package import DomainCore
+import DomainDonations
+package import DomainEvents
+package import KVStore
+
+/// The shares of a running recurring gift for some events, usually those of one organization.
+package struct ReceivedRecurringGift: Sendable {
+    package struct Share: Sendable {
+        package let event: EventID
+        package let cause: String
+        package let money: Money
+        package let state: RecurringGiftState
+        /// The income to expect in a year. It is zero unless the share is being charged.
+        package let yearly: Money
+        /// The time of the next attempt, if the share is being charged.
+        package let next: Instant?
+    }
+
+    /// The whole gift. It names the donor even if the gift is anonymous, and so does its id, which encodes their home.
+    /// Staff must see neither.
+    package let record: RecurringGift
+    /// Never empty.
+    package let shares: [Share]
+
+    package var money: Money { Money(shares.reduce(0) { $0 + $1.money.amount }, record.gift.currency) }
+    package var yearly: Money { Money(shares.reduce(0) { $0 + $1.yearly.amount }, record.gift.currency) }
+    package var next: Instant? { shares.compactMap(\.next).first }
+
+    /// The state of a share that needs attention, or else of one that is being charged, or else of the first.
+    package var state: RecurringGiftState {
+        let states = shares.map(\.state)
+        return states.first { $0.status == .lapsed } ?? states.first(where: \.isCharged) ?? states[0]
+    }
+
+    package var mayPause: Bool { record.status == .active && !isWithheld }
+    package var mayResume: Bool { isWithheld && record.mayBeResumedByOrganization }
+
+    private var isWithheld: Bool { shares.allSatisfy { record.withheld.contains($0.event) } }
+}
+
+extension Snapshot {
+    /// Returns all running recurring gifts to some events, newest first.
+    package func recurringGifts(to events: [EventID]) async throws -> [ReceivedRecurringGift] {
+        if events.isEmpty { return [] }
+        let lists = events.map { RecurringGiftKeys.gifts(to: $0) }
+        var seen: Set<RecurringGiftID> = []
+        var gifts: [RecurringGift] = []
+        try await ListCursor { try await entries(under: lists, $0) }.forEachPage { items in
+            let listed: [RecurringGiftIndexEntry] = try items.map { try ScannedEntry($0).record() }
+            let keys = listed.filter { seen.insert($0.gift).inserted }.map {
+                RecurringGiftKeys.gift($0.gift, of: $0.donor)
+            }
+            let found: [Stored<RecurringGift>] = try await records(at: keys)
+            gifts += found.map(\.record)
+        }
+        let own = Set(events)
+        return try await shares(of: gifts.sorted { ($1.made, $1.id) < ($0.made, $0.id) }) { own.contains($0.id) }
+    }
+
+    /// Returns the shares of gifts for the selected events, in order. It omits gifts that have none or are not running.
+    package func shares(
+        of gifts: [RecurringGift],
+        where isOwn: (Event) -> Bool
+    ) async throws -> [ReceivedRecurringGift] {
+        let running = gifts.filter(\.isRunning)
+        if running.isEmpty { return [] }
+        let now = timestamp.instant
+        let ids = Set(running.flatMap { $0.gift.allocations.map(\.event) }).sorted()
+        let events = Dictionary(uniqueKeysWithValues: zip(ids, try await requiredEvents(ids)))
+        // An admin who blocks a user must not learn which anonymous gift is theirs.
+        let blocked = try await blocked(among: running.filter { !$0.gift.isAnonymous }.map(\.gift.donor))
+        return running.compactMap { recurring in
+            let gift = recurring.gift
+            let isWhole = gift.allocations.allSatisfy { events[$0.event]?.acceptsRecurringGifts(at: now) == true }
+            let isBlocked = !gift.isAnonymous && blocked.contains(gift.donor)
+            let shares = gift.allocations.compactMap { allocation -> ReceivedRecurringGift.Share? in
+                guard let event = events[allocation.event], isOwn(event) else { return nil }
+                let state = recurring.state(ofShareFor: event, isWhole: isWhole, isBlocked: isBlocked, at: now)
+                return ReceivedRecurringGift.Share(
+                    event: event.id,
+                    cause: event.details.name,
+                    money: Money(allocation.amount, gift.currency),
+                    state: state,
+                    yearly: Money(
+                        state.isCharged ? allocation.amount * recurring.interval.datesPerYear : 0,
+                        gift.currency
+                    ),
+                    next: state.isCharged ? recurring.next : nil
+                )
+            }
+            return shares.isEmpty ? nil : ReceivedRecurringGift(record: recurring, shares: shares)
+        }
+    }
+}
