@@ -1,8 +1,8 @@
-import DomainCore
+package import DomainCore
 import DomainDonations
 import DomainNotifications
 import DomainPayments
-import KVStore
+package import KVStore
 
 /// Pausing a recurring gift at once, because its card must not be charged again without the donor.
 extension RecurringGift {
@@ -46,7 +46,7 @@ extension RecurringGift {
 
 extension RecordView {
     /// Returns whether a donation of a recurring gift is charged back, and the bank has not decided.
-    func hasOpenDispute(_ gift: RecurringGift) async throws(TransactionError) -> Bool {
+    package func hasOpenDispute(_ gift: RecurringGift) async throws(TransactionError) -> Bool {
         let donor = gift.gift.donor
         for payment in try await openlyDisputedPayments(of: donor) where payment.purpose.kind == .donation {
             let disputed = try await donation(DonationID(payment.purpose.id), of: donor)
@@ -77,7 +77,7 @@ extension DomainError {
     static let newCardNeeded = DomainError(
         .conflict,
         "new-card-needed",
-        "The bank does not allow this card to be charged again. Pay the due date, or change the card."
+        "The bank does not allow this card to be charged again. Please change the card."
     )
     static let disputeOpen = DomainError(
         .conflict,

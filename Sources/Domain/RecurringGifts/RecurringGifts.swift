@@ -113,11 +113,6 @@ public struct RecurringGifts: Sendable {
         return try await services.database.snapshot().record(RecurringGift.self, at: key)?.record.status == .ended
     }
 
-    /// Returns whether a donation of the gift is disputed, so that nothing can be charged.
-    package func hasOpenDispute(_ gift: RecurringGift) async throws(TransactionError) -> Bool {
-        try await services.database.snapshot().hasOpenDispute(gift)
-    }
-
     /// Returns the recurring gifts of a donor and their guest users, newest first, omitting declined and ended ones.
     public func list(
         of user: UserID,

@@ -79,9 +79,11 @@ import Testing
             [
                 "recurring-gift-needs-card", "recurring-gift-disputed", "recurring-gift-failed",
                 "recurring-gift-paused", "recurring-gift-stopped", "recurring-gift-restored", "recurring-gift-upcoming",
-                "recurring-gift-ended",
+                "recurring-gift-ended", "recurring-gift-reduced",
             ]
         ),
+        // It confirms the donor's own change, and a guest may only have typed the address.
+        ([.recipient, .visitor], ["recurring-gift-changed"]),
         // It is about the recipient's own reservation or ticket.
         ([.recipient], ["added-gift-failed", "ticket-passed-on"]),
         // It is about the recipient's own hold or waitlist entry, which anybody can make with a guest's address.

@@ -174,7 +174,7 @@ import Testing
     // MARK: Events that end
 
     @Test(arguments: [Event.Status.closed, .cancelled], [nil, "tok_ok"])
-    func closingAnEventPausesItsGiftsImmediately(end: Event.Status, card: String?) async throws {
+    func aClosedEventTakesItsOwnShareAndTheLastOnePausesTheGift(end: Event.Status, card: String?) async throws {
         try await platform.createDonor()
         let a = try await cause()
         let b = try await cause()
@@ -182,13 +182,19 @@ import Testing
         let made = try await platform.make([(a, 60), (b, 40)], from: card)
         try await platform.money.bring(b, to: end)
         try await platform.runJobs()
+        try await expectEqual(platform.notices(), ["recurring-gift-reduced"])
+        try await platform.runJobsEachDay(for: 62)
+        try await expectEqual(platform.cards.raised(by: a), 180)
+        try await expectEqual(platform.cards.raised(by: b), 40)
+        try await platform.money.bring(a, to: end)
+        try await platform.runJobs()
         let gift = try await platform.gift(made)
         expectEqual(gift.status, .paused)
         expectEqual(gift.pauseReason, .eventClosed)
-        try await expectEqual(platform.notices(), ["recurring-gift-stopped"])
+        try await expectEqual(platform.notices(), ["recurring-gift-reduced", "recurring-gift-stopped"])
         await expectThrows(DomainError.self) { try await platform.change(made, .init(isActive: true)) }
         try await platform.runJobsEachDay(for: 40)
-        try await expectEqual(platform.outcomes().count, 1)
+        try await expectEqual(platform.outcomes().count, 3)
         try await expectEqual(platform.cards.breaches(), [])
     }
 

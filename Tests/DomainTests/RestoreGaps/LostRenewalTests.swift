@@ -139,6 +139,24 @@ import Testing
         expectEqual(rebuilt.gift.total.amount, 505)
     }
 
+    @Test func aLostRepairBringsBackItsCardAndIsNotDueAgain() async throws {
+        let card = try require(try await old.gifts.gift(gift, for: TestDomain.donor).record.card)
+        old.world.perform(.deleteCustomer(card.customer), at: old.now)
+        try await old.runJobs(after: .days(7))
+        let backup = try await old.backUp()
+        _ = try await old.gifts.repair(gift, returnURL: "https://gala.example.org/", once: old.key()) {
+            PaymentFixture.answer($0.id)
+        }
+        try await old.payOnPages()
+        let new = try await old.restore(backup)
+        try await expectEqual(new.reconcile(), [])
+        try await new.releaseEffects()
+        try await new.runJobs(after: .days(2))
+        expectEqual(new.charges, [1_000, 1_000])
+        try await new.runJobs(after: .days(5))
+        expectEqual(new.charges, [1_000, 1_000, 1_000])
+    }
+
     @Test func aGiftThatBeganInTheGapGoesOn() async throws {
         let backup = try await old.backUp()
         try await old.giveWeekly(700, to: event)

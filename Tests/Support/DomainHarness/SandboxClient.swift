@@ -25,7 +25,7 @@ package struct SandboxClient: PaymentGateway {
         message: "Expired API Key provided."
     )
 
-    private let world: SandboxWorld
+    package let world: SandboxWorld
     private let now: @Sendable () -> Int64
     private let behavior: @Sendable () -> Behavior
     private let sleep: @Sendable (Duration) async throws -> Void

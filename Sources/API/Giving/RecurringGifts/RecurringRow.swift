@@ -58,7 +58,8 @@ struct RecurringRow: Sendable {
         let now = platform.services.now
         let own = gift.gift.allocations.compactMap { events[$0.event]?.record }
         let installment = platform.recurringGifts.installment(of: gift, among: own, at: now)
-        let isDisputed = try await gift.stopCause != nil ? platform.recurringGifts.hasOpenDispute(gift) : false
+        var isDisputed = false
+        if gift.stopCause != nil { isDisputed = try await platform.services.database.snapshot().hasOpenDispute(gift) }
         let isOnHold = gift.status == .active && installment.gift == nil
         id = "\(gift.id)"
         version = "\(stored.version.rawValue)"

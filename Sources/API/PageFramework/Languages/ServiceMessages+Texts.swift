@@ -21,7 +21,6 @@ extension ServiceMessages {
             trKey("A cause that you chose is closed and accepts no gifts."),
         "Event {1} is cancelled and accepts no donations.":
             trKey("A cause that you chose is cancelled and accepts no gifts."),
-        "Event {1} no longer accepts donations.": trKey("A cause that you chose no longer accepts gifts."),
         "No place is left.": trKey("The meeting is full."),
         "This occurrence is cancelled.": trKey("This date is cancelled."),
         "The reservation is already paid.": trKey("These tickets are already paid for."),
@@ -95,7 +94,7 @@ extension ServiceMessages {
         trKey("Your card was declined."),
         trKey("A test card cannot pay on a site that takes real money, nor a real card on a test site."),
         trKey("The payment was charged back by the payer's bank."),
-        trKey("The bank does not allow this card to be charged again. Change the card, then resume."),
+        trKey("The bank does not allow this card to be charged again. Please change the card."),
         trKey("The event is closed and sells no tickets."),
         trKey("The event is cancelled and sells no tickets."),
         trKey("A payment has begun whose outcome is not known yet."),

@@ -193,7 +193,7 @@ extension RecurringGift {
         _ number: UInt64,
         at now: Instant,
         in txn: Transaction
-    ) throws(TransactionError) {
+    ) async throws(TransactionError) {
         if let old = card, old != new {
             let due = now.advanced(by: undecided == nil ? .zero : Self.cardGracePeriod)
             try txn.schedule(CardDeletion(old, of: id, number: number), at: Home(namedBy: id), due: due)
@@ -202,8 +202,8 @@ extension RecurringGift {
             $0.card = new
             $0.isFromCard = true
         }
+        if stopCause == .cardUnusable { stopCause = try await txn.hasOpenDispute(self) ? .disputed : nil }
         if hasLapsed { try resume(at: now, in: txn) }
-        if stopCause == .cardUnusable { stopCause = nil }
     }
 
     fileprivate func awaitsCard(from session: String) -> Bool {

@@ -92,10 +92,10 @@ extension RecurringGift {
         with card: KeptCard?,
         at now: Instant,
         in txn: Transaction
-    ) throws(TransactionError) {
+    ) async throws(TransactionError) {
         failures = 0
         try wait(for: nextDate(afterPaying: donation.date ?? date), in: txn)
-        if let card { try replaceCard(with: card, donation.id.rawValue, at: now, in: txn) }
+        if let card { try await replaceCard(with: card, donation.id.rawValue, at: now, in: txn) }
     }
 }
 

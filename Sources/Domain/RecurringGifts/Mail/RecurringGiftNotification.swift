@@ -103,15 +103,6 @@ struct RecurringGiftNotification: Job {
         }
     }
 
-    /// Returns whether the message has become untrue while it waited.
-    fileprivate func isObsolete(for recurring: RecurringGift, _ installment: Installment) -> Bool {
-        switch content {
-        case .upcoming: recurring.status != .active || recurring.revision != giftRevision || installment.gift == nil
-        case .sharesSkipped: recurring.status == .ended || installment.skipped.isEmpty && !installment.isTooSmall
-        default: false
-        }
-    }
-
     fileprivate func cause(for gift: Gift) -> MailCause {
         if let actor { return .account(actor, for: organization) }
         // A guest who has only typed an address must not be able to flood it by changing the amount.
@@ -127,7 +118,8 @@ extension RecurringGifts {
             }
             let events = try await run.snapshot.requiredEvents(recurring.gift.allocations.map(\.event))
             let installment = installment(of: recurring, among: events, at: run.now)
-            if job.isObsolete(for: recurring, installment) { return { _ in } }
+            let isDue = recurring.status == .active && recurring.revision == job.giftRevision && installment.gift != nil
+            if job.content == .upcoming, !isDue { return { _ in } }
             let gift = installment.gift ?? recurring.gift
             let (notice, variant) = job.template(for: installment)
             var facts = [NoticeArgument("amount", .money(gift.total)), NoticeArgument("time", .instant(job.time))]

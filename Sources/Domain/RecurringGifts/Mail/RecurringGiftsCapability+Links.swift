@@ -12,7 +12,7 @@ extension RecurringGiftsCapability {
         if mail.notice.rawValue == Notices.recurringGiftStopped.rawValue {
             let label = mail.language.choose(
                 en: "Choose another cause:",
-                de: "Einen anderen Zweck wählen:",
+                de: "Eine andere Spendenaktion wählen:",
                 es: "Elegir otra causa:",
                 fr: "Choisir une autre cause :"
             )

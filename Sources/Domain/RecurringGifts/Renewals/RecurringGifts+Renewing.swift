@@ -191,7 +191,7 @@ extension Transaction {
                 try schedule(CardDeletion(card, of: id, number: donation.id.rawValue), at: Home(namedBy: id), due: now)
             }
         case (_, .succeeded) where undecided.isRepair:
-            try gift.finishRepair(paidBy: donation, with: await card(of: donation), at: now, in: self)
+            try await gift.finishRepair(paidBy: donation, with: card(of: donation), at: now, in: self)
         // The donor was present, and the gift is as it was before they tried.
         case (_, _) where undecided.isRepair: break
         case (_, .declined) where failed?.cause == .cardUnusable && failed?.keptCard == gift.card:

@@ -117,7 +117,7 @@ import Testing
         }
     }
 
-    @Test func staffStopOnlyTheirOwnShareAndNoAnonymousSeries() async throws {
+    @Test func staffStopOnlyTheirOwnShareAndFindNoAnonymousSeriesByItsDonor() async throws {
         try await GuestScene.run { scene in
             let other = try await scene.make(
                 "/v1/events",

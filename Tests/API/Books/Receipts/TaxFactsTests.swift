@@ -56,6 +56,8 @@ import Testing
             "/v1/wallet/top-ups",
             // It saves a card, and charges nothing.
             "/v1/recurring-gifts/{gift}/card",
+            // It repeats a gift with the tax facts of its first payment, as a renewal does.
+            "/v1/recurring-gifts/{gift}/payment",
             // A service has an invoice, and is never deductible.
             "/v1/orders/{order}/payment",
             // These correct a gift or a payment.

@@ -110,6 +110,8 @@ extension CharityYear {
         guard let (intent, parts) = pickCharge() else { return false }
         charges.removeAll { $0.intent == intent }
         disputes.append((try require(scene.sandbox.dispute(intent, at: scene.now)), parts))
+        // A dispute pauses its recurring gift.
+        series.removeAll { $0.amount == model.items[parts[0]].gross }
         try await scene.reconcile()
         model.deduct(sum(\.net, of: parts), as: "chargebacks", from: parts, by: \.net, on: today)
         model.deduct(Self.disputeFee, as: "fees", from: parts, by: \.gross, on: today)
@@ -122,11 +124,7 @@ extension CharityYear {
         scene.sandbox.perform(.closeDispute(id, isWon: isWon, returned: 0), at: scene.now)
         try await scene.server.platform.registry[Disputes.self].heard(ofDispute: id)
         try await scene.reconcile()
-        guard isWon else {
-            // A lost dispute pauses its recurring gift.
-            series.removeAll { $0.amount == model.items[parts[0]].gross }
-            return true
-        }
+        guard isWon else { return true }
         model.deduct(-sum(\.chargedBack, of: parts), as: "chargebacks", from: parts, by: \.chargedBack, on: today)
         model.deduct(-Self.disputeFee, as: "fees", from: parts, by: \.gross, on: today)
         return true

@@ -25,6 +25,7 @@ import Testing
         "DELETE /v1/recurring-gifts/{gift}": .object(.recurringGift),
         "PATCH /v1/recurring-gifts/{gift}": .confirmedObject(.recurringGift),
         "POST /v1/recurring-gifts/{gift}/card": .confirmedObject(.recurringGift),
+        "POST /v1/recurring-gifts/{gift}/payment": .confirmedObject(.recurringGift),
         "GET /v1/reservations/{reservation}": .object(.reservation),
         "DELETE /v1/reservations/{reservation}": .object(.reservation),
         "POST /v1/reservations/{reservation}/payment": .object(.reservation),

@@ -66,6 +66,7 @@ enum RouteAccess: Sendable {
         "GET /v1/recurring-gifts/:gift": .users(foreign: 404), "PATCH /v1/recurring-gifts/:gift": .users(foreign: 404),
         "DELETE /v1/recurring-gifts/:gift": .users(foreign: 404),
         "POST /v1/recurring-gifts/:gift/card": .users(foreign: 404),
+        "POST /v1/recurring-gifts/:gift/payment": .users(foreign: 404),
         "POST /v1/payments/:payment/cancel": .users(foreign: 404),
         "GET /v1/users/me/payments": .ownData, "GET /v1/payments/:payment": .users(foreign: 404),
         // Authenticated by a signature.
@@ -194,6 +195,8 @@ enum RouteAccess: Sendable {
 
     private static let commonBodies: [String: String] = [
         "POST /v1/recurring-gifts/:gift/card": #"{"source": {"type": "checkout", "returnUrl": "https://example.org"}}"#,
+        "POST /v1/recurring-gifts/:gift/payment":
+            #"{"source": {"type": "checkout", "returnUrl": "https://example.org"}}"#,
         "PATCH /v1/organizations/:id": #"{"name": "Mine now"}"#,
         "POST /v1/organizations/:id/webhooks": #"{"url": "https://example.org/mine-now"}"#,
         "PUT /v1/organizations/:id/members/:user": #"{"role": "owner"}"#,

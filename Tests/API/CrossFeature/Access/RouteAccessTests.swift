@@ -63,6 +63,9 @@ import Testing
                 ids["reservations"] = ids["valued-sale"]
                 ids["gifts"] = ids["offline-gifts"]
             }
+            if route.pattern.hasSuffix("/recurring-gifts/:transaction") {
+                ids["recurring-gifts"] = ids["recurring-transactions"]
+            }
             var parts: [String] = []
             for part in route.pattern.split(separator: "/").map(String.init) {
                 let isID = part.hasPrefix(":") || part == "**"

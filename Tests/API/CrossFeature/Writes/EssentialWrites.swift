@@ -8,7 +8,7 @@ enum EssentialWrites {
     private static let otherDeletions = [
         "/bounce", "/exclusions/$gift", "/tables/1", "/attached-gifts/$gift", "/pledges/$pledge",
         "/recurring-gifts/$series", "/following", "/config/dispatch.debtLimit", "/check-in", "/waitlist/$entry",
-        "/reservations/$sale", "/reservations/$sale/gift", "/jobs/$job",
+        "/reservations/$sale", "/reservations/$sale/gift", "/jobs/$job", "/recurring-gifts/$gift",
     ]
     private static let otherWrites = [
         "/block", "/hide", "/unapprove", "/roles", "/secret", "/users/me/password", "/password-resets/complete",

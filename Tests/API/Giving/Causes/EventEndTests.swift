@@ -55,8 +55,7 @@ import Testing
             let id = try require(RecurringGiftID(recurring))
             let donor = try require(UserID(site.dora.id))
             let stopped = try await platform.registry[RecurringGifts.self].gift(id, for: donor).record
-            expectEqual(stopped.status, .paused)
-            expectEqual(stopped.pauseReason, .eventClosed)
+            expectEqual(stopped.uncharged.map(\.description), [event])
             try await expectEqual(platform.causes.totals(of: require(EventID(event))).raised.amount, 1_000)
         }
     }

@@ -166,9 +166,9 @@ import Testing
             try await server.runJobs()
             let refused = try await browser.send(paused.form())
             expectEqual(refused.status, 409)
-            expectContains(refused.text, "One of its causes no longer accepts gifts. You can only end this gift")
-            expectContains(refused.text, "Paused The cause no longer accepts gifts.")
-            expectEqual(refused.html.matches(of: #/>Resume</#).count, 1)
+            expectContains(refused.text, "Its causes do not accept this gift now")
+            expectContains(refused.text, "Paused The cause does not accept gifts now")
+            expectNotContains(refused.html, ">Resume<")
         }
     }
 

@@ -35,6 +35,51 @@ import Testing
         return try await scene.post(path, #"{"source": \#(CheckoutScene.checkout)}"#, key: key)
     }
 
+    private static func repair(_ scene: CheckoutScene, _ made: APIResponse, key: String) async throws -> APIResponse {
+        let path = try require(made.headers[.location]) + "/payment"
+        return try await scene.post(path, #"{"source": \#(CheckoutScene.checkout)}"#, key: key)
+    }
+
+    /// The gift is being retried, has failed four times, or needs its donor.
+    @Test(arguments: [(SandboxCard.customerFails, 0), (.customerFails, 7), (.authenticationRequired, 0)])
+    func oneCheckoutPaysTheDueDateSavesTheCardAndResumes(card: SandboxCard, days: Int) async throws {
+        try await CheckoutScene.run { scene in
+            let made = try await Self.weekly(scene, card: card)
+            try await expectEqual(Self.repair(scene, made, key: "early").code, "nothing-due")
+            try await Self.renew(scene)
+            for _ in 0..<days { try await Self.renew(scene, after: 86_400) }
+            // A checkout that the donor leaves changes nothing.
+            try await expectEqual(Self.repair(scene, made, key: "left").status, 202)
+            scene.world.abandon(session: try require(scene.sessions.last).id, at: scene.now)
+            try await Self.renew(scene, after: 600)
+
+            let repair = try await Self.repair(scene, made, key: "r")
+            try await expectEqual(Self.repair(scene, made, key: "second").code, "payment-in-progress")
+            try scene.pay(repair)
+            try await Self.renew(scene, after: 600)
+            try await expectEqual(scene.follow(made)["status"].string, "active")
+            try await expectEqual(Self.repair(scene, made, key: "r").bytes, repair.bytes)
+            try await expectEqual(Self.repair(scene, made, key: "late").code, "nothing-due")
+            try await Self.renew(scene, after: 2 * 86_400)
+            expectEqual(scene.charges, [500, 500])
+            try await Self.renew(scene, after: 5 * 86_400)
+            expectEqual(scene.charges, [500, 500, 500])
+        }
+    }
+
+    @Test(arguments: [false, true]) func aDeletedCustomerIsReplacedWithoutAnIncident(hasFailed: Bool) async throws {
+        try await CheckoutScene.run { scene in
+            let made = try await Self.weekly(scene)
+            scene.world.perform(.deleteCustomer(try require(scene.sessions[0].customer)), at: scene.now)
+            if hasFailed { try await Self.renew(scene) }
+            try await scene.pay(hasFailed ? Self.repair(scene, made, key: "r") : Self.changeCard(scene, made))
+            try await Self.renew(scene, after: 600)
+            try await Self.renew(scene)
+            expectEqual(scene.charges.count, hasFailed ? 3 : 2)
+            await expectEqual(scene.server.platform.payments.incidents.open().map(\.name), [])
+        }
+    }
+
     @Test func theSavedCardPaysLaterDonationsOfTheNewAmount() async throws {
         try await CheckoutScene.run { scene in
             let made = try await Self.weekly(scene)
@@ -47,6 +92,10 @@ import Testing
             expectEqual(changed.json["nextAt"], date)
             try await Self.renew(scene)
             expectEqual(scene.charges, [500, 900])
+            _ = try await scene.client.send(.delete, try require(made.headers[.location]), as: scene.payer)
+            try await scene.runJobs()
+            let confirmations = try await scene.notifications().filter { $0.hasPrefix("recurring-gift") }
+            expectEqual(confirmations, ["recurring-gift-ended", "recurring-gift-changed"])
         }
     }
 
@@ -67,8 +116,7 @@ import Testing
             try await expectEqual(scene.callBack(try require(scene.sessions.last)), 200)
             let listed = try await scene.get("/v1/users/me/recurring-gifts")["items"].array?.first
             expectEqual(listed?["cardChange"].string, "succeeded")
-            expectEqual(listed?["status"].string, "paused")
-            try await expectEqual(scene.patch(made, #"{"status": "active"}"#).status, 200)
+            expectEqual(listed?["status"].string, "active")
             try await Self.renew(scene)
             expectEqual(scene.charges, [500, 500])
         }
@@ -101,17 +149,23 @@ import Testing
         }
     }
 
-    @Test func aLostDisputePauses() async throws {
+    @Test(arguments: [false, true]) func nothingIsChargedWhileADisputeIsOpen(isWon: Bool) async throws {
         try await CheckoutScene.run { scene in
             let made = try await Self.weekly(scene)
             let intent = try require(scene.sessions[0].intent)
             let dispute = try require(scene.world.dispute(intent, at: scene.now))
-            scene.world.lose(dispute: dispute, at: scene.now)
+            try await scene.server.platform.disputes.heard(ofDispute: dispute)
+            try await expectEqual(scene.follow(made)["pausedBecause"].string, "disputed")
+            try await expectEqual(scene.patch(made, #"{"status": "active"}"#).code, "dispute-open")
+            try await expectEqual(Self.repair(scene, made, key: "r").code, "dispute-open")
+            scene.world.perform(.closeDispute(dispute, isWon: isWon, returned: 0), at: scene.now)
             try await scene.server.platform.disputes.heard(ofDispute: dispute)
             try await Self.renew(scene)
-            try await expectEqual(scene.follow(made)["pausedBecause"].string, "disputed")
-            expect(try await scene.notifications().contains("recurring-gift-disputed"))
+            try await expectEqual(scene.notifications().count { $0 == "recurring-gift-disputed" }, 1)
             expectEqual(scene.charges, [500])
+            try await expectEqual(scene.patch(made, #"{"status": "active"}"#).status, 200)
+            try await Self.renew(scene)
+            expectEqual(scene.charges, [500, 500])
         }
     }
 

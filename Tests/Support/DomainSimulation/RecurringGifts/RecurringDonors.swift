@@ -6,9 +6,9 @@ import Raft
 import Simulation
 
 /// Donors whose gifts recur every few seconds from wallets and cards, and are concurrently paused, resumed, rescheduled
-/// and ended.
+/// and ended. ``RecurringMishaps`` adds what happens to their cards and causes.
 ///
-/// The audit checks that no date was charged twice or early.
+/// The audit checks that no date was charged twice or early, and that no gift has stopped unnoticed.
 final class RecurringDonors: PaymentClients {
     let counterName = "recurring gifts"
 
@@ -23,13 +23,23 @@ final class RecurringDonors: PaymentClients {
     }
 
     private let requests = NIOLockedValueBox<[String: Request]>([:])
+    private let mishaps = RecurringMishaps()
+
+    func run(as user: UserID, causes: [EventID], _ cluster: SimulatedCluster<PaymentNode>) async throws {
+        guard let appeal = try await mishaps.openAppeal(for: user, beside: causes, cluster) else { return }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await self.give(as: user, to: [appeal] + causes, cluster) }
+            group.addTask { try await self.mishaps.run(for: user, appeal: appeal, cluster) }
+            try await group.waitForAll()
+        }
+    }
 
     /// Creates and changes gifts until the fault phase ends.
-    func run(as user: UserID, causes: [EventID], _ cluster: SimulatedCluster<PaymentNode>) async throws {
+    private func give(as user: UserID, to causes: [EventID], _ cluster: SimulatedCluster<PaymentNode>) async throws {
         var number = 0
         while cluster.isFaultPhase {
             try await cluster.sleep(.milliseconds(Int64(100 + cluster.draw(1_200))))
-            if number < Self.maxGifts, cluster.draw(2) == 0 {
+            if number == 0 || number < Self.maxGifts && cluster.draw(2) == 0 {
                 number += 1
                 let key = "\(user)-recurring-\(number)"
                 let draft = Self.draft(of: user, causes, cluster)
@@ -46,10 +56,13 @@ final class RecurringDonors: PaymentClients {
         _ causes: [EventID],
         _ cluster: SimulatedCluster<PaymentNode>
     ) -> RecurringGiftDraft {
-        let parts = causes.prefix(1 + cluster.draw(causes.count)).map { event in
+        let parts = causes.dropFirst(cluster.draw(2)).prefix(1 + cluster.draw(causes.count)).map { event in
             Gift.Allocation(event: event, amount: Int64(1 + cluster.draw(20)))
         }
-        let cards = [nil, nil, "tok_ok", "tok_ok", "tok_late", "tok_timeout", "tok_twice", "tok_chargeCustomerFail"]
+        let cards = [
+            nil, nil, "tok_ok", "tok_ok", "tok_late", "tok_timeout", "tok_twice", "tok_chargeCustomerFail",
+            "tok_do_not_try_again", "tok_authentication_required", "tok_dispute_won", "tok_dispute_lost",
+        ]
         return RecurringGiftDraft(
             Gift(donor: user, allocations: parts, currency: PaymentNode.currency),
             GiftInterval(seconds: 1 + cluster.draw(5)),
@@ -131,6 +144,7 @@ final class RecurringDonors: PaymentClients {
         for key in requests.withLockedValue({ $0.keys.sorted() }) {
             while await !make(key, cluster) { guard try await pause("request \(key)") else { return } }
         }
+        while await !mishaps.observe(cluster) { guard try await pause("the last check of the gifts") else { return } }
         for user in users {
             while await !end(user, cluster) { guard try await pause("the gifts of \(user)") else { return } }
         }
@@ -161,7 +175,7 @@ final class RecurringDonors: PaymentClients {
                 guard dates.insert("\(gift) \(date)").inserted else { return "gift \(gift) was paid twice for \(date)" }
             }
         }
-        return nil
+        return try await mishaps.missingNotification(node)
     }
 
     /// The number of donations from recurring gifts, including renewals.
@@ -176,7 +190,7 @@ final class RecurringDonors: PaymentClients {
 }
 
 extension PaymentNode {
-    fileprivate var recurringGifts: RecurringGifts { registry[RecurringGifts.self] }
+    var recurringGifts: RecurringGifts { registry[RecurringGifts.self] }
 }
 
 extension RecurringGiftsCapability: PaymentClientsProvider {

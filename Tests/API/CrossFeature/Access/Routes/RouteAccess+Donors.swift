@@ -21,6 +21,8 @@ extension RouteAccess.Part {
             "GET imports", "POST imports", "GET messages", "POST messages", "GET messages/:message",
             "DELETE messages/:message", "GET duplicate-donors", "GET donors/:donor/profile", "PATCH donors/:donor",
             "POST donors/:donor/merge", "POST donors/:donor/separate", "DELETE donors/:donor/recurring-gifts/:gift",
+            "GET recurring-gifts", "GET recurring-gifts/:transaction", "PATCH recurring-gifts/:transaction",
+            "DELETE recurring-gifts/:transaction",
             "POST gifts/:gift/move", "PUT offline-gifts/:gift/tax-terms",
             "GET donors/:donor/export", "DELETE donors/:donor",
         ].map { $0.replacing(" ", with: " /v1/organizations/:id/") } + [
@@ -62,6 +64,14 @@ extension RouteAccess.Part {
         ids["gifts"] = gift["id"].string
         ids["contacts"] = gift["contactId"].string
         ids["donors"] = gift["contactId"].string
+        let series = """
+            {"allocations": [{"eventId": "\(event)", "amount": 2}], "currency": "USD", "source": {"type": "wallet"}, \
+            "interval": "yearly", "anonymous": true}
+            """
+        let headers: HTTPFields = [.authorization: user.authorization, .idempotencyKey: "received"]
+        _ = try await client.send(.post, "/v1/recurring-gifts", headers, body: series)
+        let received = try await client.send(.get, root + "/recurring-gifts", as: user).json
+        ids["recurring-transactions"] = received["items"][0]["transactionId"].string
         let file = "name,amount,date\nA,1,2020-01-01\n"
         ids["imports"] = try await client.send(.post, root + "/imports?eventId=\(event)", as: user, body: file).json[
             "id"
