@@ -1,5 +1,5 @@
 package import DomainCore
-package import KVStore
+import KVStore
 
 extension LedgerCapability: PersonalDataProvider {
     package static let personalData: [PersonalDataPart] = [
@@ -94,9 +94,11 @@ extension Ledger {
         var entry = stored.record
         entry.message = nil
         entry.postedAt = stored.version
-        return { [entry] txn in
+        let erased = entry
+        let write: JobChanges = { txn in
             txn.check(key.bytes, .hasVersion(stored.version))
-            txn.put(entry, at: key)
+            txn.put(erased, at: key)
         }
+        return write
     }
 }

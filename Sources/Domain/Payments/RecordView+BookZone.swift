@@ -1,6 +1,6 @@
-package import DomainAccounts
+import DomainAccounts
 package import DomainCalendar
-import DomainCore
+package import DomainCore
 package import KVStore
 
 extension RecordView {

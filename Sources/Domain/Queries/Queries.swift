@@ -1,5 +1,5 @@
 package import DomainAccounts
-package import DomainCalendar
+import DomainCalendar
 package import DomainCore
 package import DomainDonors
 import DomainPayments

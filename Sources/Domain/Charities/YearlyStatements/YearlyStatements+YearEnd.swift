@@ -1,7 +1,6 @@
 import DomainAccounts
 package import DomainCore
 package import DomainDonors
-package import DomainNotifications
 import KVStore
 
 /// The operations of an organization's managers on a ``YearEnd``. They name donors, so the admin role gives no access.

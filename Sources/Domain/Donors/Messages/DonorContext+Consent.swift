@@ -22,8 +22,9 @@ extension DonorContext {
             else { continue }
             consents.append((user, change.donation.paidAt))
         }
-        return { [consents] txn in
-            for (user, time) in consents {
+        let renewed = consents
+        return { txn in
+            for (user, time) in renewed {
                 let tokens = MailTokens(self.notifications, secrets: self.secrets)
                 try await txn.renewConsent(of: user, to: organization, at: time, tokens)
             }

@@ -2,7 +2,7 @@ import DomainAccounts
 package import DomainCore
 import DomainDonations
 package import DomainRecurringGifts
-package import KVStore
+import KVStore
 
 /// Exports and erases what an organization has stored about a donor.
 ///

@@ -1,5 +1,6 @@
 import DomainCore
 import DomainDonations
+import DomainNotifications
 import DomainRecurringGifts
 import KVStore
 

@@ -1,4 +1,4 @@
-package import DomainAccounts
+import DomainAccounts
 package import DomainCore
 import DomainDonations
 import DomainEvents

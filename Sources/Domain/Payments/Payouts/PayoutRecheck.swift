@@ -83,8 +83,10 @@ extension Payouts {
         for payout in approved where try await firstUncovered(of: [payout], event, snapshot) != nil {
             found.append(payout)
         }
-        return { [found] txn in
-            for payout in found where try await txn.record(Payout.self, at: payout.key)?.record.status == .approved {
+        let uncovered = found
+        return { txn in
+            for payout in uncovered
+            where try await txn.record(Payout.self, at: payout.key)?.record.status == .approved {
                 try await txn.warnOfUncovered(payout)
             }
         }

@@ -48,7 +48,12 @@ extension RecurringGift {
     /// - Parameters:
     ///   - isWhole: Whether all the gift's events accept gifts now.
     ///   - isBlocked: Whether the donor is blocked.
-    func state(ofShareFor event: Event, isWhole: Bool, isBlocked: Bool, at now: Instant) -> RecurringGiftState {
+    func state(
+        ofShareFor event: DomainEvents.Event,
+        isWhole: Bool,
+        isBlocked: Bool,
+        at now: Instant
+    ) -> RecurringGiftState {
         func lapsed(_ reason: RecurringGiftState.Reason) -> RecurringGiftState {
             .init(status: .lapsed, reason: reason)
         }
