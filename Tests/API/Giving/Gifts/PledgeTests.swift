@@ -119,6 +119,7 @@ extension CheckoutScene {
             let id = try require(try await scene.get(newer)["id"].string)
             let browser = try await scene.browser(scene.organizer)
             try await expectContains(browser.open("/organize/\(scene.event)/matching").html, "pledge=\(id)#give")
+            try await expectContains(browser.open("/organize/\(scene.event)/end").text, "Unpaid matching pledges")
             let form = try await browser.open("/causes/\(scene.event)?amount=5&pledge=\(id)").form()
             expectEqual(form.fields["pledge"], id)
             let old = try await browser.open("/causes/\(scene.event)?amount=5&pledge=on").form()
@@ -128,6 +129,22 @@ extension CheckoutScene {
                 try await scene.donate(amount, #", "pledgeId": "\#(id)""#, key: "sponsor-\(amount)")
                 try await expectEqual([scene.get(older)["due"].int, scene.get(newer)["due"].int], [2_000, due])
             }
+        }
+    }
+
+    @Test func aCauseWithAPledgeCannotMoveToAnotherOrganization() async throws {
+        try await CheckoutScene.run { scene in
+            try await scene.pledge(2_000)
+            let client = scene.client
+            let other = try await client.send(.post, "/v1/organizations", as: scene.organizer, body: #"{"name": "B"}"#)
+            let body = #"{"organizationId": "\#(try require(other.json["id"].string))"}"#
+            let moved = try await client.send(
+                .put,
+                "/v1/events/\(scene.event)/organization",
+                as: scene.organizer,
+                body: body
+            )
+            expectEqual(moved.code, "event-in-use", "\(moved.text)")
         }
     }
 

@@ -74,6 +74,9 @@ extension DinnerScene {
             try await scene.make(scene.event + "/commitment-payments", cheque)
             try await expectEqual(scene.balances(), [[100_000, 400_000, 0]])
 
+            try await scene.add("Acme", scene.seat, #""payment": "invoice""#)
+            let page = try await scene.browser().open("/organize/\(scene.id)/end").text
+            for text in ["Unpaid promises", "$4,000", "Unpaid orders", "$120"] { expectContains(page, text) }
             try await scene.must(.post, scene.event + "/close", "{}")
             try await scene.sendLinks()
             try await expectEqual(scene.requests().count, 1)
