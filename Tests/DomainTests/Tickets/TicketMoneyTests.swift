@@ -164,7 +164,7 @@ import Testing
         if !isApproved { try await expectEqual(platform.decide(requested, .approve), "event-cancelled") }
         try await platform.runJobsAndCallbacks(for: 8)
         try await expectEqual(platform.payout(requested).isVoided, !isApproved)
-        try await expectEqual(Incidents(platform.services).open().map(\.name), isApproved ? ["payout-uncovered"] : [])
+        await expectEqual(Incidents(platform.services).open().map(\.name), isApproved ? ["payout-uncovered"] : [])
         try await expectEqual(platform.decide(requested, .pay), isApproved ? "paid" : "illegal-transition")
         try await expectEqual(platform.gatewayRefunds().map(\.money?.amount), [200])
         try await expectEqual(platform.listedDebts(), isApproved ? [.event(sale.event): 200] : [:])

@@ -57,7 +57,15 @@ class Folder:
         (self.path / name).write_bytes(lzma.compress(content) if name.endswith(".xz") else content)
 
     def steps(self, part):
-        return [self.amended(json.loads(line)) for line in (self.path / f"{part}.jsonl").read_text().splitlines()]
+        recorded = [json.loads(line) for line in (self.path / f"{part}.jsonl").read_text().splitlines()]
+        return [each for step in recorded for each in (*self.preparations(step), self.amended(step))]
+
+    def preparations(self, step):
+        """Returns the requests that a client must now send before a step. They have the step's header fields."""
+        return [
+            {"name": each["why"], "request": {**step["request"], **each["first"]}, "expected": {"status": 200}}
+            for each in self.corrections if "first" in each and fnmatch.fnmatchcase(label(step), each["what"])
+        ]
 
     def amended(self, step):
         """Applies the corrections that change a request, as a client must change it after the upgrade."""
@@ -77,7 +85,7 @@ class Folder:
 
     def is_corrected(self, label, pointer):
         """Whether a difference is deliberate."""
-        patterns = (each["what"] for each in self.corrections if not each.keys() & {"grows", "loses", "sends"})
+        patterns = (each["what"] for each in self.corrections if not each.keys() & {"first", "grows", "loses", "sends"})
         return any(fnmatch.fnmatchcase(f"{label} {pointer}", pattern) for pattern in patterns)
 
     def expected(self, step):

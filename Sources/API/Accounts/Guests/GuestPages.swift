@@ -107,7 +107,7 @@ struct GuestPages: PlatformPageGroup {
 
     @Sendable private func showData(_ call: PageCall) async throws -> PageReply {
         guard call.isGuest else { return .redirect("/me/data") }
-        let guest = try Self.guest(call)
+        let guest = try await self.guest(call)
         return .page(
             "guest-data",
             try await personalData.affected(byErasureOf: guest, for: guest),

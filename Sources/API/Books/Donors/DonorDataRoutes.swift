@@ -13,6 +13,8 @@ struct DonorDataRoutes: SimpleRouteGroup {
         another organization's records or an anonymous donation.
         """
 
+    static let problems: [ProblemKind] = []
+
     private static let path = "/v1/organizations/{id}/donors/{donor}"
 
     let platform: Platform

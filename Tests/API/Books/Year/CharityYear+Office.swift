@@ -96,6 +96,11 @@ extension CharityYear {
     private func upload(_ rows: [String]) async throws -> String {
         let file = (["Transaction ID,Name,Address,Amount,Date,Status,Refund Amount"] + rows).joined(separator: "\n")
         let id = try await scene.create(scene.uri + "/imports?eventId=\(causes[1].id)", file)
+        try await scene.json(
+            .patch,
+            "/v1/imports/\(id)",
+            #"{"otherAnswers": {"probablyKnown": "book", "replacing": "replace"}}"#
+        )
         try await scene.create("/v1/imports/\(id)/confirm")
         return id
     }
