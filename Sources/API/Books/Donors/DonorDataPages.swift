@@ -26,6 +26,7 @@ struct DonorDataPages: SimplePageGroup {
         let shown: String
         let others: [DonorCard]
         let endingGifts: [String]
+        let isRedirected: Bool
         let hasAccount: Bool
         let isGuest: Bool
         let hasGivenOnline: Bool
@@ -45,6 +46,7 @@ struct DonorDataPages: SimplePageGroup {
             shown: records.map(\.id.description).joined(separator: " "),
             others: preview.others.map { DonorCard($0.id, $0.details, visit) },
             endingGifts: preview.endingGifts.map { "\(MoneyText.short($0.money)) \($0.interval.name)" },
+            isRedirected: preview.isRedirected,
             hasAccount: records.contains { $0.kind == .user },
             isGuest: records.contains { $0.kind == .guest },
             hasGivenOnline: records.contains { $0.kind != .contact }

@@ -35,6 +35,8 @@ package struct DonorData: Sendable {
         package let others: [Donor]
         /// Each has only the organization's share.
         package let endingGifts: [EndingGift]
+        /// Whether the donor's emails go to an address that staff have entered, which the erasure deletes.
+        package let isRedirected: Bool
     }
 
     /// Returns one row for each of a donor's records, from one snapshot. The activity log records the export.
@@ -70,7 +72,8 @@ package struct DonorData: Sendable {
         return ErasurePreview(
             donor: donor,
             others: others,
-            endingGifts: ending.map { EndingGift(money: $1, interval: $0.interval, guestName: nil) }
+            endingGifts: ending.map { EndingGift(money: $1, interval: $0.interval, guestName: nil) },
+            isRedirected: donor.records.contains { reader.correctedAddress(of: $0.id) != nil }
         )
     }
 

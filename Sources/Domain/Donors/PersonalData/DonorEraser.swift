@@ -25,15 +25,20 @@ struct DonorEraser: Sendable {
         try await erase(records)
     }
 
-    /// Erases the records in their order. They must still have their names.
+    /// Erases records of one organization, in their order. They must still have their names.
     func erase(_ records: [DonorRecord]) async throws {
+        guard let organization = records.first?.organization else { return }
+        // A corrected address may be stored in another of the donor's records, so it is looked up before any change.
+        let reader = DonorReader(of: organization, in: try await context.database.snapshot())
+        try await reader.load(records.map(\.id))
         for record in records {
+            let correctedAt = reader.correctedAddress(of: record.id).map { _ in reader.snapshot.timestamp.instant }
             for eraser in context.mentionErasers where !record.isNameless {
                 try await eraser.eraseMentions(of: record, in: context.database)
             }
             repeat {
                 try await eraseTexts(ofGiftsFrom: record)
-            } while try await !finish(record)
+            } while try await !finish(record, emailCorrectedAt: correctedAt)
         }
     }
 
@@ -94,7 +99,7 @@ struct DonorEraser: Sendable {
     }
 
     /// Erases the record itself, and returns true. Returns false if it has got another gift meanwhile.
-    private func finish(_ known: DonorRecord) async throws -> Bool {
+    private func finish(_ known: DonorRecord, emailCorrectedAt: Instant?) async throws -> Bool {
         try await context.database.transact { txn in
             txn.allowDiskReserve()
             let book = try await DonorBook(of: known.organization, in: txn, context)
@@ -102,7 +107,10 @@ struct DonorEraser: Sendable {
             guard remainder.offline.isEmpty, remainder.online.isEmpty else { return false }
             guard let record = book[known.id] else { return true }
             book.delete(record.id)
-            if remainder.hasUser { book[record.id] = record.erased }
+            if remainder.hasUser {
+                book[record.id] = record.erased
+                book[record.id]?.emailCorrectedAt = emailCorrectedAt
+            }
             try await book.save()
             return true
         }.value

@@ -13,13 +13,17 @@ package import KVStore
 //
 // A correction does not apply to an anonymous gift. It applies to a gift for several organizations only if all of them
 // have entered the same address, because none may redirect another's emails.
+//
+// A correction outlasts the donor's erasure by staff. Its address is then empty, and the emails go to nobody.
 
 extension DonorRecord {
     private var hasCorrection: Bool { isEmailCorrected || emailCorrectedAt != nil }
 
     /// Returns whether staff have entered an address that replaces a user's own.
     func correctsAddress(of user: User) -> Bool {
-        guard hasCorrection, let address = details.email, FoldedAddress(address) != user.address else { return false }
+        guard hasCorrection, isErased || details.email.map({ FoldedAddress($0) != user.address }) == true else {
+            return false
+        }
         guard let confirmedAt = user.addressConfirmedAt else { return true }
         return emailCorrectedAt.map { confirmedAt <= $0 } ?? false
     }
@@ -30,9 +34,10 @@ extension DonorRecord {
 
 extension DonorReader {
     /// Returns the address that replaces that of a loaded record's user. Staff correct the root of a merged donor.
-    fileprivate func correctedAddress(of id: DonorID) -> String? {
+    func correctedAddress(of id: DonorID) -> String? {
         guard let record = records[id], let user = record.user.flatMap({ owners[$0]?.record }) else { return nil }
-        return [records[record.root], record].compactMap(\.self).first { $0.correctsAddress(of: user) }?.details.email
+        let corrected = [records[record.root], record].compactMap(\.self).first { $0.correctsAddress(of: user) }
+        return corrected.map { $0.details.email ?? "" }
     }
 }
 
@@ -88,9 +93,15 @@ extension Snapshot {
         else { return nil }
         let reader = DonorReader(of: organization, in: self)
         try await reader.load([first])
-        guard let id = reader.payer(user, (name ?? "").foldedWords.donorHash) else { return nil }
-        try await reader.load([id])
-        return reader.correctedAddress(of: id)
+        if let id = reader.payer(user, (name ?? "").foldedWords.donorHash) {
+            try await reader.load([id])
+            return reader.correctedAddress(of: id)
+        }
+        // The gifts of an erased guest have lost the name that selects their record.
+        guard name == User.guestName else { return nil }
+        let ids = stored.guestNames.indices.map { DonorID(user: user, name: $0) }
+        try await reader.load(ids)
+        return ids.filter { reader.records[$0]?.isErased == true }.compactMap(reader.correctedAddress).first
     }
 
     /// Returns the organizations that have corrected the address of one of a guest user's donor records. For an

@@ -200,6 +200,7 @@ package final class DonorReader {
             records[id]?.visit = visit
         } else if var renewed = records[id], renewed.isErased {
             renewed.isErased = false
+            renewed.emailCorrectedAt = nil
             renewed.details.name = name
             renewed.visit = visit
             records[id] = followingOwner(renewed)

@@ -7,7 +7,8 @@ import KVStore
 extension DeliveryService {
     // MARK: The current address
 
-    /// Returns where the email of a notification goes, or nil if the account that has claimed its guest is erased.
+    /// Returns where the email of a notification goes, or nil if the account that has claimed its guest is erased, or
+    /// the address that staff had entered.
     func address(
         of user: User,
         _ notification: Notification,
@@ -21,7 +22,7 @@ extension DeliveryService {
             tracking: delivery.tracking,
             snapshot
         )
-        if let corrected { return (corrected, true) }
+        if let corrected { return corrected.isEmpty ? nil : (corrected, true) }
         return try await snapshot.currentAddress(of: user).map { ($0, false) }
     }
 

@@ -4,7 +4,7 @@ package import KVStore
 /// The capability in which organizations keep and correct the addresses of their donors.
 package protocol AddressBook: Capability {
     /// Returns the address that an organization's staff have entered in place of a user's own, if the email is that
-    /// organization's and may go there.
+    /// organization's and may go there. The result is empty if staff have erased that address since.
     static func correctedAddress(
         for subject: NoticeSubject,
         to user: UserID,

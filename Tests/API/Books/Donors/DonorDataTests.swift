@@ -151,6 +151,23 @@ import Testing
         }
     }
 
+    @Test func anErasureGivesNothingBackToAnAddressThatStaffHadCorrected() async throws {
+        try await GiftAidScene.run { charity, world in
+            let scene = try await DonorDataScene(.guest, charity)
+            let formerMailbox = try await scene.ownBrowser()
+            let uri = world.uri + "/donors/\(scene.donor)"
+            _ = try await world.client.send(.patch, uri, as: world.owner, body: #"{"email": "new@example.org"}"#)
+            try await world.browser(world.owner).open(scene.page + "/erase").text.expect(has: "no email is sent")
+            try await world.runJobs()
+            let sent = world.sentMails.count
+            try await expectEqual(world.client.send(.delete, uri, as: world.owner).status, 204)
+            try await world.runJobs(after: .seconds(10))
+            expectEqual(world.sentMails(after: sent).map(\.recipient), [])
+            try await expectEqual(formerMailbox.open("/guest/data/export.json").status, 409)
+            try await formerMailbox.open("/me/gifts").text.expect(lacks: "£12")
+        }
+    }
+
     @Test func anUnconfirmedAccountNeitherExportsNorErasesTheContactThatItWasMergedWith() async throws {
         try await GiftAidScene.run { charity, world in
             let scene = try await DonorDataScene(.imported, charity)
