@@ -47,7 +47,8 @@ let capabilities: [Target] = [
     .capability(
         "Commitments",
         uses: [
-            "Accounts", "Donations", "Donors", "Events", "Imports", "Ledger", "Notifications", "Payments", "Tickets",
+            "Accounts", "Calendar", "Donations", "Donors", "Events", "Imports", "Ledger", "Notifications", "Payments",
+            "Tickets",
         ]
     ),
     .capability("Attachments", uses: ["Accounts", "Configuration"]),

@@ -1,6 +1,8 @@
+import DomainCalendar
 package import DomainCore
 package import DomainDonors
 package import DomainImports
+import DomainPayments
 package import DomainTickets
 package import KVStore
 
@@ -58,6 +60,7 @@ extension CharitiesCapability: MoneyProvider {
                 payment: sale.payment
             )
         }
+        let zone = try await snapshot.bookZone(of: query.organization)
         let unpaid = try await snapshot.unpaidOrders(at: query.events)
         var seen = Set(unpaid.map(\.id))
         let closed = invoices.filter { seen.insert($0.reservation).inserted }
@@ -69,13 +72,13 @@ extension CharitiesCapability: MoneyProvider {
             MoneyItem(
                 MoneyReference(.invoice, order.id.rawValue, event: order.event, holder: order.holder),
                 Money(order.outstanding, order.due.currency),
-                on: order.made.utcDay,
+                on: zone.date(at: order.made),
                 names: [order.company, order.statedName],
                 reference: byOrder[order.id]?.first?.name,
                 codes: codes(order.id)
             )
         }
-        return try await items + closedItems(closed, codes, snapshot)
+        return try await items + closedItems(closed, codes, zone, snapshot)
     }
 
     /// Returns items for the invoices of orders that are no longer open. A payment for a cancelled order may have been
@@ -83,6 +86,7 @@ extension CharitiesCapability: MoneyProvider {
     private static func closedItems(
         _ invoices: [SaleInvoice],
         _ codes: (ReservationID) -> [MoneyItem.Code],
+        _ zone: NamedTimeZone,
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
         // Also read the orders of valid invoices with an amount due, because a job cancels an invoice some time after
@@ -96,7 +100,7 @@ extension CharitiesCapability: MoneyProvider {
             return MoneyItem(
                 MoneyReference(.invoice, invoice.reservation.rawValue, event: invoice.event, holder: order?.holder),
                 Money(order?.outstanding ?? 0, invoice.total.currency),
-                on: invoice.issuedAt.utcDay,
+                on: zone.date(at: invoice.issuedAt),
                 reference: invoice.name,
                 codes: codes(invoice.reservation)
             )

@@ -1,6 +1,8 @@
+import DomainCalendar
 package import DomainCore
 package import DomainDonors
 package import DomainImports
+import DomainPayments
 import DomainTickets
 package import KVStore
 
@@ -8,23 +10,24 @@ package import KVStore
 extension CommitmentsCapability: PromiseProvider {
     package static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem] {
         let totals = try await snapshot.entries(at: query.events.map { CommitmentKeys.promised(at: $0) })
+        let zone = try await snapshot.bookZone(of: query.organization)
         var items: [MoneyItem] = []
         for (event, total) in zip(query.events, totals) {
             guard case .counter(let due)? = total?.content, due > 0 else { continue }
             let open = try await snapshot.all(PartyCommitments.self, under: CommitmentKeys.parties(of: event))
                 .collect { $0.record.due.amount > 0 }.map(\.record)
-            items += zip(open, try await snapshot.people(behind: open, at: event)).map { item($0, of: $1) }
+            items += zip(open, try await snapshot.people(behind: open, at: event)).map { item($0, of: $1, zone) }
         }
         return items
     }
 
     /// - Parameter own: A record with at least one open commitment.
-    private static func item(_ own: PartyCommitments, of person: NamedPromiser) -> MoneyItem {
+    private static func item(_ own: PartyCommitments, of person: NamedPromiser, _ zone: NamedTimeZone) -> MoneyItem {
         let first = own.open[0]
         return MoneyItem(
             MoneyReference(.promise, own.id.rawValue, event: own.event),
             own.due,
-            on: first.enteredAt.utcDay,
+            on: zone.date(at: first.enteredAt),
             names: [person.name],
             reference: "Paddle \(first.paddle)",
             codes: own.open.map { .paddle(UInt64(clamping: $0.paddle)) }

@@ -77,7 +77,8 @@ private func isPersonal(_ text: String) -> Bool { hasDetails(text) || text.conta
                 sent.append(try await Sent(api, "\(order)/\(step)", as: api.alan, body))
             }
             expectAll(sent) { hasDetails($0.response) }
-            _ = try await Sent(api, order + "/cash", as: api.alan, #"{"received": true}"#)
+            try await api.giveSiteToSeller()
+            _ = try await Sent(api, order + "/cash", as: api.mia, #"{"received": true}"#)
             _ = try await Sent(api, order + "/refunds", as: api.mia, #"{"amount": 100}"#)
             _ = try await Sent(api, order + "/feedback", as: api.alan, #"{"rating": 4, "comment": "Zebra"}"#)
             for request in sent { expect(try await !request.replays().contains(where: hasDetails), "\(request.path)") }

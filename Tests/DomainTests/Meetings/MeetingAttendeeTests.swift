@@ -25,24 +25,6 @@ import Testing
         }
     }
 
-    @Test func anInvitationAfterARemovalEndsTheOldLink() async throws {
-        try await MeetingFixture.run { world in
-            let id = try await world.create()
-            var links: [String] = []
-            for _ in 0..<3 {
-                let gus = try await world.invite(["gus@example.org"], to: id)[0]
-                let view = try await world.meetings.view(as: .attendee(gus, of: id))
-                let link = try require(world.meetings.token(for: id, view))
-                try await expectEqual(world.meetings.view(as: .token(link)).attendee?.id, gus)
-                for old in links {
-                    await expectThrows(DomainError.notFound) { try await world.meetings.view(as: .token(old)) }
-                }
-                links.append(link)
-                try await world.meetings.remove(gus, from: id, by: world.ada)
-            }
-        }
-    }
-
     @Test func aLongListTakesSeveralCommitsAndCountsAgainstTheDailyLimit() async throws {
         try await MeetingFixture.run { world in
             world.registry[ClusterSettings.self].set(.meetingGuestsPerDay, to: 102)

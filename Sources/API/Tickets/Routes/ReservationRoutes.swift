@@ -90,6 +90,7 @@ package struct ReservationRoutes: PlatformRouteGroup {
                 ProblemKind.alreadyPaid,
                 ProblemKind.paymentInProgress, Self.holdExpired, TicketGuestRoutes.attendeesMissing,
                 Self.limitReached, ProblemKind.addressNotConfirmed,
+                ProblemKind("upgrade-not-finished", 409, "An upgrade is under way."),
             ] + ProblemKind.cardProblems
         ) { call in
             let id: ReservationID = try call.id("reservation")

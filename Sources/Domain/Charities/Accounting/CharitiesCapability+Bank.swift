@@ -40,7 +40,7 @@ extension CharitiesCapability: BankAccountKeeper {
         return try await items
             + snapshot.ordersWithLinks(at: query.events).map {
                 let id = MoneyReference(.invoice, $0.id.rawValue, event: $0.event, holder: $0.holder)
-                return MoneyItem(id, $0.price, on: $0.made.utcDay, names: [$0.company, $0.statedName])
+                return MoneyItem(id, $0.price, on: zone.date(at: $0.made), names: [$0.company, $0.statedName])
             }
     }
 

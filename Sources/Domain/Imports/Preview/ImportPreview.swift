@@ -86,7 +86,7 @@ package struct ImportPreview: Record, Hashable {
         sum = try reader.signed(2)
         errorCount = try reader.tally(3)
         errors = try reader.records(4)
-        questions = try reader.records(14, as: Question.self) + reader.records(5, as: Question.self)
+        questions = try reader.records(5)
         samples = try reader.records(6)
         firstRow = try reader.texts(7)
         leftOut = try reader.tally(8)
@@ -95,6 +95,7 @@ package struct ImportPreview: Record, Hashable {
         refusalCount = try reader.tally(11)
         refusals = try reader.records(12)
         forecast = try reader.record(ifPresent: 13)
+        questions = try reader.records(14, as: Question.self) + questions
     }
 
     package func write(to writer: inout RecordWriter) {

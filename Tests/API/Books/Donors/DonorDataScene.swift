@@ -58,7 +58,7 @@ struct DonorDataScene {
         user = records.first { $0["kind"].string != "contact" }?["id"].string ?? ""
     }
 
-    private func importHilda() async throws {
+    func importHilda() async throws {
         let file =
             "Name,Email,Address,Amount,Date,Note\n\(Self.name),\(email),9 Toboso Lane,30,2025-01-02,Toboso fete\n"
         let headers: HTTPFields = [.authorization: world.owner.authorization, .contentType: "text/csv"]
@@ -120,18 +120,23 @@ struct DonorDataScene {
 
     static func hasMark(_ text: String) -> Bool { marks.contains(where: text.lowercased().contains) }
 
-    /// Returns the names of the tables that have a mark in a key or a value, once stored responses have expired.
-    func markedTables() async throws -> Set<String> {
+    /// Waits until the stored responses have expired, and deletes them.
+    func expireResponses() async throws {
         try await world.runJobs(after: RequestGarbageCollector.kept + .hours(1), steps: 2)
         let collector = RequestGarbageCollector(charity.services.database)
         var place = try await collector.step().next
         while place != nil { place = try await collector.step(from: place).next }
+    }
+
+    /// Returns the names of the tables that have one of some words in a key or a value.
+    func tables(containing words: [String]) throws -> Set<String> {
         let catalog = TableCatalog(Capabilities.all)
         var names: Set<String> = []
         for item in world.server.backend.contents {
             var bytes = item.key
             if case .bytes(let value) = item.entry.content { bytes += value }
-            guard Self.hasMark(String(decoding: bytes.map { $0 < 0x80 ? $0 : 0x20 }, as: UTF8.self)) else { continue }
+            let text = String(decoding: bytes.map { $0 < 0x80 ? $0 : 0x20 }, as: UTF8.self).lowercased()
+            guard words.contains(where: text.contains) else { continue }
             names.insert(catalog.declarations[try require(catalog.position(of: KeyReader(item.key)))].name)
         }
         return names
@@ -141,7 +146,7 @@ struct DonorDataScene {
     func markedViews() async throws -> [String] {
         var texts: [String: String] = [:]
         let lists = ["/gifts", "/gifts.csv", "/donors", "/donors.csv", "/duplicate-donors", "/books.csv", "/activity"]
-        for uri in lists.map({ world.uri + $0 }) + ["/v1/events/\(charity.event)/donations"] {
+        for uri in lists.map({ world.uri + $0 }) + ["/v1/events/\(charity.event)/donations", "/v1/notifications"] {
             let response = try await world.get(uri)
             expectEqual(response.status, 200, "\(uri)")
             texts[uri] = response.text

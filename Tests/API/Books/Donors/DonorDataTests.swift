@@ -64,8 +64,11 @@ import Testing
             try await expectEqual(scene.markedViews(), [])
             var kept = Self.documents
             if kind != .imported { kept.insert("issued-receipts") }
-            if kind == .account, isStaff { kept.insert("users") }
-            try await expectEqual(scene.markedTables(), kept)
+            // The account keeps its profile, and the greeting in its own inbox.
+            if kind == .account, isStaff { kept.formUnion(["users", "notifications"]) }
+            try await scene.expireResponses()
+            try expectEqual(scene.tables(containing: DonorDataScene.marks), kept)
+            if kind == .imported || !isStaff { try expectEqual(scene.tables(containing: [scene.email]), []) }
             try await world.advance(to: "2026-07-12T12:00:00Z")
             try await world.runJobs(after: .seconds(10), steps: 2)
             let renewals = kind == .spouse && isStaff ? [2_600] : []
@@ -179,6 +182,15 @@ import Testing
             try await world.get("/v1/users/me/export", as: user).text.expect(has: ":100", lacks: "Toboso", ":44400")
             try await charity.erase(user)
             try await world.get(world.uri + "/donors/\(scene.donor)/export").text.expect(has: "Thank Hilda")
+        }
+    }
+
+    @Test func importingTheSameFileAgainDoesNotRestoreAnErasedDonor() async throws {
+        try await GiftAidScene.run { charity, world in
+            let scene = try await DonorDataScene(.imported, charity)
+            _ = try await world.client.send(.delete, world.uri + "/donors/\(scene.donor)", as: world.owner)
+            try await scene.importHilda()
+            try await expectEqual(scene.markedViews(), [])
         }
     }
 

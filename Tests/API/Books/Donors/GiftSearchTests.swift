@@ -74,9 +74,9 @@ import Testing
                 try await scene.recordCheque(503, #", "donor": {"name": "Grandma Moses"}, "reference": "004711""#)
                 let void = try await scene.recordCheque(504, #", "donor": {"name": "Zoë Moses"}, "note": "bounced""#)
                 try await scene.asOrganizer(scene.organizationPath + "/offline-gifts/\(void)/void", "{}")
-                try await scene.recordCheque(505, #", "note": "Church collection", "reference": "000815""#)
                 for index in 0..<11 { try await scene.donate(600, key: "later\(index)") }
             }
+            try await scene.recordCheque(505, #", "note": "Church collection", "reference": "000815""#)
             let expected = [
                 "grandma": [503, 501], "STRASSE%20payer": [501], "4711": [503], "moses": [504, 503],
                 "zoe%20bounce": [504], "moses%20strasse": [], "%21": [], "grandma&source=online": [501],

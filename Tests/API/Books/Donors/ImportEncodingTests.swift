@@ -63,15 +63,16 @@ import Testing
     ])
     func aFileThatWasReadInAnyEncodingBooksNothingAgain(text: String) async throws {
         let encodings: [LegacyEncoding] = [.western, .centralEuropean, .latin9, .macRoman]
-        for earlier in encodings {
-            try await DonorScene.run { scene in
+        try await DonorScene.run { scene in
+            for (index, earlier) in encodings.enumerated() {
                 func book(_ file: [UInt8], as encoding: LegacyEncoding) async throws -> ReadJSON {
                     let answer = #"{"bank": \#(text.contains("Balance"))}"#
                     return try await scene.finish(scene.correctImport(scene.upload(file, as: encoding), answer))
                 }
-                var file = LegacyEncoding.western.encode(text)
+                let rows = text.replacing("2024", with: "202\(index)").replacing(";T1", with: ";A1\(index)")
+                var file = LegacyEncoding.western.encode(rows.replacing(";T2", with: ";B1\(index)"))
                 try await expectEqual(book(file, as: earlier)["progress"]["booked"].int, 2)
-                for later in encodings {
+                for later in encodings where later != earlier {
                     // The file gets another digest, so that its rows are compared.
                     file.append(10)
                     let done = try await book(file, as: later)

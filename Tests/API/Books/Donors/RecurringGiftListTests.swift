@@ -21,15 +21,15 @@ import Testing
             let first = try require(try await scene.listed().first?["transactionId"].string)
             let firstDay = scene.server.platform.services.now.utcDay
             try await scene.runJobs(after: .days(1))
-            _ = try await scene.make("/v1/recurring-gifts", scene.gift(more: Self.weekly), visit)
+            _ = try await scene.make("/v1/recurring-gifts", scene.gift(more: Self.weekly), scene.visit())
             try await scene.passWeek()
 
             let olga = try await scene.staffBrowser()
             for query in ["q=\(intent)", "q=\(first)", "amount=30", "paid=\(firstDay)"] {
                 let page = try await olga.open(scene.listPage + "?" + query)
-                expectContains(page.text, "Anonymous Active", query)
-                expectContains(page.text, "$1,560 a year from 1 recurring gift", query)
-                for secret in ["Vera", "vera@", id] { expectNotContains(page.html, secret, query) }
+                expectContains(page.text, "Anonymous Active", "\(query)")
+                expectContains(page.text, "$1,560 a year from one recurring gift", "\(query)")
+                for secret in ["Vera", "vera@", id] { expectNotContains(page.html, secret, "\(query)") }
             }
             for query in ["q=vera", "q=vera%40example.org"] {
                 try await expectEqual(scene.listed(query).map { $0["amount"].int }, [4_000])
@@ -109,7 +109,7 @@ import Testing
             try await scene.passWeek()
             let olga = try await scene.staffBrowser()
             let overview = "/dashboards/\(scene.organizer.id)"
-            try await expectContains(olga.open(overview).text, "Follow up lapsed gifts 1 recurring gift")
+            try await expectContains(olga.open(overview).text, "Follow up lapsed gifts one recurring gift")
             try await expectEqual(scene.listed("status=lapsed").map { $0["reason"].string }, ["card-unusable"])
 
             let vera = Browser(scene.client.client)
@@ -131,7 +131,7 @@ extension GuestScene {
 
     fileprivate func listed(_ query: String = "") async throws -> [ReadJSON] {
         let response = try await send(.get, "/v1\(listPage)?\(query)", organizer.accessToken)
-        return try require(response.json["items"].array, response.text)
+        return try require(response.json["items"].array, "\(response.text)")
     }
 
     fileprivate func staffBrowser() async throws -> Browser {

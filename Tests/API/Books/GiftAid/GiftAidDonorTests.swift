@@ -48,10 +48,9 @@ import Testing
             let browser = try await world.browser(world.owner)
             let page = try await browser.open("/organizations/\(world.organization)/gift-aid/next-claim")
             page.text.expect(has: "More than four years old", "£7.00")
-            try await browser.send(browser.follow("include them all", on: page).form()).text.expect(
-                has: "Claim 1",
-                "£7.00"
-            )
+            page.html.expect(has: "next-claim?from=2026-03-01")
+            let all = try await browser.open(page.address + "?from=2026-03-01")
+            try await browser.send(all.form()).text.expect(has: "Claim 1", "£7.00")
         }
     }
 

@@ -57,11 +57,12 @@ extension Clerk {
 
     /// The ids of the payments that together have paid an order in full. Its buyer has been told so.
     var paymentsOfPaidOrders: Set<String> {
-        let paid = charity.orders.indices.map { (price: charity.orders[$0].price, own: entered(for: .order($0))) }
-            .filter { price, own in
-                own.allSatisfy { $0.payment.kept == $0.payment.amount } && own.map(\.payment.amount).total == price
-            }
-        return Set(paid.flatMap(\.own).map(\.id))
+        let paid = charity.orders.indices.filter { index in
+            let payments = entered(for: .order(index)).map(\.payment)
+            return payments.allSatisfy { $0.kept == $0.amount }
+                && payments.map(\.amount).total == charity.orders[index].price
+        }
+        return Set(paid.flatMap { entered(for: .order($0)) }.map(\.id))
     }
 
     func requireKept(_ payments: Set<String>) throws {

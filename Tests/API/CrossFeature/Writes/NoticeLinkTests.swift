@@ -64,12 +64,17 @@ extension WriteScene {
         _ kinds: SharedKinds
     ) async throws {
         let caused = try require(TemplateCatalog(Capabilities.all)[notification.notice]).name
+        guard await !kinds.opened.contains(caused) || notification.user.description != variables["owner"] else {
+            return
+        }
         let name = variables.first { $0.value == notification.user.description && variables[$0.key + "Token"] != nil }
-        guard let token = name.flatMap({ variables[$0.key + "Token"] }),
-            await site.server.tokens.caller(token) != nil
-        else { return print("SKIPPED", caused, step.origin) }
+        guard let token = name.flatMap({ variables[$0.key + "Token"] }) else {
+            return print("SKIPPED", caused, step.origin)
+        }
         let browser = Browser(client.client)
         browser.session = token + "~" + Base64.encodeForAddresses(Array(repeating: 1, count: 16)) + "~"
+        // A step may have ended the session.
+        guard try await browser.open("/me/inbox").address == "/me/inbox" else { return print("SKIPPED", caused) }
         for kind in [caused] + NoticeLinkTests.alike[caused, default: []] {
             await kinds.add(kind)
             guard let link = NoticeLinks.link(to: notification.subject, kind: kind) else {

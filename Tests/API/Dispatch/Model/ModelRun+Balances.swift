@@ -19,10 +19,10 @@ extension ModelRun {
         let id = try await create("/v1/associates/me/payouts", body, as: person)
         // Some payouts are approved at once, so that refunds and chargebacks meet them before they are recorded as sent.
         let isApproved = amount % 2 == 1
-        if isApproved { try await post("/v1/payouts/\(id)/approve", "{}") }
         person.openPayouts.append((id, amount, isApproved))
         site.announce(.payoutRequested, to: person, amount: amount)
         try await settle()
+        if isApproved { try await post("/v1/payouts/\(id)/approve", "{}") }
     }
 
     private func decidePayout(of person: ModelPerson) async throws {

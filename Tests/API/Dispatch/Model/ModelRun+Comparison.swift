@@ -113,11 +113,8 @@ extension ModelRun {
         let wallet = try await send(.get, "/v1/wallet", as: person)["balances"][0]
         compare("the wallet of \(person.name)", wallet["amount"].int ?? 0, person.wallet)
         guard site.orders.contains(where: { $0.associate === person }) else { return }
-        // A manager who has only guaranteed cash is no associate.
-        if site.orders.contains(where: { $0.associate === person }) {
-            let balance = try await send(.get, "/v1/associates/me", as: person)["balances"][0]
-            compare("the balance of \(person.name)", balance["amount"].int ?? 0, person.balance)
-        }
+        let balance = try await send(.get, "/v1/associates/me", as: person)["balances"][0]
+        compare("the balance of \(person.name)", balance["amount"].int ?? 0, person.balance)
         let entries = try await list("/v1/associates/me/entries", as: person).map {
             (order: $0["orderId"].string, amount: $0["amount"].int)
         }

@@ -128,6 +128,20 @@ import Testing
         }
     }
 
+    @Test func anInvitationAfterARemovalEndsTheOldLinks() async throws {
+        try await InvitationScene.run { scene in
+            var ended: [String] = []
+            for _ in 0..<2 {
+                ended.append(try await scene.link())
+                let attendee = try require(try await scene.guestRecord()["id"].string)
+                _ = try await scene.client.send(.delete, scene.path + "/attendees/" + attendee, as: scene.olga)
+                try await scene.invite(#"{"email": "\#(InvitationScene.guest)", "name": "Gus"}"#)
+                try await expectEqual(scene.client.send(.get, scene.link()).status, 200)
+                for link in ended { try await expectEqual(scene.client.send(.get, link).status, 404) }
+            }
+        }
+    }
+
     @Test func aReplyForOneOccurrenceBecomesAnException() async throws {
         try await InvitationScene.run(#", "recurrence": "FREQ=WEEKLY""#) { scene in
             let invitation = try await scene.newest("invited")

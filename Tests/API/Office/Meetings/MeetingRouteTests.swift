@@ -18,7 +18,7 @@ import Testing
         return try await client.send(.post, "/v1/meetings", as: user, body: body)
     }
 
-    @Test func routesReachOtherPartsOnlyWithTheScopeOfTheSeries() async throws {
+    @Test func routesReachOtherPartsUnlessTheScopeIsOnePart() async throws {
         try await MailScene().test { client in
             let ada = try await client.user("ada")
             let created = try await Self.create(
@@ -49,7 +49,7 @@ import Testing
             }
             for (step, isHidden) in [("/hide", true), ("/show", false)] {
                 try await expectEqual(client.send(.post, first + step).status, 204)
-                try await expectEqual(client.send(.get, later, as: ada).json["hidden"].bool, isHidden)
+                try await expectEqual(client.send(.get, later, as: ada).json["hidden"], .bool(isHidden))
             }
             for (query, status) in [("?scope=part", "scheduled"), ("", "cancelled")] {
                 try await expectEqual(client.send(.post, first + "/cancel" + query, as: ada).status, 200)

@@ -1,6 +1,8 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import KVStore
+import ModelStore
 import TestAssertions
 import Testing
 

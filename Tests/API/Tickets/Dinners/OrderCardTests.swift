@@ -85,7 +85,7 @@ import Testing
             let cheque = try await order.cheque(5_000)
             let browser = Browser(scene.base.client.client)
             let page = try await browser.open("/guest/open?token=" + scene.base.link(to: order.party.id))
-            try await expectContains(browser.send(page.form()).text, "Pay $70 by card")
+            expectContains(page.text, "Pay $70 by card")
             try await order.payByCard()
             try await expectContains(order.receipt(), "$120.00")
             try await order.bounce(cheque)

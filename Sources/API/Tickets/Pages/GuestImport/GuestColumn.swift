@@ -73,10 +73,10 @@ enum GuestColumn: Hashable {
     private static let guestWords = words(
         """
         guest guests attendee attendees participant participants invitee gast gaste gastes teilnehmer invite invites \
-        invitado invitados asistente ospite
+        linvite invitado invitados asistente ospite
         """
     )
-    private static let fillers = words("of the s des der de del l linvite du")
+    private static let fillers = words("of the s des der de del du")
     /// Columns of gifts that say nothing about a guest's place.
     private static let unusedGiftColumns: Set<ImportColumn> = [
         .amount, .date, .time, .currency, .method, .company, .address, .addressLine2, .houseNumber, .town, .postalCode,

@@ -4,6 +4,7 @@ import KVStore
 import TestAssertions
 import Testing
 
+@testable import APIRequestHandling
 @testable import APISiteServices
 @testable import APITestSupport
 @testable import DomainDonors

@@ -148,7 +148,7 @@ extension SeriesRun {
         else { return false }
         let date = model.dates[first]
         let members = #""start": "\#(start)", "recurrence": "\#(rhythm.rule(from: start));COUNT=8""#
-        let path = "/occurrences/\(date.slot)/following"
+        let path = "/occurrences/\(date.slot)/following?scope=part"
         let detail = try await send(.patch, date.part, path, members, expecting: 409...409).json["detail"].string ?? ""
         try require(detail.hasPrefix(model.dates[named].slot.dayInWords), true, "the date in “\(detail)”")
         return true
