@@ -20,8 +20,10 @@ import Testing
             let rows = ["2031-03-09,\(name),,200.00,,200.00"]
             try await expectEqual(scene.bankTable(with: rows).rows.map(\.decision), [""])
             let upload = try await scene.previewStatement(rows)
-            try await scene.json(.patch, upload, #"{"bank": true, "acceptProposals": true}"#)
-            try await scene.create(upload + "/confirm")
+            try await scene.confirmStatement(
+                upload,
+                #""acceptProposals": true, "otherAnswers": {"probablyKnown": "book"}"#
+            )
             try await expectEqual(scene.json(.get, upload)["progress"]["booked"].int, 1)
             expect(try await scene.bankTable().rows.isEmpty)
         }

@@ -78,7 +78,7 @@ import Testing
         }
     }
 
-    @Test func theAPIBooksProbablyKnownRowsWithAWarning() async throws {
+    @Test func theAPIBooksProbablyKnownRowsOnlyWithAnAnswer() async throws {
         try await DonorScene.run { world in
             try await world.record(1_000, #", "donor": {"name": "Ada Alder"}"#)
             try await world.record(1_000)
@@ -91,9 +91,12 @@ import Testing
             try await expectEqual(standings(world, preview), ["probably-known", "new", "probably-known"])
             let refused = try await world.correctImport(preview, #"{"answers": [{"line": 2, "answer": "replace"}]}"#)
             expectEqual(refused.status, 422)
-            let done = try await world.finish(preview)
-            expectEqual(done["progress"]["booked"].int, 3)
-            expectEqual(done["plan"]["warnings"].array?.first?["count"].int, 2)
+            let path = "/v1/imports/\(preview.json["id"].string ?? "")"
+            for line in [2, 4] {
+                try await expectEqual(world.post(path + "/confirm").code, "import-has-questions")
+                _ = try await world.answerRows(preview, [line: "book"])
+            }
+            try await expectEqual(world.finish(preview)["progress"]["booked"].int, 3)
         }
     }
 

@@ -102,14 +102,47 @@ struct DonorScene: ServerScene {
         return try await client.send(.post, root + "/imports?eventId=\(cause ?? event)", headers, body: Array(file))
     }
 
-    /// Confirms or undoes an import, and returns it once its jobs have run.
+    /// Confirms or undoes an import, and returns it once its jobs have run. Remaining warnings get the answers that take
+    /// the file at its word.
     @discardableResult
     func finish(_ preview: APIResponse, _ step: String = "confirm") async throws -> ReadJSON {
         let path = "/v1/imports/\(try require(preview.json["id"].string, "\(preview.text)"))"
+        if step == "confirm" { try await answerWarnings(of: path) }
         let begun = try await post("\(path)/\(step)")
         expectEqual(begun.status, 202, "\(begun.text)")
         try await runJobs()
         return try await get(path).json
+    }
+
+    private func answerWarnings(of path: String) async throws {
+        var preview = try await get(path).json
+        // The answers about the whole file come first, because they change the questions about its rows.
+        for topic in ["columns", "funds", "bank", "probablyKnown", "replacing", "refund", "payment", "donor"] {
+            guard preview["plan"]["warnings"].array?.contains(where: { $0["topic"].string == topic }) == true,
+                preview["status"].string == "preview"
+            else { continue }
+            let body = Self.answer(to: topic, in: preview)
+            let response = try await client.send(.patch, path, as: tess, body: "{\(body)}")
+            try requireComparison(response.status, ==, 200, "\(response.text)")
+            preview = response.json
+        }
+    }
+
+    private static func answer(to topic: String, in preview: ReadJSON) -> String {
+        switch topic {
+        case "columns":
+            let columns = (preview["columns"].object ?? [:]).map { #""\#($0)": \#($1.int ?? 0)"# }
+            return #""columns": {\#(columns.joined(separator: ", "))}"#
+        case "funds":
+            let funds = (preview["plan"]["funds"].array ?? []).filter { $0["eventId"] == .null }.map {
+                #"{"id": "\#($0["id"].string ?? "")", "eventId": "\#(preview["eventId"].string ?? "")"}"#
+            }
+            return #""funds": [\#(funds.joined(separator: ", "))]"#
+        case "bank": return #""bank": true"#
+        case "replacing": return #""otherAnswers": {"replacing": "replace"}"#
+        case "refund": return #""otherAnswers": {"refund": "deduct"}"#
+        default: return #""otherAnswers": {"\#(topic)": "book"}"#
+        }
     }
 
     /// The mails of a template, unfolded.
