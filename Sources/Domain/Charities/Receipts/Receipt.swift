@@ -240,7 +240,9 @@ extension Receipt {
         next.mayBeCertifiedElsewhere = mayBeCertifiedElsewhere
         for (index, line) in lines.enumerated() where line.event == next.lines[index].event {
             next.lines[index].cause = line.cause
-            if !line.isOffline { next.lines[index].date = line.date }
+            if !line.isOffline, line.installments == next.lines[index].installments {
+                next.lines[index].date = line.date
+            }
         }
         if kind == .offlineGift, !lines[0].hasSameTerms(as: next.lines[0]) { next.applyProfile() }
         if isCertifiable, settings?.country?.needsSignature == true {

@@ -53,8 +53,14 @@ package struct ReceiptLine: Record, Hashable {
     /// because it changes with the organization's time zone.
     func agrees(with draft: ReceiptLine) -> Bool {
         if isOffline, date != draft.date || !hasInstallments(of: draft) { return false }
+        // A card may have paid the last part of an order, after a cheque that has since bounced or been corrected.
+        if !isOffline, offlineInstallments != draft.offlineInstallments { return false }
         return (gift, event, money, returned) == (draft.gift, draft.event, draft.money, draft.returned)
             && (valueReceived, isPlainSale) == (draft.valueReceived, draft.isPlainSale)
+    }
+
+    private var offlineInstallments: [Installment] {
+        installments.filter { part in OfflineGift.Method.allCases.contains { $0.name == part.method } }
     }
 
     /// Returns whether the installments agree. A receipt from below feature level 6 states only the day of the last

@@ -86,8 +86,8 @@ struct BoundaryLines {
             // one equal payment each are identical too.
             let isSameExport = other.digest == upload.digest && other.preview.rows + other.preview.leftOut > 1
             guard !isSameExport, let days else { return false }
-            // An import that has booked nothing has no days, and so does not show how much of this day it has.
-            guard let span = other.statementDays else { return true }
+            // An import from below level 9 that has booked nothing has no days, and may have only a part of this one.
+            guard let span = other.preview.forecast?.statementDays ?? other.statementDays else { return true }
             return span.upperBound <= days.lowerBound || span.lowerBound >= days.upperBound
         }
         return Set(adjacent.map(\.id))

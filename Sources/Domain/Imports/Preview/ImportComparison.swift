@@ -119,10 +119,19 @@ final class ImportComparison {
         var start = start
         for (row, reading) in rows {
             defer { start = row.end }
+            guard let day = reading.payment?.entry.date else { continue }
+            forecast.statementDays = Self.days(forecast.statementDays, including: day)
             if let id = lines.ids[row.line] { boundary.add(reading, id, after: start) }
             // Two values are enough to show that the column does not name the statement's own account.
-            if accounts.count < 2, reading.payment != nil { accounts.insert(columns.accountID(in: row.cells ?? [])) }
+            if accounts.count < 2 { accounts.insert(columns.accountID(in: row.cells ?? [])) }
         }
+    }
+
+    private static func days(
+        _ days: ClosedRange<CalendarDate>?,
+        including day: CalendarDate
+    ) -> ClosedRange<CalendarDate> {
+        min(day, days?.lowerBound ?? day)...max(day, days?.upperBound ?? day)
     }
 
     /// Asks about rows that may be refunds. A refund or bounce that staff have already recorded must not be deducted
@@ -274,8 +283,7 @@ final class ImportComparison {
         }
         guard candidate.action == .book else { return }
         if candidate.payment.isFromHMRC { ask(.init(.giftAid, line: candidate.line, after: start)) }
-        let day = candidate.payment.entry.date
-        forecast.days = forecast.days.map { min(day, $0.lowerBound)...max(day, $0.upperBound) } ?? day...day
+        forecast.days = Self.days(forecast.days, including: candidate.payment.entry.date)
         guard verdict.standing == .new || candidate.answer == .book else { return }
         forecast.bookable += 1
         forecast.bookableSum += net

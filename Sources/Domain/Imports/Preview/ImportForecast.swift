@@ -69,6 +69,8 @@ package struct ImportForecast: Record, Hashable {
     var bookVersion: UInt64 = 0
     /// The ``StatementColumns/accountID(in:)`` of a statement whose lines all name the same account.
     var account: UInt64?
+    /// The days from a statement's first line to its last, including the lines that are known or left out.
+    var statementDays: ClosedRange<CalendarDate>?
     package var unknownFields = UnknownFields()
 
     init() {}
@@ -101,8 +103,7 @@ package struct ImportForecast: Record, Hashable {
         refunding = try reader.tally(6)
         bookable = try reader.tally(7)
         bookableSum = try reader.signed(8)
-        let ends = try reader.numbers(9).map { CalendarDate(daysSince1970: Int(min($0, 2_000_000))) }
-        if let first = ends.min(), let last = ends.max() { days = first...last }
+        days = Self.days(between: try reader.numbers(9))
         funds = try reader.records(10)
         for number in try reader.numbers(11) {
             guard let doubt = ImportDoubt(rawValue: number & 0xFF) else { throw RecordError("field 11 is no doubt") }
@@ -113,6 +114,17 @@ package struct ImportForecast: Record, Hashable {
         bookVersion = try reader.number(14)
         payments = try reader.tally(15)
         account = try reader.number(ifPresent: 16)
+        statementDays = Self.days(between: try reader.numbers(17))
+    }
+
+    private static func days(between ends: [UInt64]) -> ClosedRange<CalendarDate>? {
+        let dates = ends.map { CalendarDate(daysSince1970: Int(min($0, 2_000_000))) }
+        guard let first = dates.min(), let last = dates.max() else { return nil }
+        return first...last
+    }
+
+    private static func ends(of days: ClosedRange<CalendarDate>?) -> [UInt64] {
+        days.map { [$0.lowerBound, $0.upperBound].map { UInt64($0.daysSince1970) } } ?? []
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -120,7 +132,7 @@ package struct ImportForecast: Record, Hashable {
             writer.tally(field, count)
         }
         writer.signed(8, bookableSum)
-        writer.numbers(9, days.map { [$0.lowerBound, $0.upperBound].map { UInt64($0.daysSince1970) } } ?? [])
+        writer.numbers(9, Self.ends(of: days))
         writer.records(10, funds)
         writer.numbers(11, open.map { UInt64($1) << 8 | $0.rawValue }.sorted())
         writer.tally(12, questioned)
@@ -128,6 +140,7 @@ package struct ImportForecast: Record, Hashable {
         writer.number(14, bookVersion)
         writer.tally(15, payments)
         writer.number(16, account)
+        writer.numbers(17, Self.ends(of: statementDays))
     }
 }
 

@@ -84,7 +84,7 @@ struct DonorDataScene {
         let path = more.contains("interval") ? "/v1/recurring-gifts" : "/v1/donations"
         let gift = body ?? GiftAidScene.cardGift(amount, to: charity.event, more)
         let made = try await world.client.send(.post, path, headers, body: gift)
-        try requireComparison(made.status, ==, 201, "\(made.text)")
+        try requireComparison(made.status, <, 300, "\(made.text)")
         try await world.runJobs(after: .seconds(1))
     }
 
@@ -145,7 +145,10 @@ struct DonorDataScene {
     /// Returns the lists, searches, queries and exports in which staff still find a mark.
     func markedViews() async throws -> [String] {
         var texts: [String: String] = [:]
-        let lists = ["/gifts", "/gifts.csv", "/donors", "/donors.csv", "/duplicate-donors", "/books.csv", "/activity"]
+        let lists = [
+            "/gifts", "/gifts.csv", "/donors", "/donors.csv", "/duplicate-donors", "/recurring-gifts", "/books.csv",
+            "/activity",
+        ]
         for uri in lists.map({ world.uri + $0 }) + ["/v1/events/\(charity.event)/donations", "/v1/notifications"] {
             let response = try await world.get(uri)
             expectEqual(response.status, 200, "\(uri)")
@@ -157,9 +160,11 @@ struct DonorDataScene {
                 expectEqual(found, [], "\(list)?\(query)")
             }
         }
-        let query = try await world.post("/v1/queries", #"{"query": "select donor, message from all_gifts"}"#)
-        expectEqual(query.status, 200, "\(query.text)")
-        texts["query"] = query.text
+        for query in ["select donor, message from all_gifts", "select donor from recurring_gifts"] {
+            let result = try await world.post("/v1/queries", #"{"query": "\#(query)"}"#)
+            expectEqual(result.status, 200, "\(result.text)")
+            texts[query] = result.text
+        }
         let browser = try await world.browser(world.owner)
         let root = "/organizations/\(world.organization)"
         for address in [

@@ -1,5 +1,7 @@
 import Domain
 import HTTPTypes
+import KVStore
+import ModelStore
 import TestAssertions
 import Testing
 
@@ -182,6 +184,20 @@ import Testing
             try await world.get("/v1/users/me/export", as: user).text.expect(has: ":100", lacks: "Toboso", ":44400")
             try await charity.erase(user)
             try await world.get(world.uri + "/donors/\(scene.donor)/export").text.expect(has: "Thank Hilda")
+        }
+    }
+
+    @Test func anErasureChangesNothingDuringAnUpgradeOrAnUnfinishedPayment() async throws {
+        try await GiftAidScene.run { charity, world in
+            let scene = try await DonorDataScene(.guest, charity)
+            let uri = world.uri + "/donors/\(scene.donor)"
+            world.server.backend.level = .oldest
+            try await expectEqual(world.client.send(.delete, uri, as: world.owner).code, "upgrade-not-finished")
+            world.server.backend.level = .newest
+            let waiting = GiftAidScene.cardGift(400, to: charity.event).replacing("tok_ok", with: "tok_action")
+            try await scene.give(400, body: waiting)
+            try await expectEqual(world.client.send(.delete, uri, as: world.owner).code, "open-payment")
+            try await world.get(uri + "/export").text.expect(has: "Thank Hilda", "From the Quixotes", "active")
         }
     }
 

@@ -146,6 +146,7 @@ import Testing
             let rows = (1...700).map { "D\($0 % 90),\($0 % 7 + 1),2024-01-01" }
             let preview = try await scene.upload((["name,amount,date"] + rows).joined(separator: "\n").utf8)
             let path = "/v1/imports/\(preview.json["id"].string ?? "")"
+            _ = try await scene.correctImport(preview, #"{"columns": {"name": 0, "amount": 1, "date": 2}}"#)
             try await scene.post(path + "/confirm")
             let second = try await scene.upload(Self.file.utf8).json["id"].string ?? ""
             try await expectEqual(scene.post("/v1/imports/\(second)/confirm").code, "import-running")

@@ -110,11 +110,13 @@ import Testing
             // The second file has another digest, and must change nothing.
             for end: [UInt8] in [[], [10]] {
                 var preview = try await scene.upload(DonorScene.sampleExport(sample.file) + end, to: cause)
+                // The answers about a bank's first file apply to its later files.
+                let isRemembered = preview.json["bank"] == .bool(true)
                 if let answer = sample.answer {
-                    expectEqual(preview.json["questions"].array?.isEmpty, false)
+                    expect(isRemembered || preview.json["questions"] != .array([]))
                     preview = try await scene.correctImport(preview, answer)
                 }
-                if let ticks = sample.ticks {
+                if let ticks = sample.ticks, !isRemembered {
                     expectEqual(preview.json["questions"].array?.map { $0["member"].string }, ["values"])
                     preview = try await scene.answerImport(preview, ticking: ticks)
                 }

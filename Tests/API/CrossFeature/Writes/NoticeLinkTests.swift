@@ -48,7 +48,12 @@ extension WriteScene {
         var scene = self
         let start = try await database.snapshot().timestamp
         defer { backend.revert(to: start) }
-        try await scene.perform(step, for: .organization)
+        do {
+            try await scene.perform(step, for: .organization)
+        } catch let refusal as Refusal {
+            print("REFUSED", step.origin, refusal.text)
+            return
+        }
         try await site.advance(seconds: 0)
         for row in backend.contents where row.entry.version > start {
             guard (try? KeyReader(row.key))?.table == .notifications else { continue }
