@@ -70,7 +70,7 @@ extension RouteAccess.Part {
         let commitment: String = try require(entered.json["id"].string, "\(entered.text)")
         ids["commitments"] = commitment
         let order =
-            #"{"ticketTypeId": "\#(ids["ticket-types"] ?? "")", "name": "Bea", "payment": "cash", "amount": 100, "date": "2020-01-01"}"#
+            #"{"ticketTypeId": "\#(ids["ticket-types"] ?? "")", "name": "Bea", "payment": "cash", "amount": 100, "allowExcess": true, "date": "2020-01-01"}"#
         let sold = try await client.postOnce(event + "/staff-orders", order, as: user)
         let sale: String = try require(sold.json["id"].string, "\(sold.text)")
         ids["offline-sales"] = sale
