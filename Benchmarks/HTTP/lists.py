@@ -214,6 +214,7 @@ class DonorNode(Node):
         file = "".join(["Name,Email,Amount,Date\n", *rows]).encode()
         with self.browse(f"/v1{self.root}/imports?eventId={self.event}", headers, file) as response:
             path = "/v1/imports/" + json.load(response)["id"]
+        self.send("PATCH", path, {"otherAnswers": {"probablyKnown": "book"}}, self.organizer)
         self.send("POST", path + "/confirm", {}, self.organizer)
         self.wait_for("the import", lambda: self.send("GET", path, None, self.organizer)["status"] == "done")
         self.count = size

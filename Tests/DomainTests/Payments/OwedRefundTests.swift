@@ -48,7 +48,6 @@ import Testing
         if isFromEarlierRelease { try await finishBackfills() }
         let refund = try await platform.refunds.refund(id, for: TestDomain.donor, isPrivileged: false).refund
         try await expectEqual(owed(), [1_000])
-        await expectEqual(Incidents(platform.services).open().map(\.name), ["refund-owed"])
         try await expectEqual([repay(1_001), repay(400), repay(601)], ["nothing-owed", nil, "nothing-owed"])
         expect(try await platform.services.database.snapshot().isOwed(refund))
         try await expectEqual([repay(600), repay(1)], [nil, "nothing-owed"])

@@ -120,7 +120,8 @@ class Charity:
         post(f"{self.api}/deposits", {"date": self.today, "giftIds": [deposited]})
         file, csv = b"name,amount,date\nBo Birch,10,2020-01-01\n", {"Content-Type": "text/csv"}
         self.owner.must("POST", f"{self.api}/imports?eventId={self.cause}", file, key="import", headers=csv)
-        self.import_with_decisions("statement", b"name,amount,date,balance\nCy Cedar,5,2025-01-02,5\n", {})
+        statement = b"name,amount,date,balance\nCy Cedar,5,2025-01-02,5\n"
+        self.import_with_decisions("statement", statement, {"bank": True})
         unticked = {"lines": [{"line": 2, "include": False}]}
         self.import_with_decisions("list", b"name,amount,date\nDi Dunn,6,2025-01-03\nEd Elm,7,2025-01-04\n", unticked)
         declaration = {"donorId": self.donor.id, "details": HOME, "madeOn": self.today, "from": self.today}
@@ -138,8 +139,7 @@ class Charity:
         csv = {"Content-Type": "text/csv"}
         made = self.owner.must("POST", f"{self.api}/imports?eventId={self.cause}", file, key=key, headers=csv)
         path = f"/v1/imports/{made['id']}"
-        if answers:
-            self.owner.must("PATCH", path, answers)
+        self.owner.must("PATCH", path, answers)
         self.owner.post(f"{path}/confirm", None)
         wait_for(lambda: self.owner.get(path)["status"] == "done", f"the {key} is booked")
 

@@ -46,6 +46,9 @@ class Treasurer:
 
     def book(self, preview, watch=lambda _: None):
         path = f"/v1/imports/{preview['id']}"
+        # The variants give the same gifts to several causes, and a later export may void a gift.
+        if self.must("GET", path)["plan"]["warnings"]:
+            self.must("PATCH", path, {"otherAnswers": {"probablyKnown": "book", "replacing": "replace"}})
         state = self.must("POST", f"{path}/confirm")
         changed = time.monotonic()
         while state["status"] != "done":
@@ -153,7 +156,7 @@ def write_large(path, rows):
         for row in range(rows):
             donor, cents = row * 7919 % max(1, rows // 3), 100 + row * 37 % 50_000
             day = f"{2015 + row % 10}-{1 + row % 12:02}-{1 + row % 28:02}"
-            file.write(f"Donor {donor},d{donor}@example.org,{cents // 100}.{cents % 100:02},{day},{row}\n")
+            file.write(f"Supporter {donor},d{donor}@example.org,{cents // 100}.{cents % 100:02},{day},{row}\n")
             total += cents
     return total
 

@@ -44,8 +44,8 @@ extension RecurringGiftState {
         switch reason {
         case nil: nil
         case .notPaid where status == .retrying: "The last payment failed."
-        case .notPaid: "Several payments failed. The donor was sent a link to continue."
-        case .cardUnusable: "The bank refused the card. The donor was sent a link to pay."
+        case .notPaid: "Several payments failed. The donor was asked to pay."
+        case .cardUnusable: "The bank refused the card. The donor was asked to pay."
         case .disputed: "The donor disputed a payment. Only they can resume it."
         case .donor: "The donor paused it."
         case .organizer: "Your organization paused it."

@@ -30,7 +30,14 @@ package struct MoneyStatement: Sendable {
         add(returns.toCard) { tr("\($0) went back to your payment method.") }
         add(returns.onWayToCard) { tr("\($0) is on its way back to your payment method.") }
         add(returns.toWallet) { Self.sentence(forWallet: $0, of: payer) }
-        if returns.owed > returns.onWayToCard { sentences.append(tr("We still owe you money from this refund.")) }
+        if returns.owed > returns.onWayToCard {
+            let isInWallet = returns.toWallet > 0 && !payer.isGuest
+            sentences.append(
+                isInWallet
+                    ? tr("Unless you spend it, we will pay it to you by bank transfer.")
+                    : tr("We still owe you money from this refund.")
+            )
+        }
         add(returns.chargedBack) { tr("Your bank has reversed \($0).") }
         add(returns.reclaimed) { tr("\($0) reached you twice, so it was taken from your wallet.") }
         self.sentences = sentences.isEmpty ? [] : [tr("You paid \(MoneyText.exact(paid)).")] + sentences

@@ -10,6 +10,7 @@ import Testing
 @testable import APITestSupport
 
 @Suite struct GiftAidDonorTests {
+    private static let onePerson = #"{"includeOtherNames": true}"#
     private static let bertaByCheque = #"{"name": "Mrs B. Lee-Roy"}"#
 
     @Test func aMergedSpousesGiftWaitsForTheirOwnDeclaration() async throws {
@@ -33,8 +34,7 @@ import Testing
             try await world.browser(world.owner).open("/organizations/\(world.organization)/gift-aid/next-claim").text
                 .expect(has: "Nancy Hale and Ann", "confirm that each pair is one person", lacks: "£7.00")
             try await expectEqual(scene.claim(), [ClaimedLine(name: "Ann", amount: 100)])
-            let confirmed = #"{"includeOtherNames": true}"#
-            try await expectEqual(scene.claim(confirmed), [ClaimedLine(name: "Ann", amount: 700)])
+            try await expectEqual(scene.claim(Self.onePerson), [ClaimedLine(name: "Ann", amount: 700)])
             try await expectEqual(scene.pending(), [])
         }
     }
@@ -191,7 +191,7 @@ import Testing
             try await scene.declare(ann, "Ann")
             try await scene.regroup("merge", ann, other)
             try await expectEqual(
-                scene.claim().sorted { $0.amount ?? 0 < $1.amount ?? 0 },
+                scene.claim(Self.onePerson).sorted { $0.amount ?? 0 < $1.amount ?? 0 },
                 [ClaimedLine(name: "Ann", amount: 100), ClaimedLine(name: "Ann", amount: 700)]
             )
             try await scene.regroup("separate", ann, other)
@@ -240,7 +240,7 @@ import Testing
             let other = try await scene.cheque(700, from: #"{"name": "Nancy Hale"}"#).donor
             try await scene.declare(ann, "Ann")
             for duplicate in [twin, other] { try await scene.regroup("merge", ann, duplicate) }
-            try await scene.claim()
+            try await scene.claim(Self.onePerson)
             try await scene.regroup("separate", ann, other)
             try await scene.deleteContact(twin)
             try await expectEqual(scene.pending(), [ClaimedLine(name: "Ann", amount: 700, reason: "undeclared")])

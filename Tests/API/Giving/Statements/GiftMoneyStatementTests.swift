@@ -72,7 +72,10 @@ import Testing
         for path in ["/me/gifts", "/me/gifts/\(gift)/receipt"] {
             let page = try await scene.payerPage(path).text
             Dollars.check(page, among: books.all)
-            expectEqual(page.contains("Refunded"), books.refunded > 0, "\(page)")
+            // A receipt counts a refund from its start.
+            let owed = path == "/me/gifts" ? books.owed : 0
+            expectEqual(page.contains("Refunded"), books.refunded > owed, "\(page)")
+            expectEqual(page.contains("Refund still owed"), owed > 0, "\(page)")
             expectEqual(page.contains("Reversed by your bank"), books.chargedBack > 0, "\(page)")
         }
     }

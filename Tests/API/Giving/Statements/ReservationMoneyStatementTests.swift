@@ -99,7 +99,8 @@ import Testing
         switch state {
         case .paid, .disputeWon: ("You have two tickets", "Paid")
         case .partlyRefunded: ("You have one ticket", "Partly refunded")
-        case .refunded, .refundedToWallet, .refusedByCard: ("These tickets were refunded", "Refunded")
+        case .refunded, .refundedToWallet: ("These tickets were refunded", "Refunded")
+        case .refusedByCard: ("These tickets were cancelled", "Refund still owed")
         case .disputed: ("Your payment is disputed", "Disputed")
         case .disputeLost: ("Your bank reversed the payment", "Charged back")
         case .cancelled: ("The event has been cancelled", "Refunded")

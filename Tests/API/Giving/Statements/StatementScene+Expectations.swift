@@ -18,12 +18,16 @@ extension StatementScene {
             let isComplete = page.contains("\(text) \(sentence)") || page.contains("\(sentence) \(text)")
             expect(amount == 0 || isComplete, "\(sentence) in \(page)")
         }
+        expectEqual(page.contains("we will pay it to you by bank transfer"), books.owed > 0, "\(page)")
         expectNotContains(page, "on its way")
     }
 
     /// Checks a row of an organizer's list.
     func expectRow(_ page: String, _ books: BookedMoney, format: (Int64) -> String = Dollars.exact) {
-        for (word, amount) in [("refunded", books.refunded), ("charged back", books.chargedBack)] {
+        let parts = [
+            ("refunded", books.refunded - books.owed), ("still owed", books.owed), ("charged back", books.chargedBack),
+        ]
+        for (word, amount) in parts {
             let phrase = "\(format(amount)) \(word)"
             expectEqual(page.contains(phrase), amount > 0, "\(word) in \(page)")
         }
@@ -58,7 +62,8 @@ extension StatementScene {
         expectEqual(page.contains(expected), books.paid > 0, "\(expected) in \(page)")
         expectEqual(page.contains("There are no refunds."), books.refunded == 0, "\(page)")
         expectEqual(page.contains("Refunded to the payment method"), books.toCard > 0, "\(page)")
-        expectEqual(page.contains("Refunded to the wallet"), books.toWallet > 0, "\(page)")
+        expectEqual(page.contains("Refunded to the wallet"), books.toWallet > books.owed, "\(page)")
+        expectEqual(page.contains("Still owed"), books.owed > 0, "\(page)")
         Dollars.check(page, exactly: books.all)
     }
 

@@ -35,6 +35,11 @@ struct BookedMoney {
     var toWallet: Int64 { wallet.filter { $0.kind == .refund }.reduce(0) { $0 + $1.money.amount } }
     var toCard: Int64 { refunded - toWallet }
 
+    /// The refunds that came back from the gateway, because the card could not take them.
+    var owed: Int64 {
+        wallet.filter { $0.kind == .refund && $0.counterpart.event == nil }.reduce(0) { $0 + $1.money.amount }
+    }
+
     /// Every amount that a statement about the payment may contain.
     var all: [Int64] { [paid, kept, refunded, chargedBack] }
 

@@ -74,27 +74,37 @@ final class RecurringDonors: PaymentClients {
     private func make(_ name: String, _ cluster: SimulatedCluster<PaymentNode>) async -> Bool {
         guard let draft = requests.withLockedValue({ $0[name]?.draft }) else { return true }
         let answer = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
-            await CallOutcome { () -> RequestResult in
-                let route = "POST /v1/recurring-gifts"
-                let key = RequestKey(caller: draft.gift.donor, route: route, key: name, fingerprint: [4])
-                return try await node.recurringGifts.make(draft, once: key) { gift in
-                    RecordedResponse(
-                        status: gift.status == .processing ? 202 : 201,
-                        content: Array(gift.id.description.utf8)
-                    )
-                }.conclusion
-            }
+            await CallOutcome { try await Self.send(draft, name, node) }
         }
         if let text = answer?.unexpected { cluster.fail("request \(name) failed unexpectedly: \(text)") }
-        guard let lastResult = answer?.found else { return false }
+        guard let answer, let lastResult = answer.found else { return false }
         let before = requests.withLockedValue { requests in
             defer { requests[name]?.lastResult = lastResult }
             return requests[name]?.lastResult
         }
         if let before, before != lastResult {
-            cluster.fail("request \(name) returned \(before), and then \(lastResult)")
+            cluster.fail("request \(name) returned \(before), and then \(String(describing: lastResult))")
         }
         return true
+    }
+
+    /// Returns nil if the gift names a hidden appeal. That is refused like an unknown event, and leaves no record.
+    private static func send(
+        _ draft: RecurringGiftDraft,
+        _ name: String,
+        _ node: PaymentNode
+    ) async throws -> RequestResult? {
+        let key = RequestKey(caller: draft.gift.donor, route: "POST /v1/recurring-gifts", key: name, fingerprint: [4])
+        do {
+            return try await node.recurringGifts.make(draft, once: key) { gift in
+                RecordedResponse(
+                    status: gift.status == .processing ? 202 : 201,
+                    content: Array(gift.id.description.utf8)
+                )
+            }.conclusion
+        } catch let error as DomainError where error.faults.first?.code == "unknown-event" {
+            return nil
+        }
     }
 
     /// Changes one of the donor's gifts, and ignores refusals.
