@@ -28,6 +28,7 @@ extension AccountsCapability: NoticeLinkProvider {
         case "organization": "/organize"
         case "activity": "/organizations/\(subject.id)/activity"
         case "security-log": "/console/security-log"
+        case "incident": "/console"
         case "quota": "/me/quotas"
         default: nil
         }

@@ -20,6 +20,8 @@ extension MeetingsCapability: PageProvider {
 
 extension MeetingsCapability: NoticeLinkProvider {
     static func link(to subject: NoticeSubject, kind: String) -> String? {
-        subject.type == "meeting" ? "/meetings/\(subject.id)" : nil
+        guard subject.type == "meeting" else { return nil }
+        // A cancellation also goes to a removed attendee, and to those of a hidden meeting, who cannot open it.
+        return kind == "meeting-cancelled" ? "/meetings" : "/meetings/\(subject.id)"
     }
 }

@@ -34,17 +34,18 @@ extension SecurityChange {
     }
 
     private func notifyAdmins(_ run: JobRun) async throws -> JobChanges {
-        var admins = try await IncidentRaised.admins(in: run.snapshot).filter { $0 != entry.affectedUser }
+        let admins = try await IncidentRaised.admins(in: run.snapshot).filter { $0 != entry.affectedUser }
         // Otherwise an admin could remove the only other one, or block them for a while, without a witness.
         let kind = SensitiveAction.Announcement(rawValue: announcement)
-        if kind == .adminRemoved || kind == .adminUnblocked, let user = entry.affectedUser {
-            admins.append(user)
-        }
+        let witness = kind == .adminRemoved || kind == .adminUnblocked ? entry.affectedUser : nil
         let id = try await run.mint(1)[0]
-        let subject = NoticeSubject("security-log", id)
-        let recipients = admins
+        let log = NoticeSubject("security-log", id)
         return { txn in
-            try txn.notify(recipients, Notices.siteSecurity, about: subject, facts: facts, revision: id, at: run.now)
+            try txn.notify(admins, Notices.siteSecurity, about: log, facts: facts, revision: id, at: run.now)
+            guard let witness else { return }
+            // A former admin cannot open the log.
+            let subject = kind == .adminRemoved ? NoticeSubject("user", witness.rawValue) : log
+            try txn.notify([witness], Notices.siteSecurity, about: subject, facts: facts, revision: id, at: run.now)
         }
     }
 }
