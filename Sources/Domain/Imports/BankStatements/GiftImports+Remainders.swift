@@ -21,7 +21,7 @@ package struct BankRemainders: Sendable {
 }
 
 extension GiftImports {
-    /// If the statements have more lines, only the ends of each file are read to tell its account.
+    /// If the statements have more lines, only the ends of each file are read to infer its account.
     private static let maxLinesForAccounts = 20_000
     /// Without a period, the remainders go back this far from the latest line.
     private static let maxRemainingDays = 731

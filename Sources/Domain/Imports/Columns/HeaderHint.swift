@@ -27,7 +27,8 @@ enum HeaderHint: Equatable {
         """
         campaign cause fund appeal event project designation purpose source channel team group page form title name \
         description details item note notes comment comments message memo reference method frequency interval by to \
-        language region branch table tags kampagne projekt zweck beschreibung campagne libelle concepto descripcion
+        language region branch table tags kampagne projekt zweck beschreibung campagne libelle concepto descripcion \
+        mededeling mededelingen omschrijving descrizione causale particulars narrative remarks
         """
     )
     private static let directions = ImportVocabulary.set(

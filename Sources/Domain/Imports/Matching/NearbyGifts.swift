@@ -18,7 +18,7 @@ struct NearbyGifts {
     private let organization: OrganizationID
     private var scannedDays: ClosedRange<Int>?
     private var all: [Slot: [OfflineGiftID]] = [:]
-    /// The gifts that may match whoever pays: void gifts, gifts without a donor, and transfers that staff have recorded.
+    /// The gifts that may match any payer: void gifts, gifts without a donor, and transfers that staff have recorded.
     private var ofAnyPayer: [Slot: [OfflineGiftID]] = [:]
     /// The gifts by the hash of their reference.
     private var byReference: [Slot: [UInt64: [OfflineGiftID]]] = [:]

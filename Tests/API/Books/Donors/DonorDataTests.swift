@@ -194,7 +194,7 @@ import Testing
             world.server.backend.level = .oldest
             try await expectEqual(world.client.send(.delete, uri, as: world.owner).code, "upgrade-not-finished")
             world.server.backend.level = .newest
-            let waiting = GiftAidScene.cardGift(400, to: charity.event).replacing("tok_ok", with: "tok_action")
+            let waiting = GiftAidScene.cardGift(400, to: charity.event).replacing("tok_ok", with: "tok_late")
             try await scene.give(400, body: waiting)
             try await expectEqual(world.client.send(.delete, uri, as: world.owner).code, "open-payment")
             try await world.get(uri + "/export").text.expect(has: "Thank Hilda", "From the Quixotes", "active")

@@ -90,7 +90,7 @@ import Testing
                 let bytes = Array(try require(variant.data(using: encoding)))
                 let sent = try await scene.client.send(
                     .post,
-                    scene.uri + "/imports?eventId=\(scene.event)",
+                    scene.uri + "/imports?eventId=\(scene.event)&encoding=windows-1252",
                     headers,
                     body: bytes
                 )

@@ -10,12 +10,12 @@ import Testing
 @Suite struct DispatchModelTests {
     private static let variable = "DISPATCH_SEEDS"
 
-    /// The short run has two seeds for each kind of site, chosen to cover all events. With `DISPATCH_SEEDS`, the
+    /// The short run has seeds for each kind of site, chosen to cover all events. With `DISPATCH_SEEDS`, the
     /// test prints the events that each seed lacks, to help with that choice.
     @Test func booksReportsEarningsAndNoticesAgreeWithTheModel() async throws {
         let missing = NIOLockedValueBox(Set(ModelEvent.allCases))
         let hasOtherSeeds = ProcessInfo.processInfo.environment[Self.variable] != nil
-        for seed in TestTier.seeds(Self.variable, short: "11,32,69,72,73,76", long: "1..300") {
+        for seed in TestTier.seeds(Self.variable, short: "3,4,11,32,69,72,73,76", long: "1..300") {
             let sandbox = SandboxWorld()
             try await DispatchScene.run(sandbox: sandbox) { api in
                 let run = ModelRun(api, sandbox, seed: seed)

@@ -13,6 +13,8 @@ import Simulation
 /// have a notification by the end. No gift may be active during a dispute.
 final class RecurringMishaps: Sendable {
     private static let organizer = UserID(98)
+    /// Gifts need some seconds to fail, so a short fault phase is followed by the rest of these actions.
+    private static let minActions = 10
     private static let returnURL = "https://gala.example.org/"
 
     private struct Expected: Hashable {
@@ -65,11 +67,11 @@ final class RecurringMishaps: Sendable {
 
     func run(for user: UserID, appeal: EventID, _ cluster: SimulatedCluster<PaymentNode>) async throws {
         var number = 0
-        while cluster.isFaultPhase {
+        while cluster.isFaultPhase || number < Self.minActions {
             try await cluster.sleep(.milliseconds(Int64(50 + cluster.draw(600))))
             number += 1
             let key = RequestKey(caller: user, route: "POST mishaps", key: "\(number)", fingerprint: [])
-            let choice = cluster.draw(24)
+            let choice = cluster.draw(14)
             let draw = cluster.draw(1_000)
             let outcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
                 await CallOutcome { () -> String in
@@ -100,26 +102,27 @@ final class RecurringMishaps: Sendable {
     ) async throws -> String? {
         let gifts = try await node.recurringGifts.list(of: key.caller, PageRequest()).items.map(\.record)
         guard !gifts.isEmpty else { return nil }
-        let gift = gifts.first { $0.hasLapsed || $0.isTriedAgain } ?? gifts[draw % gifts.count]
+        if draw % 2 == 0, let due = gifts.first(where: { $0.hasLapsed || $0.isTriedAgain && $0.isFromCard }) {
+            _ = try await node.recurringGifts.repair(due.id, returnURL: returnURL, once: key) { response($0.id) }
+            return try await enterCard(for: due, draw, node) ? "repairs of recurring gifts" : nil
+        }
+        let gift = gifts[draw % gifts.count]
         switch choice {
-        case 0..<10:
-            _ = try await node.recurringGifts.repair(gift.id, returnURL: returnURL, once: key) { response($0.id) }
-            return try await enterCard(for: gift, draw, node) ? "repairs of recurring gifts" : nil
-        case 10..<12:
+        case 0..<2:
             _ = try await node.recurringGifts.changeCard(gift.id, returnURL: returnURL, by: key.caller, once: key) {
                 response($0.id)
             }
             return try await enterCard(for: gift, draw, node) ? "replaced cards" : nil
-        case 12..<14:
+        case 2..<4:
             let customers = node.sandbox.with { $0.customers.sorted() }
             guard !customers.isEmpty else { return nil }
             node.sandbox.perform(.deleteCustomer(customers[draw % customers.count]), at: node.sandboxTime)
             return "deleted customers"
-        case 14..<20:
+        case 4..<10:
             let isHidden = try await node.events.event(appeal).record.isHidden
             _ = try await node.events.setHidden(!isHidden, appeal, Actor(user: organizer, roles: .admin))
             return isHidden ? "reopened causes" : "hidden causes"
-        case 20:
+        case 10:
             _ = try await node.events.bring(appeal, to: .closed, by: organizer, once: nil) { response($0.id) }
             return "closed causes"
         default:
