@@ -105,7 +105,7 @@ def test_staff_find_and_stop_an_anonymous_monthly_gift(scene):
         tess.follow("Anonymous")
         scene.inspect(tess, "received-recurring-gift")
         seen.append(tess.page.content())
-        query = {"query": "select * from recurring_gifts", "organizationId": organization}
+        query = {"query": "select id, amount, status, donor, donorId from recurring_gifts", "organizationId": organization}
         result = treasurer.post("/v1/queries", query)
         assert len(result["rows"]) == 1, f"the query returned {result}"
         seen += [json.dumps(result), json.dumps(treasurer.get(f"/v1{root}/recurring-gifts"))]

@@ -64,11 +64,13 @@ final class MovingDonors: PaymentClients {
             try await give(gift, client)
         }
         try await cluster.sleep(.milliseconds(Int64(cluster.draw(2_000))))
+        if change == .byStaff, try await !becomesDonor(story, causes[0], client) { return }
         let changedAt = try await Self.insist(client, "a change of address") {
             try await Self.change(story, causes[0], $0)
         }
+        guard let changedAt else { return cluster.fail("the address of \(story.donor) does not change") }
         stories.withLockedValue { $0[account]?.changedAt = changedAt }
-        if changedAt != nil { cluster.count("changes of address") }
+        cluster.count("changes of address")
         // At least one renewal follows the change.
         try await cluster.sleep(.seconds(4))
     }
@@ -102,6 +104,19 @@ final class MovingDonors: PaymentClients {
             }.conclusion
         }
         if result == nil { client.cluster.fail("the gift of \(gift.donor) has no known outcome") }
+    }
+
+    /// Waits until staff can see the donor. They never can if the first gift is declined.
+    private func becomesDonor(_ story: Story, _ cause: EventID, _ client: CardMoneyClient) async throws -> Bool {
+        for _ in 0..<10 {
+            let isKnown = try await client.attempt("a search for a donor") { node in
+                let organization = try await node.events.event(cause).record.organizationID
+                return try await node.database.snapshot().donor(DonorID(story.donor.rawValue), of: organization) != nil
+            }
+            if isKnown == true { return true }
+            try await client.cluster.sleep(.seconds(1))
+        }
+        return false
     }
 
     /// Idempotent.
