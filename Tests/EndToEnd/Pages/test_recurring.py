@@ -105,7 +105,10 @@ def test_staff_find_and_stop_an_anonymous_monthly_gift(scene):
         tess.follow("Anonymous")
         scene.inspect(tess, "received-recurring-gift")
         seen.append(tess.page.content())
-        query = {"query": "select id, amount, status, donor, donorId from recurring_gifts", "organizationId": organization}
+        query = {
+            "query": "select id, amount, status, donor, donorId from recurring_gifts",
+            "organizationId": organization,
+        }
         result = treasurer.post("/v1/queries", query)
         assert len(result["rows"]) == 1, f"the query returned {result}"
         seen += [json.dumps(result), json.dumps(treasurer.get(f"/v1{root}/recurring-gifts"))]
@@ -115,6 +118,8 @@ def test_staff_find_and_stop_an_anonymous_monthly_gift(scene):
 
     mails_to(scene.cluster, address, "has ended your recurring gift")
     wait_for(lambda: not treasurer.get(f"/v1{root}/recurring-gifts")["items"], "the gift leaves the list")
-    seen += [json.dumps(treasurer.get(path)) for path in (f"/v1{root}/activity", f"/v1{root}/donors", "/v1/notifications")]
+    seen += [
+        json.dumps(treasurer.get(path)) for path in (f"/v1{root}/activity", f"/v1{root}/donors", "/v1/notifications")
+    ]
     seen += [mail.as_string() for mail in scene.cluster.sandbox.mails("tess-anonymous@example.org")]
     assert not any("unseen" in text.lower() for text in seen), "staff were shown the donor's name or address"
