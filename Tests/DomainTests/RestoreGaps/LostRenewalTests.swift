@@ -157,6 +157,30 @@ import Testing
         expectEqual(new.charges, [1_000, 1_000, 1_000])
     }
 
+    @Test func aLostRepairIsFoundBeforeItsDateIsPaidAgain() async throws {
+        let card = RecurringGiftDraft.Card(source: SandboxCard.customerFails.rawValue)
+        let draft = RecurringGiftDraft(old.gift(700, to: event), .weekly, from: card)
+        let made = try await old.gifts.make(draft, once: old.key()) { PaymentFixture.answer($0.id) }
+        let failing = RecurringGiftID(made.ids[0])
+        func repair(in platform: PaymentFixture) async throws {
+            _ = try await platform.gifts.repair(failing, returnURL: "https://gala.example.org/", once: platform.key()) {
+                PaymentFixture.answer($0.id)
+            }
+            try await platform.payOnPages()
+        }
+        try await old.runJobs(after: .days(7))
+        try await old.runJobs(after: .seconds(60))
+        let image = try await old.backUp()
+        try await repair(in: old)
+        try requireComparison(old.charges.sorted(), ==, [700, 700, 1_000, 1_000])
+        let new = old.boot(image)
+        try await repair(in: new)
+        try await new.runJobs(after: .days(2))
+        expectEqual(new.charges.sorted(), [700, 700, 1_000, 1_000])
+        try await new.runJobs(after: .days(5))
+        expectEqual(new.charges.count { $0 == 700 }, 3)
+    }
+
     @Test func aGiftThatBeganInTheGapGoesOn() async throws {
         let backup = try await old.backUp()
         try await old.giveWeekly(700, to: event)

@@ -60,8 +60,8 @@ public struct Payment: DatedRecord, Hashable {
     var firstPoll: Instant
     /// Whether the gateway should save the card for off-session charges.
     package let keepsCard: Bool
-    /// The saved card. With ``keepsCard`` it is set once an intent exists; otherwise it was saved earlier and is the
-    /// card to charge.
+    /// The saved card. Without ``keepsCard``, it was saved earlier and is the card to charge. With it, it is set once an
+    /// intent exists, and is until then the card that the new one replaces, if any.
     package var keptCard: KeptCard?
     /// Set while the payment is processing, if a decline counts against a limit.
     var screening: Screening?

@@ -92,7 +92,8 @@ public struct CardOrder: Hashable, Sendable {
     public var purpose: Payment.Purpose
     /// Whether the gateway should save the card for off-session charges.
     public var keepsCard = false
-    /// A previously saved card to charge off-session.
+    /// A previously saved card to charge off-session. A checkout with ``keepsCard`` instead saves the new card for the
+    /// same customer.
     public var keptCard: KeptCard?
     /// The payment's start time, or nil for the node's estimate of now, which may lag commit timestamps by seconds.
     package var begun: Instant?

@@ -73,6 +73,7 @@ extension Payments {
         request.description = payment.dashboardText
         request.statementName = if let name { name } else { await statementName(of: payment) }
         request.keepsCard = payment.keepsCard
+        request.customer = payment.keptCard?.customer
         request.memo = payment.memo
         request.submitType =
             switch payment.purpose.kind {

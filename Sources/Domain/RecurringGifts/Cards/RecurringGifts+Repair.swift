@@ -38,6 +38,8 @@ extension RecurringGifts {
         let title = known.interval.checkoutItem
         var order = try await donations.order(payable ?? known.gift, by: .checkout(returnURL: returnURL), title: title)
         order.order.keepsCard = true
+        // After a restore, only the charges of this card's customer show that the date is paid.
+        order.order.keptCard = known.card
         order.order.begun = snapshot.timestamp.instant
         order.order.occurrence = date.map(known.occurrence)
         order.donation.recurringGift = id

@@ -187,7 +187,7 @@ extension Transaction {
         case (.ended, _):
             // The gift was ended before the payment was decided.
             if let card = gift.card { try schedule(CardDeletion(card, of: id), at: Home(namedBy: id), due: now) }
-            if let card = try await card(of: donation), gift.card == nil || undecided.isRepair {
+            if let card = try await card(of: donation), card != gift.card, gift.card == nil || undecided.isRepair {
                 try schedule(CardDeletion(card, of: id, number: donation.id.rawValue), at: Home(namedBy: id), due: now)
             }
         case (_, .succeeded) where undecided.isRepair:
