@@ -44,6 +44,8 @@ struct RecurringRow: Sendable {
     let repair: Repair?
     /// Whether the donor has begun a payment that they can finish on the page of ``latest``.
     let isPaying: Bool
+    /// Whether an organization has paused its shares of a gift that is still active.
+    let hasPausedShares: Bool
     let button: Button?
     let isChangeable: Bool
 
@@ -90,7 +92,8 @@ struct RecurringRow: Sendable {
         isPaying = gift.awaitsDonorsPayment && gift.status != .processing
         // Resuming would skip the date that a repair pays, so a lapsed gift offers only the repair.
         let mayResume = mayCharge && repair == nil && gift.stopCause != .cardUnusable
-        button = gift.button(mayResume: mayResume && (installment.gift != nil || gift.pauseReason == .organizer))
+        hasPausedShares = gift.status == .active && !gift.withheld.isEmpty
+        button = gift.button(mayResume: mayResume && (installment.gift != nil || !gift.withheld.isEmpty))
         isChangeable = (gift.status == .active || gift.status == .paused) && own.contains { $0.status == .open }
     }
 }

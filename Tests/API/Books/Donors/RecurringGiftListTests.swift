@@ -81,6 +81,15 @@ import Testing
             }
             expectEqual(scene.world.charges(at: scene.now).map(\.amount), [4_700, 1_700, 700, 1_700])
             try await expectEqual(scene.mails().count { $0.contains("recurring-gift-changed") }, 3)
+
+            // The donor can resume the share too, as their email says.
+            try await expectEqual(change(#"{"status": "paused"}"#).status, 200)
+            let vera = Browser(scene.client.client)
+            let link = try require(try await scene.links("/guest/open", inMailsWith: "recurring-gift-changed").first)
+            let page = try await vera.open("/guest/open?token=\(link)")
+            let action = try require(page.html.firstMatch(of: #/action="(/me/recurring/[0-9]+)/#)?.1)
+            _ = try await vera.send(page.form(String(action)))
+            try await expectEqual(scene.listed().map { $0["status"].string }, ["active"])
         }
     }
 
