@@ -79,11 +79,15 @@ package struct PaidGift: Sendable {
 extension Snapshot {
     /// Returns the settled gifts that some users have made since a time, by organization. The result may include older
     /// gifts.
+    ///
+    /// - Parameter reader: A guest does not get the gifts whose address staff have corrected.
     func paidGifts(
         by payers: [UserID],
+        for reader: UserID,
         to wanted: OrganizationID?,
         since: Instant
     ) async throws -> [(builder: StatementBuilder, gifts: [PaidGift])] {
+        let isCorrected = try await !organizationsCorrecting(guest: reader).isEmpty
         var donations: [Stored<Donation>] = []
         for payer in payers {
             for try await stored in ListCursor({ try await self.donations(of: payer, $0) }) {
@@ -91,6 +95,8 @@ extension Snapshot {
                 // further.
                 let made = stored.record.made ?? stored.version.instant
                 if made.advanced(by: .days(31)) < since { break }
+                let subject = NoticeSubject("donation", stored.record.id.rawValue)
+                if isCorrected, try await correctedAddress(for: subject, of: payer) != nil { continue }
                 if stored.record.status == .succeeded { donations.append(stored) }
             }
         }
@@ -111,7 +117,7 @@ extension Snapshot {
 
     /// Returns the gifts that a user has paid to any organization in a span of time, oldest first.
     package func paidGifts(by user: UserID, during span: Range<Instant>) async throws -> [PaidGift] {
-        try await paidGifts(by: [user], to: nil, since: span.lowerBound).flatMap(\.gifts)
+        try await paidGifts(by: [user], for: user, to: nil, since: span.lowerBound).flatMap(\.gifts)
             .filter { span.contains($0.donation.paidAt) }.sorted(by: PaidGift.isEarlier)
     }
 

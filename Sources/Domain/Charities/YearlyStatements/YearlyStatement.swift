@@ -128,7 +128,7 @@ extension Snapshot {
         since: Instant
     ) async throws -> [YearlyStatement] {
         let name = try await accountName(of: user)
-        return try await paidGifts(by: [user] + guestUsers(of: user), to: wanted, since: since)
+        return try await paidGifts(by: [user] + guestUsers(of: user), for: user, to: wanted, since: since)
             .flatMap { $0.builder.statements(of: $0.gifts, by: user, named: name) }
             .sorted { ($1.period.year, $0.organization) < ($0.period.year, $1.organization) }
     }

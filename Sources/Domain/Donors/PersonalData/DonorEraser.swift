@@ -74,7 +74,6 @@ struct DonorEraser: Sendable {
         for (series, share) in remainder.series where share.amount > 0 {
             try await commit { txn in
                 _ = try await recurring.end(series.id, of: series.gift.donor, for: organization, in: txn)
-                try await txn.eraseDetails(ofEnded: series.id, of: series.gift.donor)
             }
         }
         guard let user = record.user, !remainder.online.isEmpty else { return }
@@ -105,6 +104,11 @@ struct DonorEraser: Sendable {
             let book = try await DonorBook(of: known.organization, in: txn, context)
             let remainder = try await Remainder(of: known, book.reader)
             guard remainder.offline.isEmpty, remainder.online.isEmpty else { return false }
+            // A guest's name selects the record whose corrected address gets the email about the end of the gift. If
+            // the name went before the record, that email would go to the former address.
+            for (series, share) in remainder.series where share.amount > 0 {
+                try await txn.eraseDetails(ofEnded: series.id, of: series.gift.donor)
+            }
             guard let record = book[known.id] else { return true }
             book.delete(record.id)
             if remainder.hasUser {

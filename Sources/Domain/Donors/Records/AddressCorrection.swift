@@ -71,14 +71,14 @@ extension Snapshot {
 
     private func correctedAddress(of user: UserID, named name: String?, givingTo ids: [EventID]) async throws -> String?
     {
-        var agreed: String?
+        var addresses: [String] = []
         for organization in Set(try await events(ids).compactMap { $0?.organizationID }).sorted() {
-            guard let address = try await correctedAddress(of: user, named: name, by: organization),
-                FoldedAddress(address) == FoldedAddress(agreed ?? address)
-            else { return nil }
-            agreed = address
+            guard let address = try await correctedAddress(of: user, named: name, by: organization) else { return nil }
+            addresses.append(address)
         }
-        return agreed
+        // One organization's erasure must not give a divided gift back to the former address.
+        if addresses.contains("") { return "" }
+        return Set(addresses.map { FoldedAddress($0).text }).count == 1 ? addresses[0] : nil
     }
 
     private func correctedAddress(

@@ -132,6 +132,8 @@ import Testing
             }
             try await expectEqual(Self.gifts(signedIn, scene), Set(untouched))
             try await expectEqual(scene.send(.get, "/v1/users/me/donations", signedIn).json["items"].array?.count, 3)
+            let statements = try await scene.send(.get, "/v1/users/me/statements", signedIn).json["items"].array
+            expectEqual(statements?.compactMap { $0["count"].int }.reduce(0, +), 3)
             try await expectEqual(scene.send(.get, "/v1/guests/me/export", signedIn).code, "address-corrected")
             try await expectEqual(scene.send(.delete, "/v1/guests/me", signedIn).code, "address-corrected")
 
@@ -159,6 +161,26 @@ import Testing
                 try await Self.correct(scene, to: address)
                 try await expectEqual(scene.open(link).status, status)
             }
+        }
+    }
+
+    @Test func oneCharitysErasureDoesNotGiveADividedGiftBackToTheOldAddress() async throws {
+        try await GuestScene.run { scene in
+            let other = try await scene.client.user("otto")
+            let cause = try await scene.make("/v1/events", #"{"name": "A roof", "currency": "USD"}"#, other.accessToken)
+            let gift = """
+                {"allocations": [{"eventId": "\(scene.event)", "amount": 500}, {"eventId": "\(cause)", "amount": 500}], \
+                "currency": "USD", "source": {"type": "card", "token": "tok_ok"}}
+                """
+            _ = try await scene.make("/v1/donations", gift, scene.visit("Vera Verity"))
+            let link = try require(try await scene.links("/guest/open").first)
+            let donor = try await Self.donor(scene)
+            try await Self.correct(scene, to: Self.new)
+            let elsewhere = donor.replacing(scene.organizer.id, with: other.id)
+            try await scene.patch(elsewhere, #"{"email": "\#(Self.new)"}"#, other.accessToken)
+            try await expectEqual(scene.open(link).status, 410)
+            try await expectEqual(scene.send(.delete, donor, scene.organizer.accessToken).status, 204)
+            try await expectEqual(scene.open(link).status, 410)
         }
     }
 

@@ -162,7 +162,7 @@ import Testing
             let formerMailbox = try await scene.ownBrowser()
             let uri = world.uri + "/donors/\(scene.donor)"
             _ = try await world.client.send(.patch, uri, as: world.owner, body: #"{"email": "new@example.org"}"#)
-            try await world.browser(world.owner).open(scene.page + "/erase").text.expect(has: "no email is sent")
+            try await world.browser(world.owner).open(scene.page + "/erase").text.expect(has: "may get no email")
             try await world.runJobs()
             let sent = world.sentMails.count
             try await expectEqual(world.client.send(.delete, uri, as: world.owner).status, 204)
