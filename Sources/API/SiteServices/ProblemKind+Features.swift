@@ -22,4 +22,5 @@ extension ProblemKind {
     package static let promoExhausted = ProblemKind("promo-exhausted", 409, "The promo code is used up.")
     package static let alreadyPaid = ProblemKind("already-paid", 409, "The reservation is paid already.")
     package static let paymentInProgress = ProblemKind("payment-in-progress", 409, "A payment is under way.")
+    package static let upgradeNotFinished = ProblemKind("upgrade-not-finished", 409, "An upgrade is under way.")
 }

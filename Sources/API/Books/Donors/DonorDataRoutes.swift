@@ -38,7 +38,7 @@ struct DonorDataRoutes: SimpleRouteGroup {
                     """,
                 for: .users(foreign: 404),
                 reply: .nothing,
-                problems: [.openPayment, ProblemKind("upgrade-not-finished", 409, "An upgrade is under way.")]
+                problems: [.openPayment, .upgradeNotFinished]
             ) { call in try await platform.donorData.erase(call.id("donor"), of: call.id("id"), by: call.user()) },
         ]
     }

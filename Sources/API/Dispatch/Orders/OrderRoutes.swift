@@ -114,7 +114,7 @@ struct OrderRoutes: PlatformRouteGroup {
                 "For managers, until the work has ended. If work may have been done, the order becomes `unpaid` with a "
                     + "total of 0, until a manager corrects or waives it. Otherwise it is `cancelled`. To choose an "
                     + "associate who is offline or booked, assign the request afterwards.",
-                problems: [.associateUnavailable, ProblemKind("upgrade-not-finished", 409, "An upgrade is under way.")]
+                problems: [.associateUnavailable, .upgradeNotFinished]
             ) { .reassign(to: $0.alternative("associateId", .id(UserID.self), "Gets the first offer.")) },
             route(
                 .correct,

@@ -89,8 +89,7 @@ package struct ReservationRoutes: PlatformRouteGroup {
                 .paymentDeclined, .insufficientFunds, .balanceLimit, .tooManyUnsettled, .eventClosed,
                 ProblemKind.alreadyPaid,
                 ProblemKind.paymentInProgress, Self.holdExpired, TicketGuestRoutes.attendeesMissing,
-                Self.limitReached, ProblemKind.addressNotConfirmed,
-                ProblemKind("upgrade-not-finished", 409, "An upgrade is under way."),
+                Self.limitReached, ProblemKind.addressNotConfirmed, ProblemKind.upgradeNotFinished,
             ] + ProblemKind.cardProblems
         ) { call in
             let id: ReservationID = try call.id("reservation")
