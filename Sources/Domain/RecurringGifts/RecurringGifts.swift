@@ -55,7 +55,9 @@ public struct RecurringGifts: Sendable {
         order.donation.date = now
         let made = RecurringGift(id, draft, first: order.donation, made: now, in: zone, .processing)
         order.order.occurrence = made.occurrence(on: now)
-        return try await donations.pay(order, once: key) { txn throws(TransactionError) in
+        let refusal = try await donations.pledgeRefusal(of: draft.gift)
+        return try await donations.pay(order, once: key) { txn in
+            if let refusal { throw refusal }
             try await txn.insert(made)
         } answer: { donation, txn in
             // An earlier attempt of the request may have created it under another id.
@@ -76,7 +78,8 @@ public struct RecurringGifts: Sendable {
         donation.recurringGift = id
         donation.date = now
         let made = RecurringGift(id, draft, first: donation, made: now, in: zone, .active)
-        return try await donations.give(donation, of: draft.gift, once: key, answer(made)) {
+        let refusal = try await donations.pledgeRefusal(of: draft.gift)
+        return try await donations.give(donation, of: draft.gift, once: key, answer(made), refusal: refusal) {
             txn throws(TransactionError) in
             var gift = made
             try gift.wait(for: made.date, in: txn)

@@ -1,11 +1,11 @@
-import DomainCore
+package import DomainCore
 import KVStore
 
 extension Donations {
     /// Returns the error for a sponsor's payment that does not say which pledge it pays, or nil for any other gift.
     ///
     /// The pledges are read outside the donation's transaction, because every matched gift changes their record.
-    func pledgeRefusal(of gift: Gift) async throws -> DomainError? {
+    package func pledgeRefusal(of gift: Gift) async throws -> DomainError? {
         guard gift.options.fulfillsPledge else { return nil }
         let keys = gift.allocations.map { PledgeKeys.pledges(of: $0.event) }
         let causes: [Stored<CausePledges>] = try await services.database.snapshot().existingRecords(at: keys)

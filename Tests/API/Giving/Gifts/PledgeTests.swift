@@ -115,6 +115,9 @@ extension CheckoutScene {
                 let refused = try await scene.post("/v1/donations", body, key: key)
                 expectEqual(refused.status, 422, "\(refused.text)")
                 expectContains(refused.text, "/pledgeId")
+                let monthly = #"{"interval": "monthly", "# + body.dropFirst()
+                let series = try await scene.post("/v1/recurring-gifts", monthly, key: key)
+                expectContains(series.text, "/pledgeId")
             }
             let id = try require(try await scene.get(newer)["id"].string)
             let browser = try await scene.browser(scene.organizer)
