@@ -68,6 +68,30 @@ import Testing
         try await expectEqual(Verification(platform.services.database).run().breaches, [])
     }
 
+    @Test func aTransferThatAChargebackHasOvertakenIsNotOwedAgain() async throws {
+        try await finishBackfills()
+        _ = try await failRefund()
+        let dispute = try await platform.chargeBack()
+        try await expectNil(repay(1_000))
+        platform.world.win(dispute: dispute)
+        try await platform.hear(dispute)
+        try await expectEqual(owed(), [])
+        try await expectEqual(platform.wallet(), 500)
+    }
+
+    @Test func aTopUpsRefundThatADisputeHasOvertakenIsNotOwed() async throws {
+        try await finishBackfills()
+        try await platform.take(500, key: "kept")
+        try await platform.take(1_000, from: "tok_refund_late", key: "disputed")
+        let refund = try await platform.refundInDashboard()
+        try await platform.hear(refund)
+        try await platform.chargeBack()
+        try await platform.hear(refund)
+        try await expectEqual(platform.wallet(), 500)
+        try await expectEqual(owed(), [])
+        try await expectEqual(repay(500), "nothing-owed")
+    }
+
     @Test func aChargebackTakesTheOwedMoneyUntilTheDisputeIsWon() async throws {
         try await finishBackfills()
         _ = try await failRefund()

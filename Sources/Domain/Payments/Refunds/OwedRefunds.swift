@@ -10,6 +10,7 @@ import KVStore
 ///
 /// - A redirected refund adds to it, and an admin's repayment lowers it.
 /// - A chargeback or a dashboard refund of the same payment lowers it, and their return restores it.
+/// - The failed refund of a top-up is not owed as far as a chargeback has already repaid that top-up.
 /// - Any other debit uses the wallet's other money first. Owed money that the user has spent is no longer owed.
 struct OwedRefunds {
     private struct Share {
@@ -56,6 +57,8 @@ struct OwedRefunds {
     private mutating func replay(_ entries: [LedgerEntry], _ refunds: [Refund]) {
         let byID = Dictionary(uniqueKeysWithValues: refunds.map { ($0.id.rawValue, $0) })
         var balance: Int64 = 0
+        // The chargebacks of the payments that have no share yet.
+        var chargedBack: [UInt64: Int64] = [:]
         for entry in entries {
             let amount = entry.money.amount
             balance += amount
@@ -63,21 +66,37 @@ struct OwedRefunds {
             let reference = refund?.payment?.rawValue ?? entry.reference
             let index = shares.firstIndex { $0.payment.rawValue == reference }
             if entry.kind == .refund, case .platform(.bank, _) = entry.counterpart {
-                limit(to: max(0, total + amount))
-                maxRepayment = 0
+                repay(-amount)
             } else if amount > 0, let refund, refund.isRedirected, let payment = refund.payment {
                 if index == nil { shares.append(Share(payment: payment)) }
-                shares[index ?? shares.count - 1].owed += amount
-                total += amount
+                let overtaken = refund.purpose.kind == .topUp ? min(amount, max(0, chargedBack[reference] ?? 0)) : 0
+                chargedBack[reference]? -= overtaken
+                shares[index ?? shares.count - 1].reclaimed += overtaken
+                shares[index ?? shares.count - 1].owed += amount - overtaken
+                total += amount - overtaken
             } else if let index, case .platform(.gatewayClearing, _) = entry.counterpart {
                 let change = max(-shares[index].owed, min(amount, shares[index].reclaimed))
                 shares[index].owed += change
                 shares[index].reclaimed -= change
                 total += change
+            } else if entry.kind != .refund, case .platform(.gatewayClearing, _) = entry.counterpart {
+                chargedBack[reference, default: 0] -= amount
             }
             limit(to: max(0, balance))
             maxRepayment = max(maxRepayment, total)
         }
+    }
+
+    /// Applies a bank transfer. What it has paid beyond the total is not owed again if a chargeback is returned.
+    private mutating func repay(_ amount: Int64) {
+        var excess = max(0, amount - total)
+        limit(to: max(0, total - amount))
+        for index in shares.indices {
+            let part = min(shares[index].reclaimed, excess)
+            shares[index].reclaimed -= part
+            excess -= part
+        }
+        maxRepayment = 0
     }
 
     /// Lowers the total to an amount, taking from the oldest payments first.

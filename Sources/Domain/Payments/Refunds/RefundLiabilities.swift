@@ -45,6 +45,7 @@ package struct RefundLiabilities: Sendable {
 
     /// Records that an amount was paid to a payer from the platform's bank account. Gala sends no money itself, and the
     /// caller must check the admin's role. If the user has spent the money in the meantime, their wallet gets a debt.
+    /// If a chargeback has taken a guest's money in the meantime, the excess is written off.
     ///
     /// - Returns: The outcome. Refusals: `nothing-owed`, also if less is owed than the amount.
     package func repay(
@@ -55,10 +56,15 @@ package struct RefundLiabilities: Sendable {
         answer: (TransferID) -> RecordedResponse
     ) async throws -> IdempotentResult {
         let id: TransferID = try await services.ids.mint()
+        let writeOff: TransferID = try await services.ids.mint()
         let account = DebtAccount(.user(payer), money.currency)
         return try await Requests(services).run(key, .init(.guestRepayment, id)) { txn in
             let owed = try await OwedRefunds(to: payer, money.currency, in: txn)
-            guard money.amount > 0, money.amount <= owed.maxRepayment else { throw Self.nothingOwed }
+            guard money.amount > 0 else { throw Self.nothingOwed }
+            if money.amount > owed.maxRepayment {
+                guard payer.isGuest else { throw Self.nothingOwed }
+                try await Self.writeOffReclaimed(money.amount - owed.total, of: payer, account, as: writeOff, in: txn)
+            }
             let bank = LedgerAccount.platform(.bank, Home(namedBy: id))
             var transfer = Transfer(id: id, from: .wallet(payer), to: bank, money, .refund, reference: admin.rawValue)
             if money.amount > owed.total {
@@ -72,6 +78,32 @@ package struct RefundLiabilities: Sendable {
             }
             return answer(id)
         }
+    }
+
+    /// Writes off an amount that was owed to a guest, and that both the gateway and an admin have paid. The payments
+    /// note it, so that a won dispute reverses the write-off instead of making the amount owed again.
+    private static func writeOffReclaimed(
+        _ amount: Int64,
+        of guest: UserID,
+        _ account: DebtAccount,
+        as id: TransferID,
+        in txn: Transaction
+    ) async throws {
+        let refunds = try await txn.allRecords(Refund.self, under: RefundKeys.refunds(to: guest)).map(\.record)
+        var rest = amount
+        for paymentID in Set(refunds.filter { $0.money.currency == account.currency }.compactMap(\.payment)).sorted() {
+            guard let old = try await txn.payment(paymentID, of: guest)?.record,
+                let writtenOff = old.repayment.writtenOff
+            else { continue }
+            let part = min(rest, old.reclaimed - writtenOff)
+            guard part > 0 else { continue }
+            var payment = old
+            payment.repayment.writtenOff = writtenOff + part
+            try await txn.save(payment, replacing: old)
+            rest -= part
+        }
+        guard rest == 0 else { throw nothingOwed }
+        try await txn.writeOff(amount, ofGuest: account, as: id)
     }
 
     private static let nothingOwed = DomainError(.conflict, "nothing-owed", "Less than this is owed to the payer.")

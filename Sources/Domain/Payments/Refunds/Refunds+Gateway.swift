@@ -86,7 +86,11 @@ extension Refunds {
                             refund.isWithheld = true
                             try await withholding(txn)
                         } else {
-                            try await redirectToWallet(&refund, as: back, in: txn)
+                            try redirectToWallet(&refund, as: back, in: txn)
+                            // A payer who already has the money is owed no bank transfer.
+                            if report != .alreadyRepaid {
+                                try await txn.announceRedirection(of: refund, at: services.now)
+                            }
                         }
                     }
                     try await txn.save(refund, replacing: old)
@@ -135,7 +139,7 @@ extension Refunds {
         _ refund: inout Refund,
         as id: TransferID,
         in txn: Transaction
-    ) async throws(TransactionError) {
+    ) throws(TransactionError) {
         refund.target = .wallet
         let transfer = Transfer(
             id: id,
@@ -148,7 +152,6 @@ extension Refunds {
             isAnonymous: refund.purpose.kind == .donation
         )
         try Ledger.post(transfer, in: txn)
-        try await txn.announceRedirection(of: refund, at: services.now)
     }
 
     /// Handles a callback about a refund.

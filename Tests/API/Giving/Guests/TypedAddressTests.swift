@@ -107,6 +107,26 @@ import Testing
         }
     }
 
+    @Test func aTransferThatAChargebackHasOvertakenIsRecordedAndNeverOwedAgain() async throws {
+        try await GuestScene.run { scene in
+            let gift = try await scene.give("tok_refund_fails")
+            try await scene.refund(gift)
+            let dispute = try await scene.chargeBack(gift)
+            for (index, (amount, status)) in [(5_001, 409), (5_000, 201), (1, 409)].enumerated() {
+                let path = "/v1/guest-liabilities/\(gift.donor)/repayments"
+                let body = #"{"amount": \#(amount), "currency": "USD"}"#
+                let answer = try await scene.send(.post, path, scene.client.token, body, key: "repay-\(index)")
+                expectEqual(answer.status, status, "\(answer.text)")
+            }
+            let platform = scene.server.platform
+            expect(try await platform.services.database.snapshot().debts(of: gift.donor).isEmpty)
+            scene.world.win(dispute: dispute, at: scene.now)
+            try await platform.disputes.heard(ofDispute: dispute)
+            try await expectEqual(scene.amountsOwed(), [])
+            try await expectEqual(Verification(platform.services.database).run().breaches, [])
+        }
+    }
+
     @Test func aStrangerWhoWasRepaidCannotChargeBackAnothersMoney() async throws {
         try await GuestScene.run { scene in
             let gifts = [try await scene.give("tok_refund_fails"), try await scene.give("tok_refund_fails")]
