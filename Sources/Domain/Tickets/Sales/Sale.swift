@@ -84,12 +84,14 @@ package struct Sale: Sendable {
         }
     }
 
-    /// The method of the latest payment: `wallet`, the gateway's method or an offline method. It is nil if no money has
-    /// arrived.
+    /// The method of the payment that was recorded last: `wallet`, the gateway's method or an offline method. It is nil
+    /// if no money has arrived.
     package var method: String? {
         let offline = offlinePayments.last { !$0.isVoid }
         guard let online = reservation.onlinePayments.last else { return offline?.method.name }
-        guard let offline, let charged = online.charged, charged.utcDay < offline.date else { return online.method }
+        guard let offline, let recorded = offline.recordedAt, let charged = online.charged, charged < recorded else {
+            return online.method
+        }
         return offline.method.name
     }
 

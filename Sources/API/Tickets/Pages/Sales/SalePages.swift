@@ -174,6 +174,7 @@ struct SalePages: OrganizerPageGroup {
             surplus.reduce(sale.dueBack(at: event).amount) { $0 + $1.payment.net.amount },
             event.currency
         )
+        let zone = try await snapshot.bookZone(of: event.organizationID)
         let view = One(
             event: event.id.description,
             who: reservation.holderName(in: try await lookup.names([reservation.namedHolder])),
@@ -199,7 +200,7 @@ struct SalePages: OrganizerPageGroup {
                 return PaymentRow(state: payment.state, text: text, link: payment.pageLink)
             },
             cardParts: reservation.cardParts.map { part in
-                let day = DonorsText.day(event.day(at: part.charged ?? reservation.made))
+                let day = DonorsText.day(zone.date(at: part.charged ?? reservation.made))
                 return "\(MoneyText.exact(Money(part.amount, event.currency))), \(part.method), \(day)"
             },
             dueBack: dueBack.amount > 0 ? MoneyText.exact(dueBack) : nil,
