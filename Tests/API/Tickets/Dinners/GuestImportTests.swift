@@ -76,6 +76,7 @@ import Testing
                 ["Ada Alder"]
             ),
             ("Name,RSVP\nAda Alder,yes\nBo Birch,maybe", ["status1": "no"], ["Ada Alder"]),
+            ("Name,RSVP,Role\nBo Birch,No,Guest\nAda Alder,Yes,Guest", ["column2": "unused"], ["Ada Alder"]),
             ("Name\nAda Alder\nTotal", ["labels": "no"], ["Ada Alder"]),
             ("Name,Status\nAda Alder,Going\nBo,declined\nCy,waitlist\nDi,Cancelled", [:], ["Ada Alder"]),
         ]

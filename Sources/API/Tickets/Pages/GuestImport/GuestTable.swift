@@ -148,7 +148,7 @@ struct GuestTable {
         var body = rows[(index + 1)...]
         var parts = [rows[index].cells]
         // Headings may take two rows, of which either can be the better known.
-        if let below = body.first, GuestColumn.knownHeadings(in: below.cells) > 0 {
+        if let below = body.first, Self.continuesHeadings(below.cells, below: rows[index].cells) {
             parts.append(body.removeFirst().cells)
         } else if index > 0, rows[index - 1].cells.count(where: { !$0.isEmpty }) > 1 {
             parts.insert(rows[index - 1].cells, at: 0)
@@ -171,6 +171,15 @@ struct GuestTable {
         }
         if hasOpenChoices { return }
         for (line, cells) in coming { add(Result { try GuestLine(line, cells, columns, headings) }) }
+    }
+
+    /// A guest's row may have words such as `No` and `Guest` too, but it has a name below the heading of the names.
+    private static func continuesHeadings(_ cells: [String], below headings: [String]) -> Bool {
+        GuestColumn.knownHeadings(in: cells) > 0
+            && !zip(headings, cells).contains { heading, cell in
+                GuestColumn(heading: heading)?.namesGuest == true && !cell.isEmpty && GuestColumn(heading: cell) == nil
+                    && GuestColumn(heading: heading + " " + cell) == nil
+            }
     }
 
     /// Returns a column's heading, given its cells in the rows of headings.
