@@ -10,8 +10,6 @@ import KVStore
 /// An entry counts only after an erasure, and reversing the reassignment does not remove it. If staff reverse a
 /// reassignment and the giver is then erased, the charity repays a claim that it could have kept.
 extension GiftAidDeclaration {
-    private static let maxReassigned = 200
-
     static func recordReassignments(of change: DonorBookChange, in txn: Transaction) async throws {
         for case (let old?, let new?) in change.offlineGifts where new.contact != old.contact {
             guard let contact = old.contact else { continue }
@@ -48,7 +46,7 @@ extension GiftAidDeclaration {
         for declaration in found {
             let old = try await txn.declaration(declaration.id, of: organization)
             var new = old
-            new.reassigned = (old.reassigned + ids(old).filter { !old.reassigned.contains($0) }).suffix(maxReassigned)
+            new.reassigned += ids(old).filter { !old.reassigned.contains($0) }
             if new != old { try await txn.save(new, replacing: old) }
         }
     }

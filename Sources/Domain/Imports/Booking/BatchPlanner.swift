@@ -21,6 +21,8 @@ struct BatchPlanner {
     }
 
     private static let operationsPerChange = 8
+    /// The refund rows that a slot remembers. A preview refuses more, because a forgotten row would be missing from the
+    /// total when a later file adds another.
     private static let maxRefundRows = 100
 
     var batch: ImportBatch
@@ -46,6 +48,7 @@ struct BatchPlanner {
     private var oldGift: OfflineGift?
     /// Whether the current row has been tied to recorded money, because staff have confirmed the match.
     var hasAdopted = false
+    private var hasTooManyRefunds = false
 
     var upload: GiftImport { batch.upload }
     var isTrial: Bool { met != nil }
@@ -166,6 +169,12 @@ struct BatchPlanner {
             try await plan(candidate, among: keys)
         } else {
             try await plan(candidate)
+        }
+        if isTrial, hasTooManyRefunds || candidate.refunds.count > Self.maxRefundRows {
+            let rule =
+                "must have at most \(Self.maxRefundRows) refunds of the payment in line \(candidate.line), including "
+                + "those of earlier files: record further ones by hand"
+            throw DomainError.invalid("/file", "too-many-rows", rule)
         }
         if candidate.action == .book, upload.booked + upload.updated == before, batch.payment == nil {
             batch.upload.skipped += 1
@@ -348,6 +357,7 @@ struct BatchPlanner {
         var gift = old
         let payment = candidate.payment
         let refunds = refundRows(at: key, candidate)
+        if refunds.count > Self.maxRefundRows { hasTooManyRefunds = true }
         let contradicted = self[key].source.flatMap { source -> ImportedRow.Source? in
             // A row does not update the gift if it only repeats the amount that staff have since corrected.
             let earlier = source.amount ?? (old.isCorrected ? payment.entry.amount : nil)

@@ -80,6 +80,9 @@ struct ImportedRow: Record, Hashable {
     /// deleting it.
     var allHolders: [Holder] { source == nil ? holders + [Holder(upload: lastImport, copies: seen)] : holders }
 
+    /// Whether ``holders`` is full, so that it may have lost imports from its middle.
+    var mayOmitHolders: Bool { holders.count >= Self.maxHolders }
+
     /// Records that an import has found the row booked. Call it before ``meet(in:)``, which replaces the last import.
     mutating func hold(by id: GiftImportID) {
         guard allHolders.last?.upload != id else { return }

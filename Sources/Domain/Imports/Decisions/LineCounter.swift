@@ -7,7 +7,7 @@ import KVStore
 /// reverse, so the running balance takes precedence if the file has one.
 struct LineCounter {
     /// This limit keeps the plan within one stored value. Lines after the limit is reached have no ``LineID``.
-    private static let maxRepetitions = 16_000
+    static let maxRepetitions = 16_000
     private static let maxEarlierDigests = 8_000
 
     struct Result {

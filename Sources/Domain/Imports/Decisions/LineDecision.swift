@@ -63,6 +63,8 @@ package struct LineDecision: DatedRecord, Hashable {
     /// The imports that contain the line and are not undone, oldest first. Beyond ``maxAppearances``, those in the
     /// middle are dropped.
     package internal(set) var appearances: [Appearance] = []
+    /// Whether ``appearances`` has ever been full, so that an import that it does not list may contain the line.
+    private(set) var mayOmitAppearances = false
     /// A line with parts has no ``target``.
     package internal(set) var parts: [LinePart] = []
     package internal(set) var text: BankText?
@@ -140,6 +142,7 @@ package struct LineDecision: DatedRecord, Hashable {
         // The oldest imports are the least likely to be undone, and the newest the most likely to be opened.
         if appearances.count == Self.maxAppearances { appearances.remove(at: Self.maxAppearances / 2) }
         appearances.append(appearance)
+        if appearances.count >= Self.maxAppearances { mayOmitAppearances = true }
         if let balance, !balances.contains(balance) { balances = balances.suffix(Self.maxBalances - 1) + [balance] }
     }
 
@@ -167,6 +170,7 @@ package struct LineDecision: DatedRecord, Hashable {
         isRemembered = try reader.flag(ifPresent: 21) ?? false
         answer = try reader.number(ifPresent: 22)
         formerAnswer = try reader.record(ifPresent: 23)
+        mayOmitAppearances = try reader.flag(ifPresent: 24) == true || appearances.count >= Self.maxAppearances
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -193,5 +197,6 @@ package struct LineDecision: DatedRecord, Hashable {
         writer.flag(21, isRemembered ? true : nil)
         writer.number(22, answer)
         writer.record(23, formerAnswer)
+        writer.flag(24, mayOmitAppearances && appearances.count < Self.maxAppearances ? true : nil)
     }
 }

@@ -57,10 +57,14 @@ final class MoneyMatcher {
     ///
     /// - Throws: ``DomainError`` `invalid` if there are too many matches.
     func matches(of lines: [LineFacts], _ snapshot: Snapshot) async throws -> [LineMatches] {
-        guard let firstDay = lines.map(\.day).min() else { return [] }
+        guard let firstDay = lines.map(\.day).min(), let lastDay = lines.map(\.day).max() else { return [] }
         let catalog = try await catalog(from: firstDay, snapshot)
         let finder = DonorFinder(of: organization, in: snapshot)
-        let donors = try await finder.donors(of: lines)
+        var donors = try await finder.donors(of: lines)
+        if upload.keepsDecisions {
+            try await nearby.scan(near: firstDay...lastDay, of: catalog.query.events, snapshot)
+            try await addNearbyDonors(to: &donors, lines, finder.reader)
+        }
         let gifts = try await finder.gifts(of: donors, near: lines.map(\.day))
         var all = try zip(lines, donors).map { line, donors in
             let own = donors.flatMap { gifts[$0.id] ?? [] }.compactMap { gift in
@@ -71,7 +75,7 @@ final class MoneyMatcher {
             try count(matches: recorded.count)
             return LineMatches(recorded: recorded, due: catalog.due(like: line, from: donors), donors: donors)
         }
-        let unrelated = try await addScannedGifts(to: &all, lines, events: catalog.query.events, finder.reader)
+        let unrelated = try await addScannedGifts(to: &all, lines, finder.reader)
         try await addAliases(to: &all, lines, among: unrelated, snapshot)
         if hasDecisions { try await applyClaims(to: &all, lines, snapshot) }
         for index in all.indices {
@@ -105,6 +109,33 @@ final class MoneyMatcher {
 
     // MARK: Gifts outside the donors' lists
 
+    /// Adds the donors of nearby gifts whom ``DonorFinder`` has passed over, because many others share their name.
+    private func addNearbyDonors(to donors: inout [[Donor]], _ lines: [LineFacts], _ reader: DonorReader) async throws {
+        let missing = zip(lines, donors).map { line, found in
+            Set(nearby.donors(for: line)).subtracting(found.map(\.id)).sorted()
+        }
+        try await reader.load(Array(missing.joined()))
+        var names: [String: PersonName.Comparison] = [:]
+        func comparison(_ name: String) -> PersonName.Comparison {
+            let found = names[name] ?? PersonName.Comparison(PersonName(name))
+            names[name] = found
+            return found
+        }
+        func isSame(_ person: ContactDetails, _ other: ContactDetails) -> Bool {
+            if let email = person.email, let known = other.email, FoldedAddress(email) == FoldedAddress(known) {
+                return true
+            }
+            return comparison(person.name).matches(comparison(other.name))
+        }
+        for (index, ids) in missing.enumerated() where !ids.isEmpty {
+            let people = lines[index].possibleDonors
+            for donor in ids.compactMap(reader.donor) {
+                let isPayer = donor.records.contains { record in people.contains { isSame($0, record.details) } }
+                if isPayer, !donors[index].contains(where: { $0.id == donor.id }) { donors[index].append(donor) }
+            }
+        }
+    }
+
     /// Adds void gifts, gifts without a donor, and any gift for a line without a name. A bank may know a donor under
     /// another name, so an unknown payer is also matched with the transfers that staff have recorded.
     ///
@@ -112,17 +143,14 @@ final class MoneyMatcher {
     private func addScannedGifts(
         to all: inout [LineMatches],
         _ lines: [LineFacts],
-        events: [EventID],
         _ reader: DonorReader
     ) async throws -> [[MoneyMatch]] {
         var unrelated = [[MoneyMatch]](repeating: [], count: lines.count)
-        guard upload.keepsDecisions, let first = lines.map(\.day).min(), let last = lines.map(\.day).max() else {
-            return unrelated
-        }
-        try await nearby.scan(near: first...last, of: events, reader.snapshot)
+        guard upload.keepsDecisions else { return unrelated }
         let isNameless = zip(lines, all).map { $0.entry.donor == nil && $1.donors.isEmpty }
         var ids: Set<OfflineGiftID> = []
         for (line, isNameless) in zip(lines, isNameless) {
+            try count(matches: nearby.aliasCount(for: line))
             ids.formUnion(nearby.candidates(for: line, isNameless: isNameless))
         }
         let stored = try await reader.snapshot.offlineGifts(withIDs: ids.sorted(), of: organization).compactMap(\.self)

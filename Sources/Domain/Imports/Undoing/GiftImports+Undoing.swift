@@ -60,13 +60,17 @@ extension GiftImports {
         }
         guard var line = lines.map(\.record).min(by: { $0.money.amount < $1.money.amount }) else { return nil }
         var batch = ImportBatch(upload: upload)
-        let changed = try await ImportDependents(lines: [line], in: upload, snapshot, context).changedParts(of: line)
-        for part in changed {
+        let dependents = try await ImportDependents(lines: [line], in: upload, snapshot, context)
+        let isShared = dependents.mayBeInUnlistedImport(line)
+        let kept = isShared ? line.parts.filter(\.isKeepers) : dependents.changedParts(of: line)
+        for part in kept {
             guard let id = part.target else { continue }
-            batch.upload.keep(KeptMoney(id, amount: part.amount, on: line.date, because: .staff))
+            batch.upload.keep(
+                KeptMoney(id, amount: part.amount, on: line.date, because: isShared ? .otherImport : .staff)
+            )
         }
         batch.reversed = line
-        batch.reversed?.parts.removeAll(where: changed.contains)
+        batch.reversed?.parts.removeAll(where: kept.contains)
         line.parts.removeAll(where: \.isKeepers)
         batch.decisions = [line]
         return batch
@@ -82,7 +86,7 @@ extension GiftImports {
         let dependents = try await ImportDependents(gifts: gifts, rows: batch.rows, in: upload, snapshot, context)
         batch.keptDonors = dependents.donors
         for gift in gifts {
-            let heir = dependents.holders(of: gift, gift.row.flatMap { batch.rows[$0] }).first
+            let heir = dependents.heir(of: gift, gift.row.flatMap { batch.rows[$0] })
             let id = MoneyReference(gift.id)
             let own = dependents.reason(toKeep: id) ?? (heir == nil ? nil : .otherImport)
             guard let reason = own ?? dependents.line(thatBooked: gift).flatMap({ dependents.reason(toKeep: $0) })
@@ -117,7 +121,7 @@ extension GiftImports {
             let sales = dependents.sales(of: stored)
             // A gift that is left although nothing relies on it has passed to another import.
             let hasGift = !dependents.gifts(of: stored).isEmpty
-            let isShared = !decision.appearances.isEmpty
+            let isShared = !decision.appearances.isEmpty || !sales.isEmpty && dependents.mayBeInUnlistedImport(stored)
             let reason = isShared ? .otherImport : dependents.reason(toKeep: stored) ?? (hasGift ? .otherImport : nil)
             guard let reason else {
                 batch.removedDecisions.append(stored)

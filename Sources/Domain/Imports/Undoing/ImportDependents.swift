@@ -24,6 +24,9 @@ struct ImportDependents {
     private(set) var donors: Set<DonorID> = []
     /// The other finished imports that contain one of the gifts, with the time of their confirmation.
     private(set) var imports: [GiftImportID: Instant] = [:]
+    /// The other finished imports that may repeat rows, oldest first. They are read only if a row or a line is in more
+    /// imports than it can list.
+    private var repeatingImports: [GiftImport] = []
     private var reasons: [MoneyReference: Set<KeptMoney.Reason>] = [:]
     /// The decisions whose lines account for each gift. These are not Gift Aid claims.
     private var claims: [OfflineGiftID: [LineDecision]] = [:]
@@ -66,6 +69,15 @@ struct ImportDependents {
         {
             imports[other.id] = other.confirmedAt ?? other.createdAt
         }
+        let mayOmitImports =
+            rows.values.contains(where: \.mayOmitHolders)
+            || (lines + claims.values.joined()).contains(where: \.mayOmitAppearances)
+        guard mayOmitImports else { return }
+        let all = snapshot.all(GiftImport.byOrganization, under: ImportKeys.imports(of: organization))
+        repeatingImports = try await all.collect().map(\.record).filter { other in
+            other.id != upload.id && other.status == .done && other.duplicateOf == nil
+                && (other.isReconciled || other.skipped + other.updated > 0)
+        }.sorted { $0.id < $1.id }
     }
 
     // MARK: Results
@@ -121,6 +133,22 @@ struct ImportDependents {
         let byRow = row.map { row in row.allHolders.filter { row.source != nil || $0.copies >= row.booked } } ?? []
         let byDecision = (claims[gift.id] ?? []).flatMap(\.appearances)
         return (byRow.map(\.upload) + byDecision.map(\.upload)).filter { imports[$0] != nil }
+    }
+
+    /// Returns the import to which an undo passes a gift. If the gift is in more imports than its row or line can list,
+    /// this may be an import that does not contain it. The undo of that import then passes it on or removes it.
+    func heir(of gift: OfflineGift, _ row: ImportedRow?) -> GiftImportID? {
+        if let holder = holders(of: gift, row).first { return holder }
+        let mayOmitImports =
+            row?.mayOmitHolders == true || claims[gift.id]?.contains(where: \.mayOmitAppearances) == true
+        guard mayOmitImports, !gift.isVoidedByImport else { return nil }
+        let listed = Set(row?.allHolders.map(\.upload) ?? [])
+        return repeatingImports.first { !listed.contains($0.id) && $0.days?.contains(gift.date) != false }?.id
+    }
+
+    /// Returns whether an import that a line does not list may contain it.
+    func mayBeInUnlistedImport(_ line: LineDecision) -> Bool {
+        line.mayOmitAppearances && repeatingImports.contains { $0.days?.contains(line.date) != false }
     }
 
     // MARK: Reading

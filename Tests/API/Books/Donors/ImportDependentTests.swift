@@ -47,6 +47,33 @@ import Testing
         }
     }
 
+    @Test func aGiftStaysForAnImportThatItsRowCannotList() async throws {
+        try await TreasurerScene.run { scene in
+            var uploads: [String] = []
+            for number in 1...27 { uploads.append(try await Self.book("T1,Ada,1", ",Bo,\(number + 1)", in: scene)) }
+            let unlisted = uploads.remove(at: 13)
+            for upload in uploads { try await scene.undoStatement(upload) }
+            try await expectEqual(
+                scene.validGifts(),
+                [NetGift(donor: "Ada", amount: 100), NetGift(donor: "Bo", amount: 1_500)]
+            )
+            try await scene.undoStatement(unlisted)
+            try await expectEqual(scene.validGifts(), [])
+        }
+    }
+
+    @Test func aRecordedGiftIsFoundAmongManyNamesakes() async throws {
+        try await TreasurerScene.run { scene in
+            let letters = Array("bcdfghk")
+            let namesakes = letters.flatMap { first in letters.map { ",K\(first)i\($0) Smith,1,2031-01-05,cheque" } }
+            let header = "Transaction ID,Name,Amount,Date,Method"
+            try await scene.create(scene.previewStatement(namesakes, header: header) + "/confirm")
+            try await Self.book(",J. Smith,50", in: scene)
+            let upload = try await scene.previewStatement([",John Smith,50,2031-03-06,cheque"], header: header)
+            try await expectEqual(scene.openQuestions(of: upload).map(\.topic), ["probablyKnown"])
+        }
+    }
+
     @Test func anUndoKeepsWhatStaffHaveWorkedOn() async throws {
         try await TreasurerScene.run { scene in
             let upload = try await Self.book(",Ada,1", ",Bo,2", ",Cy,3", in: scene)

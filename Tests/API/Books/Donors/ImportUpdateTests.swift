@@ -68,6 +68,19 @@ import Testing
         }
     }
 
+    @Test func aFileWithMoreRefundsOfAPaymentThanCanBeRememberedIsRefused() async throws {
+        try await DonorScene.run { scene in
+            let header = "Transaction ID,Reference Txn ID,Type,Name,Amount,Date"
+            let refunds = (1...101).map { "R\($0),T1,Refund,Ada,-1,2024-12-02" }
+            let first = ["T1,,Donation,Ada,200,2024-11-30"] + refunds.dropLast()
+            try await scene.importLines(header, first.joined(separator: "\n"))
+            let refused = try await scene.upload((header + "\n" + refunds[100]).utf8)
+            expectEqual(refused.status, 422)
+            expectContains(refused.text, "at most 100 refunds")
+            try await expectEqual(scene.offline(), 10_000)
+        }
+    }
+
     @Test func aRefundInALaterFileIsDeductedOnce() async throws {
         try await DonorScene.run { scene in
             let header = "Transaction ID,Reference Txn ID,Type,Name,Amount,Date"
