@@ -60,7 +60,7 @@ struct GiftImportRoutes: SimpleRouteGroup {
                     (.string(), .string("@gifts.csv"))
                 },
                 reply: .recorded(GiftImportSchemas.full),
-                problems: [.eventClosed, .storageQuotaExceeded],
+                problems: [.eventClosed, .storageQuotaExceeded, .upgradeNotFinished],
                 upload
             ),
             Route(
@@ -133,7 +133,7 @@ struct GiftImportRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 body: GiftImportSchemas.correction,
                 reply: .value(GiftImportSchemas.full.stored),
-                problems: [.illegalTransition, .versionStale]
+                problems: [.illegalTransition, .versionStale, .upgradeNotFinished]
             ) { call in
                 try await imports.correct(call.id("import"), call.body, by: call.user())
             },
@@ -188,6 +188,7 @@ struct GiftImportRoutes: SimpleRouteGroup {
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),
                 problems: [
                     Self.hasQuestions, Self.running, .illegalTransition, .versionStale, .eventClosed, .balanceLimit,
+                    .upgradeNotFinished,
                 ]
             ) { call in
                 try await imports.confirm(
