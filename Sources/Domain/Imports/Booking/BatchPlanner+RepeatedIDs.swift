@@ -10,6 +10,44 @@ extension BatchPlanner {
         return candidate.isRepeated || count > 1 || count == 1 && gift(in: key, for: candidate) == nil
     }
 
+    /// Finds the ids that only another encoding's spelling has booked. Slot 0 shows whether an id has any gift.
+    mutating func findEarlierIDs(of candidates: [ImportCandidate]) async throws {
+        var spellings: [TransactionSlots.Name: [(id: String, key: DonorDigest)]] = [:]
+        var keys: [DonorDigest] = []
+        for candidate in candidates where !candidate.idsInOtherEncodings.isEmpty {
+            guard let name = candidate.slots, spellings[name] == nil else { continue }
+            let all = ([name.id] + candidate.idsInOtherEncodings).map { id in
+                (id: id, key: TransactionSlots.key(0, of: id, in: name.event, secrets))
+            }
+            spellings[name] = all
+            keys += all.map(\.key)
+        }
+        if keys.isEmpty { return }
+        try await loadRows(keys)
+        for (name, all) in spellings {
+            guard let booked = all.first(where: { self[$0.key].booked > 0 }), booked.id != name.id else { continue }
+            earlierIDs[name] = booked.id
+        }
+    }
+
+    /// Returns a row with the spelling in which its id was booked.
+    func withEarlierID(_ written: ImportCandidate) -> ImportCandidate {
+        guard !earlierIDs.isEmpty, let name = written.slots, let id = earlierIDs[name] else { return written }
+        let key = TransactionSlots.key(written.repetition, of: id, in: name.event, secrets)
+        var candidate = written
+        candidate.repeatableID = id
+        candidate.transaction = key
+        // The ids of its refunds may be spelled differently too.
+        var known = storedRows[key]?.source?.refunds ?? []
+        for (index, refund) in written.refunds.enumerated() {
+            guard let same = known.firstIndex(where: { $0.amount == refund.amount && $0.day == refund.day }) else {
+                continue
+            }
+            candidate.refunds[index] = known.remove(at: same)
+        }
+        return candidate
+    }
+
     /// Reads the slots of each repeated id, until the last slot is free and each row with that id has a free slot.
     mutating func loadSlots(for candidates: [ImportCandidate]) async throws {
         let ids = candidates.filter(mayHaveOtherGifts).compactMap(\.slots)

@@ -39,6 +39,8 @@ struct BatchPlanner {
     private var exported: Set<UInt64> = []
     /// The slots of the transaction ids that may belong to several gifts.
     var slots: [TransactionSlots.Name: TransactionSlots] = [:]
+    /// The spellings in which earlier imports have booked some of the ids, because they used another encoding.
+    var earlierIDs: [TransactionSlots.Name: String] = [:]
     let secrets: any SecretMaker
     /// In a trial, the number of booked copies that earlier rows have matched, by ``DonorDigest/short``. Otherwise nil.
     private let met: [UInt64: Int]?
@@ -74,7 +76,7 @@ struct BatchPlanner {
     /// - Parameter met: If it is not nil, the planner runs a trial, and its batch must not be written.
     init(
         trying upload: GiftImport,
-        for candidates: [ImportCandidate],
+        for written: [ImportCandidate],
         _ decisions: [LineID: LineDecision],
         _ met: [UInt64: Int]?,
         _ snapshot: Snapshot,
@@ -86,10 +88,12 @@ struct BatchPlanner {
         self.met = met
         secrets = context.secrets
         ids =
-            met != nil || candidates.isEmpty
-            ? candidates.map { UInt64($0.line) }[...]
-            : try await context.services.ids.mint(candidates.count).sorted()[...]
+            met != nil || written.isEmpty
+            ? written.map { UInt64($0.line) }[...]
+            : try await context.services.ids.mint(written.count).sorted()[...]
         let organization = upload.organization
+        try await findEarlierIDs(of: written)
+        let candidates = written.map { withEarlierID($0) }
         let digests =
             candidates.flatMap(\.contents) + candidates.compactMap(\.transaction) + candidates.compactMap(\.eventSlot)
         let aliases = candidates.compactMap { row -> DonorDigest? in
@@ -143,7 +147,8 @@ struct BatchPlanner {
 
     /// Plans the next row of the file.
     @discardableResult
-    mutating func add(_ candidate: ImportCandidate) async throws -> Verdict {
+    mutating func add(_ written: ImportCandidate) async throws -> Verdict {
+        let candidate = withEarlierID(written)
         let before = upload.booked + upload.updated
         let added = batch.added.count
         verdict = Verdict()

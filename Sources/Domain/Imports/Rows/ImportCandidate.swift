@@ -29,7 +29,11 @@ struct ImportCandidate {
     /// share of a payment that is divided among events.
     let eventSlot: DonorDigest?
     /// The transaction id, unless it comes from a gateway, whose ids never repeat.
-    let repeatableID: String?
+    var repeatableID: String?
+    /// The other spellings that the id has in other encodings of the file.
+    let idsInOtherEncodings: [String]
+    /// The number of earlier gifts in the file that have this id.
+    let repetition: Int
     /// Whether the file has other gifts with this id.
     let isRepeated: Bool
     /// The digest of the row's content, followed by the digests that earlier imports may have given the row. Empty if
@@ -181,6 +185,7 @@ struct ImportCandidate {
                 }
             }
             let slot = id.map { TransactionSlots.key(reading.link.repetition, of: $0, in: event, secrets) }
+            let otherIDs = others.compactMap { action == .deduct ? $0.payment.relatedID : $0.payment.transactionID }
             let gatewayID = id.flatMap { TransactionSlots.isFromGateway($0) ? $0 : nil }
             let shared = gatewayID.flatMap { id in
                 rules?.isPlanned == true ? TransactionSlots.key(reading.link.repetition, of: id, in: nil, secrets) : nil
@@ -200,6 +205,8 @@ struct ImportCandidate {
                 transaction: shared ?? slot,
                 eventSlot: shared == nil ? nil : slot,
                 repeatableID: gatewayID == nil ? id : nil,
+                idsInOtherEncodings: otherIDs.filter { $0 != id },
+                repetition: reading.link.repetition,
                 isRepeated: reading.link.repetition > 0 || reading.link.sharesID,
                 contents: contents,
                 answer: answer,

@@ -59,6 +59,7 @@ import Testing
     @Test(arguments: [
         "Name;Amount;Date\nÈve Brûlé;5;2024-01-15\nSøren Leb½uf;6;2024-01-16\n",
         "Name;Amount;Date;Transaction ID\nÈve Brûlé;5;2024-01-15;T1\nSøren Leb½uf;6;2024-01-16;T2\n",
+        "Name;Amount;Date;Transaction ID\nÈve Brûlé;5;2024-01-15;Nº2024-1\nSøren Leb½uf;6;2024-01-16;Nº2024-2\n",
         "Name;Amount;Date;Balance\nÈve Brûlé;5;2024-01-15;105\nSøren Leb½uf;6;2024-01-16;111\n",
     ])
     func aFileThatWasReadInAnyEncodingBooksNothingAgain(text: String) async throws {
