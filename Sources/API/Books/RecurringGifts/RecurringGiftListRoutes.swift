@@ -58,7 +58,7 @@ struct RecurringGiftListRoutes: SimpleRouteGroup {
                 for: .users(foreign: 404),
                 body: RecurringGiftSchemas.statusAndAmounts,
                 reply: .value(Self.gift),
-                problems: [.illegalTransition, .eventClosed]
+                problems: [.illegalTransition, .eventClosed, .upgradeNotFinished]
             ) { call in
                 try await directory.changeRecurringGift(
                     call.id("transaction"),

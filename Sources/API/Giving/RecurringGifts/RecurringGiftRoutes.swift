@@ -126,7 +126,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 reply: .recorded(RecurringGiftSchemas.gift, statuses: [201, 202]),
                 problems: [
                     .nothingDue, .paymentInProgress, .disputeOpen, .eventClosed, .balanceLimit, .paymentDeclined,
-                    .tooManyUnsettled,
+                    .tooManyUnsettled, .upgradeNotFinished,
                 ] + ProblemKind.cardProblems
             ) { call in
                 try await gifts.repair(
