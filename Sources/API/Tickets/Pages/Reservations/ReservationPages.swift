@@ -78,7 +78,7 @@ struct ReservationPages: SimplePageGroup {
         view.unpaid = try await UnpaidView(shown.reservation, event, platform)
         if shown.reservation.isPricedSale {
             let path = "/reservations/\(shown.reservation.id)"
-            if view.unpaid == nil { view.links.append(.init(path + "/receipt.pdf", tr("Receipt"))) }
+            if !shown.reservation.isUnpaid { view.links.append(.init(path + "/receipt.pdf", tr("Receipt"))) }
             view.links.append(.init(path + "/invoice", tr("Invoice")))
         }
         let id = shown.reservation.id
