@@ -14,14 +14,15 @@ package import KVStore
 // A correction does not apply to an anonymous gift. It applies to a gift for several organizations only if all of them
 // have entered the same address, because none may redirect another's emails.
 //
-// A correction outlasts the donor's erasure by staff. Its address is then empty, and the emails go to nobody.
+// A correction outlasts the donor's erasure by staff. Its address is then empty, and the emails go to nobody. For a
+// guest, that also holds after a new gift, until staff enter an address.
 
 extension DonorRecord {
     private var hasCorrection: Bool { isEmailCorrected || emailCorrectedAt != nil }
 
     /// Returns whether staff have entered an address that replaces a user's own.
     func correctsAddress(of user: User) -> Bool {
-        guard hasCorrection, isErased || details.email.map({ FoldedAddress($0) != user.address }) == true else {
+        guard hasCorrection, isErased || details.email.map({ FoldedAddress($0) != user.address }) != false else {
             return false
         }
         guard let confirmedAt = user.addressConfirmedAt else { return true }
@@ -101,7 +102,8 @@ extension Snapshot {
         guard name == User.guestName else { return nil }
         let ids = stored.guestNames.indices.map { DonorID(user: user, name: $0) }
         try await reader.load(ids)
-        return ids.filter { reader.records[$0]?.isErased == true }.compactMap(reader.correctedAddress).first
+        // A new gift may have renewed the erased record, so any correction closes these gifts.
+        return ids.contains { reader.correctedAddress(of: $0) != nil } ? "" : nil
     }
 
     /// Returns the organizations that have corrected the address of one of a guest user's donor records. For an

@@ -200,7 +200,9 @@ package final class DonorReader {
             records[id]?.visit = visit
         } else if var renewed = records[id], renewed.isErased {
             renewed.isErased = false
-            renewed.emailCorrectedAt = nil
+            // Anybody can give under a guest's name, and must not thereby reopen the former address's links.
+            renewed.isEmailCorrected = user.isGuest && renewed.emailCorrectedAt != nil
+            if !renewed.isEmailCorrected { renewed.emailCorrectedAt = nil }
             renewed.details.name = name
             renewed.visit = visit
             records[id] = followingOwner(renewed)

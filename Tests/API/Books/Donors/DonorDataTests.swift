@@ -170,6 +170,10 @@ import Testing
             expectEqual(world.sentMails(after: sent).map(\.recipient), [])
             try await expectEqual(formerMailbox.open("/guest/data/export.json").status, 409)
             try await formerMailbox.open("/me/gifts").text.expect(lacks: "£12")
+            try await scene.give(100)
+            try await world.runJobs(after: .seconds(10))
+            try await expectEqual(formerMailbox.open("/guest/data/export.json").status, 409)
+            try await formerMailbox.open("/me/gifts").text.expect(lacks: "£12")
         }
     }
 
