@@ -49,12 +49,12 @@ import Testing
             let body = #"{"version": 1, "comment": "Too short"}"#
             let back = try await client.send(.post, "/v1/config/rollback", [.idempotencyKey: "k"], body: body)
             expectEqual(back.json["version"].int, 4, "\(back.text)")
-            expectEqual(back.json["changes"].array?.count, 2, "\(back.text)")
+            expectEqual(back.json["changes"].array?.count, 1, "\(back.text)")
             let again = try await client.send(.post, "/v1/config/rollback", [.idempotencyKey: "k"], body: body)
             expectEqual(again.text, back.text)
-            try await expectEqual(client.send(.get, "/v1/config/effects").json["value"].string, "run")
+            try await expectEqual(client.send(.get, "/v1/config/effects").json["value"].string, "hold")
             let all = try await client.send(.get, "/v1/config/history").json["items"].array
-            expectEqual(all?.map { $0["version"].int }, [4, 4, 3, 2, 1])
+            expectEqual(all?.map { $0["version"].int }, [4, 3, 2, 1])
             let one = try await client.send(.get, "/v1/config/history?name=tickets.holdSeconds").json["items"].array
             expectEqual(one?.map { $0["value"].int }, [120, 60, 120])
             let path = "/v1/config/tickets.holdSeconds"

@@ -94,7 +94,7 @@ struct AttendeeRoutes: SimpleRouteGroup {
                 bodyBytesLimit: 1 << 20,
                 body: AttendeeBodies.invitees,
                 reply: .recorded(MeetingSchemas.attendees, statuses: [200]),
-                problems: Self.closed + [Self.tooManyAttendees]
+                problems: Self.closed + [Self.tooManyAttendees, .upgradeNotFinished]
             ) { call in
                 try await meetings.invite(
                     call.body,

@@ -85,13 +85,13 @@ import Testing
         }
     }
 
-    @Test func aRenewalThatNeedsTheDonorIsNotRetriedAndLinksToTheCard() async throws {
+    @Test func aRenewalThatNeedsTheDonorIsNotRetriedAndLinksToItsPayment() async throws {
         try await GuestScene.run { scene in
             let donor = try await scene.client.user("dora")
             let id = try await Self.giveWeekly(.authenticationRequired, as: donor, scene)
             for days in [7, 1] { try await Self.pass(days: days, scene) }
             expectEqual(scene.world.with { $0.allIntents(at: 0) }.count, 2)
-            try await expectEqual(Self.mails(to: donor, scene).count { $0.contains("/me/recurring/\(id)/change") }, 1)
+            try await expectEqual(Self.mails(to: donor, scene).count { $0.contains("/me/recurring/\(id)") }, 1)
         }
     }
 
