@@ -114,7 +114,8 @@ struct QueryFixture: DomainFixture {
         by donor: Int = 0,
         card: SandboxCard? = nil,
         isAnonymous: Bool = false,
-        message: String? = nil
+        message: String? = nil,
+        isYearly: Bool = false
     ) async throws -> DonationID {
         let allocations = parts.map { Gift.Allocation(event: $0.0, amount: $0.1) }
         let gift = Gift(
@@ -134,6 +135,12 @@ struct QueryFixture: DomainFixture {
         }
         return DonationID(
             try await send(as: gift.donor) { key, respond in
+                if isYearly {
+                    let source = card.map { RecurringGiftDraft.Card(source: $0.rawValue, returnURL: nil) }
+                    let draft = RecurringGiftDraft(gift, .yearly, from: source)
+                    let gifts = node.registry[RecurringGifts.self]
+                    return try await gifts.make(draft, once: key) { respond($0.lastDonation.rawValue) }
+                }
                 guard let card else {
                     return try await node.donations.give(gift, once: key) { respond($0.id.rawValue) }
                 }
@@ -277,7 +284,8 @@ struct QueryFixture: DomainFixture {
                 by: step % 3,
                 card: step % 5 == 1 ? .ok : nil,
                 isAnonymous: step % 6 == 2,
-                message: messages[step % 5]
+                message: messages[step % 5],
+                isYearly: step == 0 || step == 2
             )
             if step % 3 == 1 { try await refund(donation, [(parts[0].0, 33)], reason: step < 6 ? "Twice" : nil) }
             model.advance(by: .seconds(step < 4 ? 11 * 3_600 : 31 * 3_600))

@@ -58,7 +58,7 @@ import Testing
         let before = try await world.node.database.snapshot()
 
         try await world.refund(shared, [(other, 70)], reason: "Secret")
-        try await world.give([(other, 900)], by: 3, message: "Secret")
+        try await world.give([(other, 900)], by: 3, message: "Secret", isYearly: true)
         let type = try await world.ticketType("Secret", price: 80, of: other, by: world.stranger)
         try await world.buy([(type, 2)], at: other)
         try await world.meet("Secret", at: other, by: world.stranger, [.accepted])

@@ -19,7 +19,7 @@ import Testing
     private static let routesOfScopes: [APIKeyScope: [String]] = [
         .readGifts: [
             "gifts", "gifts.csv", "donors", "donors.csv", "donors/:donor", "donors/:donor/profile",
-            "offline-gifts/:gift", "contacts/:contact",
+            "offline-gifts/:gift", "contacts/:contact", "recurring-gifts", "recurring-gifts/:transaction",
         ].map { "GET /v1/organizations/:id/" + $0 },
         .readTickets: ["guests", "guests/export", "reservations", "door", "check-ins"].map {
             "GET /v1/events/:event/" + $0
