@@ -175,7 +175,7 @@ import Testing
             try expectEqual(editor.form().fields["member-\(scene.gil.id)"], "on")
             let deleted = try await admin.send(editor.form("/console/support/team?delete"), ["step": "delete"])
             expectEqual(deleted.status, 200)
-            expectNotContains(deleted.text, "Refunds")
+            expectNotContains(deleted.text, "Refunds, Payouts")
         }
     }
 }

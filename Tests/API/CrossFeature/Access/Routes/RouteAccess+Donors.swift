@@ -50,7 +50,10 @@ extension RouteAccess.Part {
             "POST /v1/organizations/:id/contacts": #"{"name": "A"}"#,
             "POST /v1/organizations/:id/messages": #"{"audience": "donors", "subject": "A", "text": "B"}"#,
         ],
-        loggedReads: ["GET /v1/organizations/:id/gifts.csv", "GET /v1/organizations/:id/donors.csv"]
+        loggedReads: [
+            "GET /v1/organizations/:id/gifts.csv", "GET /v1/organizations/:id/donors.csv",
+            "GET /v1/organizations/:id/donors/:donor/export",
+        ]
     ) { user, client, ids in
         let organization = try require(ids["organizations"])
         let platform = try require(client.platform)
