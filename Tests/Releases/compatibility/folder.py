@@ -73,6 +73,8 @@ class Folder:
             if "sends" in each and fnmatch.fnmatchcase(label(step), each["what"]):
                 for part, members in each["sends"].items():
                     step["request"][part] = step["request"].get(part, {}) | members
+            if "finds" in each and fnmatch.fnmatchcase(label(step), each["what"]):
+                step |= each["finds"]
         return step
 
     def write(self, part, steps):
