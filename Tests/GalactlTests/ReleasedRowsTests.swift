@@ -11,6 +11,7 @@ import Testing
 @testable import DomainDispatch
 @testable import DomainDonors
 @testable import DomainMeetings
+@testable import DomainNotifications
 @testable import DomainPayments
 @testable import DomainSupport
 @testable import DomainTickets
@@ -126,6 +127,7 @@ import Testing
             try await txn.insert(
                 APIKey(APIKeyID(1), draft, of: .namespace(id: 1, name: "shop"), by: UserID(1), at: now, digest: [1])
             )
+            try await txn.insert(Delivery(id: DeliveryID(1), .email, kind: "team-invitation", to: .address(1), at: now))
             try await txn.insert(AttendeeMessage(1, "Late.", from: attendee.record(), at: now))
             try await txn.insert(
                 HeldMail(SupportCaseID(1), mail, .automaticReply, original: AttachmentID(1), digest: "1", at: now)
