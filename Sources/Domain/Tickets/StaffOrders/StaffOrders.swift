@@ -42,6 +42,8 @@ package struct StaffOrders: Sendable {
     /// The default time that a guest has to pay.
     static let usualTerm = Duration.days(14)
     static let longestTerm = Duration.days(366)
+    /// The number of orders for one place that a commit can hold, even if each creates the guest user of an address.
+    package static let ordersPerCommit = 10
 
     let reservations: Reservations
     let observers: [any SaleObserver.Type]
@@ -64,51 +66,33 @@ package struct StaffOrders: Sendable {
         once key: RequestKey,
         answer: (VisibleReservation) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        try validate(draft)
-        let places = ReservationDraft(event: eventID, items: [draft.item])
-        try places.validate(context.settings)
-        let tickets = try await reservations.mintTickets(for: places)
-        let id = ReservationID(try await services.ids.mint(at: [Home(of: eventID)])[0])
-        return try await Requests(services).run(key, .init(.reservation, id)) { txn in
+        let order = try await prepare(draft, for: eventID)
+        return try await Requests(services).run(key, .init(.reservation, order.id)) { txn in
             let event = try await sellingEvent(eventID, for: key.caller, in: txn)
-            let now = try await txn.now()
-            var holder = UserID.keeper(of: eventID)
-            if let email = draft.email { holder = try await txn.guestUser(for: email, context.secrets).id }
-            let block = try await txn.ticketType(draft.item.type, of: event.id)?.details.blocked ?? 0
-            var held = Reservation(
-                id: id,
-                of: holder,
-                to: event.id,
-                try await reservations.take(places, in: txn),
-                event.currency,
-                made: now,
-                expires: try Self.endOfHold(draft.settlement, of: event, at: now)
-            )
-            held.staffOrder = StaffOrder(name: holder.isGuest ? nil : draft.name)
-            held.staffOrder?.blocked = min(block, draft.item.quantity)
-            held.billing = draft.billing
-            if holder.isGuest {
-                let language = try await txn.noticePreferences(of: key.caller)?.language
-                held.guest = GuestMark(visit: id.rawValue, name: draft.name, language: language?.rawValue)
-            }
-            switch draft.settlement {
-            case .free:
-                held.staffOrder?.blocked = 0
-                return answer(try await issue(held, replacing: nil, tickets, nil, of: event, by: key.caller, in: txn))
-            case .offline(let entry):
-                return answer(try await issue(held, replacing: nil, tickets, entry, of: event, by: key.caller, in: txn))
-            case .invoice(let payBy):
-                try held.requirePrice()
-                let price = held.total.amount
-                held.staffOrder?.price = price
-                held.staffOrder?.payBy = try Self.checked(payBy, at: now) ?? now.advanced(by: Self.usualTerm)
-                held.billing = draft.billing ?? BillingDetails()
-                try txn.schedule(OrderMail(.request, held, by: key.caller), at: services.now)
-                return answer(try await issue(held, replacing: nil, tickets, nil, of: event, by: key.caller, in: txn))
-            case .link:
-                try await requestPayment(of: held, to: event, by: key.caller, in: txn)
-                return answer(VisibleReservation(reservation: held, status: .held, tickets: []))
-            }
+            return answer(try await add(order, to: event, by: key.caller, in: txn))
+        } explaining: { _, refusedKey in
+            Reservations.refusal(at: refusedKey)
+        }
+    }
+
+    /// Creates the orders of several guests in one commit, so that all of them get their tickets or none does. Each
+    /// draft must be for one place.
+    ///
+    /// - Parameter answer: Builds the response from the orders' ids, which are in the order of the drafts.
+    /// - Returns: The outcome, with the same refusals as for one order.
+    package func add(
+        all drafts: [Draft],
+        to eventID: EventID,
+        once key: RequestKey,
+        answer: ([ReservationID]) -> RecordedResponse
+    ) async throws -> IdempotentResult {
+        precondition((1...Self.ordersPerCommit).contains(drafts.count), "one commit must hold all the orders")
+        var orders: [NewOrder] = []
+        for draft in drafts { orders.append(try await prepare(draft, for: eventID)) }
+        return try await Requests(services).run(key, .init(.reservation, orders[0].id)) { txn in
+            let event = try await sellingEvent(eventID, for: key.caller, in: txn)
+            for order in orders { _ = try await add(order, to: event, by: key.caller, in: txn) }
+            return answer(orders.map(\.id))
         } explaining: { _, refusedKey in
             Reservations.refusal(at: refusedKey)
         }
@@ -167,6 +151,71 @@ package struct StaffOrders: Sendable {
     }
 
     // MARK: Steps
+
+    /// A valid draft with its ids. They are minted beforehand, because a transaction's closure may run several times.
+    private struct NewOrder {
+        let draft: Draft
+        let places: ReservationDraft
+        let id: ReservationID
+        let tickets: [TicketID]
+    }
+
+    private func prepare(_ draft: Draft, for event: EventID) async throws -> NewOrder {
+        try validate(draft)
+        let places = ReservationDraft(event: event, items: [draft.item])
+        try places.validate(context.settings)
+        let tickets = try await reservations.mintTickets(for: places)
+        let id = ReservationID(try await services.ids.mint(at: [Home(of: event)])[0])
+        return NewOrder(draft: draft, places: places, id: id, tickets: tickets)
+    }
+
+    private func add(
+        _ order: NewOrder,
+        to event: Event,
+        by user: UserID,
+        in txn: Transaction
+    ) async throws -> VisibleReservation {
+        let draft = order.draft
+        let tickets = order.tickets
+        let now = try await txn.now()
+        var holder = UserID.keeper(of: event.id)
+        if let email = draft.email { holder = try await txn.guestUser(for: email, context.secrets).id }
+        let block = try await txn.ticketType(draft.item.type, of: event.id)?.details.blocked ?? 0
+        var held = Reservation(
+            id: order.id,
+            of: holder,
+            to: event.id,
+            try await reservations.take(order.places, in: txn),
+            event.currency,
+            made: now,
+            expires: try Self.endOfHold(draft.settlement, of: event, at: now)
+        )
+        held.staffOrder = StaffOrder(name: holder.isGuest ? nil : draft.name)
+        held.staffOrder?.blocked = min(block, draft.item.quantity)
+        held.billing = draft.billing
+        if holder.isGuest {
+            let language = try await txn.noticePreferences(of: user)?.language
+            held.guest = GuestMark(visit: order.id.rawValue, name: draft.name, language: language?.rawValue)
+        }
+        switch draft.settlement {
+        case .free:
+            held.staffOrder?.blocked = 0
+            return try await issue(held, replacing: nil, tickets, nil, of: event, by: user, in: txn)
+        case .offline(let entry):
+            return try await issue(held, replacing: nil, tickets, entry, of: event, by: user, in: txn)
+        case .invoice(let payBy):
+            try held.requirePrice()
+            let price = held.total.amount
+            held.staffOrder?.price = price
+            held.staffOrder?.payBy = try Self.checked(payBy, at: now) ?? now.advanced(by: Self.usualTerm)
+            held.billing = draft.billing ?? BillingDetails()
+            try txn.schedule(OrderMail(.request, held, by: user), at: services.now)
+            return try await issue(held, replacing: nil, tickets, nil, of: event, by: user, in: txn)
+        case .link:
+            try await requestPayment(of: held, to: event, by: user, in: txn)
+            return VisibleReservation(reservation: held, status: .held, tickets: [])
+        }
+    }
 
     @inline(never)
     private func validate(_ draft: Draft) throws(DomainError) {

@@ -1,7 +1,12 @@
+import Domain
 import HTTPTypes
+import KVStore
+import ModelStore
+import NIOConcurrencyHelpers
 import TestAssertions
 import Testing
 
+@testable import APISiteServices
 @testable import APITestSupport
 
 @Suite struct GuestImportTests {
@@ -10,6 +15,13 @@ import Testing
 
     private static func changed(_ pairs: KeyValuePairs<String, String>) -> [UInt8] {
         Array(pairs.reduce(sample) { $0.replacing($1.key, with: $1.value) }.utf8)
+    }
+
+    private static let letters = "abcdefghijklmnopqrstuvwxyz"
+
+    private static func list(of count: Int) -> [UInt8] {
+        let lines = letters.prefix(count).map { "Ada \($0),\($0)@example.org,1\n" }
+        return Array(("Name,Email,Table\n" + lines.joined()).utf8)
     }
 
     private static var workbook: SampleWorkbook {
@@ -126,6 +138,60 @@ import Testing
         }
     }
 
+    @Test func aShortListIsSavedWhollyOrNotAtAllWheneverTheTicketsSellOut() async throws {
+        try await GuestImportScene.run { scene in
+            let preview = try await scene.preview(Self.list(of: 5))
+            let start = try await scene.dinner.base.server.platform.services.database.snapshot().timestamp
+            var stops = 0
+            for timestamp in 0... {
+                let count = NIOLockedValueBox(0)
+                let page = try await scene.confirm(preview, sellingTables: 2) {
+                    count.withLockedValue { count in
+                        count += 1
+                        return count > timestamp
+                    }
+                }
+                let added = try await scene.guests().count { $0.contains("@") }
+                scene.backend.revert(to: start)
+                if added == 5 { break }
+                try requireComparison(added, ==, 0, "\(page.text)")
+                if page.text.contains("These guests got no ticket: Ada a; Ada b;") { stops += 1 }
+                expect(!page.text.contains("These guests got a ticket"))
+            }
+            expectComparison(stops, >, 0)
+        }
+    }
+
+    @Test func aLongListThatSellsOutNamesWhoHasATicketAndCanBeCompleted() async throws {
+        try await GuestImportScene.run { scene in
+            // The first line has the name of the second, but no address. The organizer's quota is 20 emails.
+            let file = String(decoding: Self.list(of: 18), as: UTF8.self).replacing("Table\n", with: "Table\nAda a,,\n")
+            let preview = try await scene.preview(Array(file.utf8))
+            let stopped = try await scene.confirm(preview, sellingTables: 1) { try await !scene.guests().isEmpty }
+            expectContains(stopped.text, "These guests got a ticket: Ada a; Ada a; Ada b;")
+            expectContains(stopped.text, "These guests got no ticket: Ada j; Ada k;")
+            expect(!stopped.text.contains("Nothing is saved"))
+            try await expectEqual(scene.guests().count { $0.hasPrefix("Ada") }, 10)
+
+            try await scene.dinner.base.patch(
+                scene.dinner.event,
+                #"{"capacity": 40}"#,
+                scene.dinner.base.organizer.accessToken
+            )
+            expectContains(try await scene.office.confirm(scene.office.send(stopped.form())).text, "Saved: 18 guests.")
+            let letters = Self.letters.prefix(18)
+            let expected = letters.map { "Ada \($0) \($0)@example.org 1" } + ["Ada a  0"]
+            try await expectEqual(scene.guests().filter { $0.hasPrefix("Ada") }.sorted(), expected.sorted())
+            for letter in letters {
+                try await expectEqual(scene.dinner.base.mails(to: "\(letter)@example.org").count, 1, "\(letter)")
+            }
+            for lines in ["Ada a,a@example.org\nAda a,", "Ada a,\nAda a,a@example.org"] {
+                let again = try await scene.preview(Array("Name,Email\n\(lines)".utf8))
+                expectContains(again.text, "This changes 0 guests, adds 0, and emails 0 tickets.")
+            }
+        }
+    }
+
     @Test func aDeclinedPlaceAtATableThatIsNotTransferableReturnsToItsHost() async throws {
         try await DinnerScene.run { scene in
             let host = try await scene.base.client.user("hugh")
@@ -145,6 +211,7 @@ private struct GuestImportScene: Sendable {
     let office: Browser
 
     var path: String { "/organize/\(dinner.id)/guests/names" }
+    var backend: ModelBackend { dinner.base.server.backend }
 
     static func run(_ script: @Sendable (GuestImportScene) async throws -> Void) async throws {
         try await DinnerScene.run { dinner in
@@ -157,8 +224,27 @@ private struct GuestImportScene: Sendable {
         try await office.send(office.open(path).form(), ["type": dinner.seat], file: file)
     }
 
+    /// Confirms a preview. Tables are given away before the request's first timestamp at which `isDue` holds.
+    func confirm(
+        _ preview: Browser.Window,
+        sellingTables count: Int,
+        when isDue: @escaping @Sendable () async throws -> Bool
+    ) async throws -> Browser.Window {
+        let isSold = NIOLockedValueBox(false)
+        let order = #"{"ticketTypeId": "\#(dinner.table)", "quantity": \#(count), "name": "Hugh", "payment": "free"}"#
+        let sell: @Sendable () async -> Void = {
+            let other = Task.detached {
+                guard !isSold.withLockedValue({ $0 }), try await isDue() else { return }
+                isSold.withLockedValue { $0 = true }
+                _ = try await dinner.send(.post, dinner.event + "/staff-orders", order)
+            }
+            _ = await other.result
+        }
+        return try await ModelBackend.$beforeTimestamp.withValue(sell) { try await office.confirm(preview) }
+    }
+
     func guests() async throws -> [String] {
-        try await dinner.items(dinner.event + "/guests").map {
+        try await dinner.items(dinner.event + "/guests?limit=100").map {
             "\($0["name"].string ?? "") \($0["email"].string ?? "") \($0["table"].int ?? 0)"
         }
     }

@@ -12,6 +12,25 @@ struct GuestImport {
         let outcome: String
     }
 
+    /// How far a confirmed import had come when an error stopped it.
+    struct Stop: Sendable {
+        let reason: String
+        /// The names of the new guests who got their tickets. Nil if there are none.
+        let withTickets: String?
+        /// The names of the other new guests. Nil if there are none.
+        let withoutTickets: String?
+
+        /// - Parameter added: The number of new guests who got their tickets. They are the first ones.
+        init(of plan: GuestImport, added: Int, because error: DomainError) {
+            func names(_ lines: ArraySlice<GuestLine>) -> String? {
+                lines.isEmpty ? nil : lines.map(\.fullName).joined(separator: "; ")
+            }
+            reason = error.detail
+            withTickets = names(plan.newGuests[..<added])
+            withoutTickets = names(plan.newGuests[added...])
+        }
+    }
+
     let table: GuestTable
     /// The guests whom the lines were matched with.
     let guests: [GuestListEntry]
@@ -21,6 +40,8 @@ struct GuestImport {
     private(set) var newGuests: [GuestLine] = []
     private(set) var rows: [Row] = []
     private(set) var errors: [String]
+    /// Set if this import is what is left of a stopped one.
+    var stop: Stop?
 
     var count: Int { changes.count + newGuests.count }
     var emailCount: Int { changes.count { $0.change.email != nil } + newGuests.count { $0.email != nil } }

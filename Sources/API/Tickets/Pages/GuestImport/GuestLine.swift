@@ -18,6 +18,8 @@ struct GuestLine {
     private(set) var table: Int64?
     private(set) var paddle: Int64?
 
+    var fullName: String { names.first?.full ?? "" }
+
     /// Whether the line may be a subheading, a comment or a total.
     var mayBeLabel: Bool {
         guard email == nil, ticket == nil, let name = names.first?.full else { return false }
@@ -140,18 +142,19 @@ extension [GuestLine] {
             guard let party = line.party?.searchable else { return isOneParty }
             return ["\(guest.ticket.reservation)", guest.buyerName, guest.company].contains { $0?.searchable == party }
         }
+        func isNamed(in line: GuestLine, _ guest: GuestListEntry) -> Bool {
+            guard let name = guest.name?.searchable, line.names.contains(where: { $0.full.searchable == name }) else {
+                return false
+            }
+            // Two people can have one name.
+            let isOther = guest.hasOwnAddress && line.email.map { $0.lowercased() != guest.email?.lowercased() } == true
+            return isOneParty || (line.party == nil ? !isOther : isParty(of: line, guest))
+        }
         var places = map { line in line.ticket.flatMap { id in take { $0.ticket.id == id } } }
         let rules: [(GuestLine, GuestListEntry) -> Bool] = [
-            { line, guest in
-                guard let name = guest.name?.searchable, line.names.contains(where: { $0.full.searchable == name })
-                else {
-                    return false
-                }
-                // Two people can have one name.
-                let isOther =
-                    guest.hasOwnAddress && line.email.map { $0.lowercased() != guest.email?.lowercased() } == true
-                return isOneParty || (line.party == nil ? !isOther : isParty(of: line, guest))
-            },
+            // A guest who has the line's address must not go to a namesake's line, or they would be emailed twice.
+            { isNamed(in: $0, $1) && $1.hasOwnAddress && $0.email?.lowercased() == $1.email?.lowercased() },
+            { isNamed(in: $0, $1) },
             { $1.name == nil && isParty(of: $0, $1) },
             // A buyer stands in for the places that nobody has named.
             { $1.ticket.attendee?.name == nil && $1.name == $1.buyerName && isParty(of: $0, $1) },

@@ -31,6 +31,7 @@ struct GuestNamePages: OrganizerPageGroup {
     }
 
     private struct Preview: Sendable {
+        let stop: GuestImport.Stop?
         let openChoices: [GuestTable.Choice]
         let otherChoices: [GuestTable.Choice]
         let errors: [String]
@@ -40,6 +41,7 @@ struct GuestNamePages: OrganizerPageGroup {
         let summary: String
 
         init(_ plan: GuestImport) {
+            stop = plan.stop
             openChoices = plan.table.choices.filter(\.isOpen)
             otherChoices = plan.table.choices.filter { !$0.isOpen }
             errors = plan.errors
@@ -99,7 +101,12 @@ struct GuestNamePages: OrganizerPageGroup {
             if confirmed != nil { call.form = call.form.withNotice("The result has changed. Check it again") }
             return try await page(plan, call)
         }
-        try await save(plan, at: event, call)
+        if let stop = try await save(plan, at: event, call) {
+            var rest = try await self.plan(among: self.guests(of: event, call), at: event, call)
+            rest.stop = stop
+            call.form = call.form.renewed()
+            return try await page(rest, call)
+        }
         let search = call.form.text("order").map { "&q=" + URLText.encoded($0) } ?? ""
         return .redirect("/organize/\(event)/guests?saved=\(plan.count)" + search)
     }
@@ -153,46 +160,48 @@ struct GuestNamePages: OrganizerPageGroup {
 
     // MARK: Saving
 
-    private func save(_ plan: GuestImport, at event: EventID, _ call: PageCall) async throws {
-        var changes = plan.changes.map(\.change)
-        if let type = plan.type, !plan.newGuests.isEmpty {
-            var added: [(line: GuestLine, order: ReservationID)] = []
-            for line in plan.newGuests { added.append((line, try await add(line, type, to: event, call))) }
-            let guests = try await guests(of: event, call)
-            changes += added.compactMap { line, order in
+    /// Issues the new guests' tickets first, because they may sell out meanwhile, and then saves everybody's details.
+    ///
+    /// - Returns: Nil if everything is saved.
+    private func save(_ plan: GuestImport, at event: EventID, _ call: PageCall) async throws -> GuestImport.Stop? {
+        var orders: [ReservationID] = []
+        do {
+            for start in stride(from: 0, to: plan.newGuests.count, by: StaffOrders.ordersPerCommit) {
+                guard let type = plan.type else { preconditionFailure("new guests must have a ticket type") }
+                let lines = Array(plan.newGuests[start...].prefix(StaffOrders.ordersPerCommit))
+                orders += try await add(lines, type, to: event, call)
+            }
+            let guests = orders.isEmpty ? [] : try await guests(of: event, call)
+            let details = zip(plan.newGuests, orders).compactMap { line, order in
                 guests.first { $0.ticket.reservation == order }.map(line.change)
             }
-        }
-        try await call.repeating {
-            try await platform.tickets.guests.change(
-                changes.filter { !$0.isEmpty },
-                as: .staff(of: event),
-                by: call.user()
-            )
+            let changes = plan.changes.map(\.change) + details.filter { !$0.isEmpty }
+            try await call.repeating {
+                try await platform.tickets.guests.change(changes, as: .staff(of: event), by: call.user())
+            }
+            return nil
+        } catch let error as DomainError {
+            // All lines were checked, so the event has changed since, as when somebody has bought the last ticket.
+            return GuestImport.Stop(of: plan, added: orders.count, because: error)
         }
     }
 
-    /// Adds a guest who matches no place, as a free staff order.
+    /// Gives each line a free staff order, in one commit.
     private func add(
-        _ line: GuestLine,
+        _ lines: [GuestLine],
         _ type: TicketTypeID,
         to event: EventID,
         _ call: PageCall
-    ) async throws -> ReservationID {
-        let name = line.names.first?.full ?? ""
-        let draft = StaffOrders.Draft(.init(type: type, quantity: 1), name: name, email: line.email, .free)
-        let key = try call.key(for: .addStaffOrder.with(event), choosing: .string("\(line.number) \(type) \(name)"))
-        do {
-            return try await call.runIdempotent {
-                try await platform.staffOrders.add(draft, to: event, once: key, answer: StaffOrderRoutes.created)
-            }.made(ReservationID.self)
-        } catch let error as DomainError {
-            // All lines were checked, so the event has changed since, as when somebody has bought the last ticket.
-            try refuse(
-                "Line \(line.number): \(error.detail) The new guests above it are added, and will not be added twice.",
-                call
-            )
+    ) async throws -> [ReservationID] {
+        let drafts = lines.map {
+            StaffOrders.Draft(.init(type: type, quantity: 1), name: $0.fullName, email: $0.email, .free)
         }
+        let choice = lines.map { "\($0.number) \(type) \($0.fullName)" }.joined(separator: "\n")
+        let key = try call.key(for: .addStaffOrder.with(event), choosing: .string(choice))
+        let response = try await call.runIdempotent {
+            try await platform.staffOrders.add(all: drafts, to: event, once: key) { AddedOrders($0).response }
+        }
+        return try AddedOrders(from: response, count: lines.count).ids
     }
 
     private func refuse(_ error: String, _ call: PageCall) throws(FormRejection) -> Never {
