@@ -62,7 +62,7 @@ package struct GiftImports: Sendable {
         var rules = ImportRules(timeZone: zone, isPlanned: true)
         rules.keepsDecisions = true
         rules.reconciles = reconciles
-        rules.dropsInvalidAddresses = context.database.level >= .chosenEncodings
+        rules.isFromLevel9 = context.database.level >= .chosenEncodings
         try requireAvailable(encoding)
         // Use the organization's bucket, because each batch rewrites the import together with the organization's rows.
         let id: GiftImportID = try await context.services.mint(near: Bucket(of: organization))

@@ -47,9 +47,9 @@ package struct ImportRules: Record, Hashable {
     var donors: [UInt64: DonorChoice] = [:]
     /// Whether confirming only stores the lines, for staff to decide.
     var reconciles = false
-    /// Whether a row whose email address is not valid is booked without it. False if the import was stored below level
-    /// 9, whose preview has listed such a row as an error.
-    var dropsInvalidAddresses = false
+    /// Whether the file was uploaded at level 9 or above. Only then is a row whose email address is not valid booked
+    /// without it, and a row in Unicode compared with its readings in the legacy encodings.
+    var isFromLevel9 = false
     package var unknownFields = UnknownFields()
 
     init(timeZone: String?, isPlanned: Bool = false) {
@@ -96,7 +96,7 @@ package struct ImportRules: Record, Hashable {
             donors[payer] = donor
         }
         reconciles = try reader.flag(ifPresent: 22) ?? false
-        dropsInvalidAddresses = try reader.flag(ifPresent: 30) ?? false
+        isFromLevel9 = try reader.flag(ifPresent: 30) ?? false
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -124,7 +124,7 @@ package struct ImportRules: Record, Hashable {
         writer.numbers(20, named.map(\.key))
         writer.records(21, named.map(\.value))
         writer.flag(22, reconciles ? true : nil)
-        writer.flag(30, dropsInvalidAddresses ? true : nil)
+        writer.flag(30, isFromLevel9 ? true : nil)
     }
 }
 

@@ -45,12 +45,18 @@ extension ImportRowReader {
         reading.content ?? reading.payment.map { content(of: $0, isUnpaid: reading.role == .unpaid, cells) }
     }
 
-    /// Returns the facts that rows have in other encodings, by line number. Rows in Unicode have no entry.
+    /// Returns the distinct ways in which earlier imports may have read a row, if they used another encoding.
+    func otherReadings(of row: CSVRows.Row) -> [CSVRows.Row] {
+        // A node of level 8 would book a row in Unicode again, although the preview has shown it as known.
+        row.legacyCells.isEmpty && layout.rules?.isFromLevel9 == true ? row.readingsBeforeUnicode : row.otherReadings
+    }
+
+    /// Returns the facts that rows have in other encodings, by line number. Rows in ASCII have no entry.
     func contentsInOtherEncodings(of rows: [ImportAnalysis.ReadRow]) -> [Int: [[UInt8]]] {
         var classifier = RowClassifier(self)
         var contents: [Int: [[UInt8]]] = [:]
         for (row, reading) in rows {
-            for other in row.otherReadings {
+            for other in otherReadings(of: row) {
                 guard var misread = classifier.read(other) else { continue }
                 // Staff's answers about values apply only to the spelling that they have seen.
                 misread.role = reading.role

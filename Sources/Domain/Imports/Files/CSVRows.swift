@@ -16,12 +16,34 @@ package struct CSVRows {
 
         /// The distinct ways in which an import with another encoding may have read the row. Empty for Unicode.
         var otherReadings: [Row] {
-            guard let cells, !legacyCells.isEmpty else { return [] }
+            if legacyCells.isEmpty { return [] }
+            let encodings = LegacyEncoding.allCases.filter {
+                $0.predatesLevel9 || $0.decodes(legacyCells.flatMap(\.bytes))
+            }
+            return readings(of: [legacyCells], in: encodings)
+        }
+
+        /// The distinct ways in which an import below level 9 may have read a row in Unicode, if its file had one of the
+        /// legacy encodings then.
+        var readingsBeforeUnicode: [Row] {
+            guard let cells else { return [] }
+            let columns = cells.indices.filter { !cells[$0].utf8.allSatisfy { $0 < 0x80 } }
+            if columns.isEmpty { return [] }
+            let originals = LegacyEncoding.allCases.map { encoding in
+                columns.compactMap { column in
+                    encoding.bytes(of: cells[column]).map { LegacyCell(column: column, bytes: $0) }
+                }
+            }
+            let encodings = LegacyEncoding.allCases.filter(\.predatesLevel9)
+            return readings(of: originals.filter { $0.count == columns.count }, in: encodings)
+        }
+
+        private func readings(of originals: [[LegacyCell]], in encodings: [LegacyEncoding]) -> [Row] {
+            guard let cells else { return [] }
             var seen: Set = [cells]
-            return LegacyEncoding.allCases.compactMap { encoding in
-                guard encoding.predatesLevel9 || encoding.decodes(legacyCells.flatMap(\.bytes)) else { return nil }
+            return originals.flatMap { original in encodings.map { (original, $0) } }.compactMap { original, encoding in
                 var other = cells
-                for cell in legacyCells { other[cell.column] = SpreadsheetText.cell(cell.bytes[...], encoding).text }
+                for cell in original { other[cell.column] = SpreadsheetText.cell(cell.bytes[...], encoding).text }
                 return seen.insert(other).inserted ? Row(line: line, cells: other, end: end, legacyCells: []) : nil
             }
         }

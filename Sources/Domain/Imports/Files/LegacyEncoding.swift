@@ -55,6 +55,18 @@ package enum LegacyEncoding: UInt64, Hashable, Sendable, CaseIterable {
         byte < 0x80 ? Unicode.Scalar(byte) : Self.upperHalves[self]?[Int(byte) - 0x80]
     }
 
+    /// Returns nil if the encoding lacks one of the text's characters.
+    func bytes(of text: String) -> [UInt8]? {
+        guard let upperHalf = Self.upperHalves[self] else { return nil }
+        var bytes: [UInt8] = []
+        for scalar in text.unicodeScalars {
+            guard let byte = scalar.isASCII ? Int(scalar.value) : upperHalf.firstIndex(of: scalar).map({ $0 + 0x80 })
+            else { return nil }
+            bytes.append(UInt8(byte))
+        }
+        return bytes
+    }
+
     func decodes(_ bytes: some Sequence<UInt8>) -> Bool { bytes.allSatisfy { character($0) != nil } }
 
     /// - Throws: `invalid` if this machine lacks the module with which `iconv` reads the encoding.

@@ -169,7 +169,7 @@ struct ImportCandidate {
             let id = action == .deduct ? payment.relatedID : payment.transactionID
             let written = reading.content == nil ? payment : (try? reader.payment(cells)) ?? payment
             let donor = written.entry.donor?.identity(secrets) ?? .zero
-            let others = row.otherReadings.compactMap { other -> WrittenRow? in
+            let others = reader.otherReadings(of: row).compactMap { other -> WrittenRow? in
                 guard let cells = other.cells, let payment = try? reader.payment(cells) else { return nil }
                 return WrittenRow(
                     cells: cells,

@@ -193,7 +193,7 @@ struct ImportRowReader {
         guard let address = SpreadsheetText.address(in: text) else { return nil }
         guard Profile.violatedRule(ofNewAddress: address) != nil else { return address }
         if layout.rules?.reconciles == true { return nil }
-        if layout.rules?.dropsInvalidAddresses == true, !(isOnlyDetail && text.contains("@")) { return nil }
+        if layout.rules?.isFromLevel9 == true, !(isOnlyDetail && text.contains("@")) { return nil }
         throw invalid(.email, text, "is not valid")
     }
 

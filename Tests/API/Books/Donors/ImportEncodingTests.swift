@@ -80,6 +80,14 @@ import Testing
                     let counts = [done["plan"]["known"], done["progress"]["booked"], done["progress"]["updated"]]
                     expectEqual(counts.map(\.int), [2, 0, 0], "\(earlier) and \(later)")
                 }
+                guard earlier.predatesLevel9 else { continue }
+                // A spreadsheet has opened the file in one of the encodings, and saved it as UTF-8.
+                for opened in encodings {
+                    let text = String(String.UnicodeScalarView(file.compactMap(opened.character)))
+                    let done = try await book(Array(text.utf8), as: .western)
+                    let counts = [done["plan"]["known"], done["progress"]["booked"], done["progress"]["updated"]]
+                    expectEqual(counts.map(\.int), [2, 0, 0], "\(earlier), and \(opened) as UTF-8")
+                }
             }
         }
     }
