@@ -60,14 +60,78 @@ import Testing
             }
         }
     }
+
+    @Test func theLateEntriesOfAFailedReportAreInTheNextOne() async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let schedule = try await scene.scheduleDaily("select amount from all_gifts")
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-10"), [])
+            try await scene.recordGift(100, on: "2031-03-10")
+            try await scene.change(
+                schedule,
+                to: "select sum(amount * 9000000000000000000), currency from all_gifts",
+                grouping: "currency"
+            )
+            try await expectEqual(scene.report(of: schedule, on: "2031-03-11")["status"].string, "failed")
+
+            try await scene.recordGift(200, on: "2031-03-10")
+            try await scene.change(schedule, to: "select sum(amount), currency from all_gifts", grouping: "currency")
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-12"), ["3.00,USD"])
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-13"), [])
+        }
+    }
+
+    @Test func theLastReportLeavesNothingToANextOne() async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let schedule = try await scene.scheduleDaily("select amount from all_gifts", rule: "FREQ=DAILY;COUNT=2")
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-10"), [])
+            try await scene.advance(to: "2031-03-11T17:59:50Z")
+            try await scene.recordGift(100, on: "2031-03-10")
+            try await scene.recordGift(200, on: "2031-03-11")
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-11"), ["1.00", "2.00"])
+        }
+    }
+
+    @Test func theFirstReportAtLevel9ListsWhatTheOneBeforeHasMissed() async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            scene.server.backend.level = 8
+            let schedule = try await scene.scheduleDaily("select amount from all_gifts")
+            try await scene.recordGift(100, on: "2031-03-10")
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-10"), ["1.00"])
+            try await scene.recordGift(200, on: "2031-03-10")
+            scene.server.backend.level = 9
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-11"), ["2.00"])
+        }
+    }
+
+    @Test func reportsThatCatchUpAfterAnOutageListALateEntryOnce() async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let schedule = try await scene.scheduleDaily("select amount from all_gifts")
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-03-10"), [])
+            try await scene.recordGift(100, on: "2031-03-10")
+            _ = try await scene.report(of: schedule, on: "2031-03-13")
+            var listed: [[String]] = []
+            for report in try await scene.reports(of: schedule) { listed.append(try await scene.rows(of: report)) }
+            expectEqual(listed, [[], [], ["1.00"], []])
+        }
+    }
 }
 
 extension CharityScene {
+    private static let inPeriod = "where at >= :from and at < :to"
+
     /// Schedules a query for 18:00 on each day, and returns the schedule's id.
-    fileprivate func scheduleDaily(_ select: String, period: String = "today") async throws -> String {
+    fileprivate func scheduleDaily(
+        _ select: String,
+        period: String = "today",
+        rule: String = "FREQ=DAILY"
+    ) async throws -> String {
         let body = """
-            {"organizationId": "\(organization)", "query": "\(select) where at >= :from and at < :to", \
-            "format": "csv", "period": "\(period)", "start": "2031-03-10T18:00", "recurrence": "FREQ=DAILY"}
+            {"organizationId": "\(organization)", "query": "\(select) \(Self.inPeriod)", \
+            "format": "csv", "period": "\(period)", "start": "2031-03-10T18:00", "recurrence": "\(rule)"}
             """
         return try await create("/v1/report-schedules", body)
     }
@@ -78,13 +142,34 @@ extension CharityScene {
         return try await create(uri + "/offline-gifts", body)
     }
 
-    /// Runs the reports of a day unless they have run, and returns the rows of a schedule's report.
-    fileprivate func amounts(of schedule: String, on day: String) async throws -> [String] {
+    fileprivate func change(_ schedule: String, to select: String, grouping column: String) async throws {
+        let uri = "/v1/report-schedules/\(schedule)"
+        var headers: HTTPFields = [.authorization: owner.authorization]
+        headers[.ifMatch] = try await get(uri).headers[.eTag]
+        let body = #"{"query": "\#(select) \#(Self.inPeriod) group by \#(column)"}"#
+        let response = try await client.send(.patch, uri, headers, body: body)
+        expectEqual(response.status, 200, "\(response.text)")
+    }
+
+    /// Newest first.
+    fileprivate func reports(of schedule: String) async throws -> [ReadJSON] {
+        try await get("/v1/reports?scheduleId=\(schedule)").json["items"].array ?? []
+    }
+
+    /// Runs the reports of a day unless they have run, and returns a schedule's.
+    fileprivate func report(of schedule: String, on day: String) async throws -> ReadJSON {
         let time = day + "T18:00:01Z"
         if try server.backend.estimatedNow.instant < require(Instant(rfc3339: time)) { try await advance(to: time) }
         try await runJobs()
-        let latest = try await get("/v1/reports?scheduleId=\(schedule)").json["items"][0]["id"].string
-        let file = try await get("/v1/reports/\(try require(latest))/file").text
+        return try require(try await reports(of: schedule).first)
+    }
+
+    fileprivate func rows(of report: ReadJSON) async throws -> [String] {
+        let file = try await get("/v1/reports/\(try require(report["id"].string))/file").text
         return file.split(whereSeparator: \.isNewline).dropFirst().map(String.init)
+    }
+
+    fileprivate func amounts(of schedule: String, on day: String) async throws -> [String] {
+        try await rows(of: report(of: schedule, on: day))
     }
 }
