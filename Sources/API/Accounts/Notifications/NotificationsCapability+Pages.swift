@@ -10,3 +10,9 @@ extension NotificationsCapability: PageProvider {
     ]
     static let pageRouteGroups: [any RouteGroup.Type] = [MailLinkRoutes.self]
 }
+
+extension NotificationsCapability: NoticeLinkProvider {
+    static func link(to subject: NoticeSubject, kind: String) -> String? {
+        subject.type == "webhook" ? "/webhooks/\(subject.id)" : nil
+    }
+}

@@ -13,6 +13,7 @@ struct WebhookPages: SimplePageGroup {
         [
             PageRoute("/organizations/{organization}/webhooks", for: .users, show: showAll, send: add),
             PageRoute("/organizations/{organization}/webhooks/{webhook}", for: .users, show: showOne, send: change),
+            PageRoute("/webhooks/{webhook}", for: .users, show: open),
         ]
     }
 
@@ -123,6 +124,11 @@ struct WebhookPages: SimplePageGroup {
         let stored = try await webhooks.webhook(call.id("webhook"), by: visit.actor.user)
         guard stored.record.organization == visit.id else { throw Problem.notFound() }
         return stored
+    }
+
+    /// Notifications link here, because their subject does not name the webhook's organization.
+    @Sendable private func open(_ call: PageCall) async throws -> PageReply {
+        .redirect(try await webhooks.webhook(call.id("webhook"), by: call.user()).record.pagePath)
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {

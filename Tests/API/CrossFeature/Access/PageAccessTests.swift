@@ -81,7 +81,10 @@ extension PageAccessScene {
                 Issue.record("GET \(row.path) fails for the \(rightful.name): \(page?.status ?? 0)")
             }
         }
-        let inputs = row.hasForm ? submissions(row, on: page) : []
+        var inputs = row.hasForm ? submissions(row, on: page) : []
+        if row.hasPreview, let fields = inputs.first {
+            inputs += try await submissions(row, on: undoing { try await rightful.post(fields, to: address) }.page)
+        }
         try await expect("visitor", row, inputs, Self.asksToSignIn)
         for name in ["stranger", "former"] + (row.access == .staff ? [] : ["staff"]) {
             try await expect(name, row, inputs) { [403, 404].contains($0.status) }

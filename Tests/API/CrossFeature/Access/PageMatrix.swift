@@ -15,6 +15,8 @@ struct PageMatrix {
         let address: String
         /// Alternative inputs, each as `name=value&…`.
         let inputs: [String]
+        /// Whether the form takes effect only when its preview is confirmed.
+        let hasPreview: Bool
 
         /// The router's pattern.
         var path: String { String(address.prefix { $0 != "?" }).replacing(#/:[\w-]+\}/#, with: "}") }
@@ -58,7 +60,8 @@ struct PageMatrix {
             access: access,
             methods: words[1].components(separatedBy: ","),
             address: words[2],
-            inputs: Array(parts.dropFirst())
+            inputs: parts.dropFirst().filter { $0 != "preview" },
+            hasPreview: parts.last == "preview"
         )
     }
 

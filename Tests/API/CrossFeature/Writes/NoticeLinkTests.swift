@@ -1,4 +1,5 @@
 import Domain
+import Foundation
 import KVStore
 import ModelStore
 import NIOConcurrencyHelpers
@@ -12,112 +13,105 @@ import Testing
 
 /// Opens the link of each kind of notification as its recipient.
 ///
-/// The write scripts cause notifications for each combination of a subject and a recipient's role. Each other kind is
-/// listed with one that has the same combination, and its link is opened for that one's notification.
+/// The write scripts and those in `Tests/Support/NoticeLinks` cause the notifications. That folder also lists the kinds
+/// without a link. `NOTICE_LINKS` names another folder.
 @Suite(.timeLimit(.minutes(30))) struct NoticeLinkTests {
-    /// The kinds that no script causes, by a kind that one does cause. `KIND:TYPE` has the same id in another subject.
-    fileprivate static let alike = [
-        "welcome": ["address-taken", "mail-delayed:quota", "yearly-statement:statement"],
-        "organizer-approved": [
-            "owner-added", "owner-removed", "report-schedules-paused:report-schedules",
-            "dispatch-associate-left:dispatch-associates",
-        ],
-        "new-gifts": ["new-ticket-orders"],
-        "refund": ["payment-declined:payment", "refund-owed", "refund-to-wallet"],
-        "earnings-requested": ["earnings-paid", "earnings-stopped", "earnings-debt-settled:associate-debt"],
-        "recurring-gift-changed": [
-            "recurring-gift-disputed", "recurring-gift-failed", "recurring-gift-paused", "recurring-gift-reduced",
-            "recurring-gift-restored", "recurring-gift-stopped", "recurring-gift-upcoming",
-        ],
-        "tickets": [
-            "added-gift-failed", "confirm-tickets", "order-payment-requested", "ticket-order-paid", "places-offered",
-            "ticket-received:ticket", "ticket-transferred:ticket", "ticket-cancelled:ticket", "ticket-ended:ticket",
-        ],
-        "event-moved": ["cancelled-before-purchase", "waitlist-closed", "guest-replaced"],
-        "commitments-due": ["commitments-reminder"],
-        "meeting-invited": ["meeting-changed", "meeting-reminder", "meeting-full"],
-        "meeting-answered": ["meeting-message"],
-        "case-changed": ["case-created", "case-message", "case-overdue"],
-        "report-ready": ["report-failed"],
-        "order-searching": ["order-booked", "order-confirmed", "order-unserved"],
-        "order-bill": ["order-reminder", "order-chargeback", "order-cash-disputed"],
-        "order-assignment": ["order-due", "order-withdrawn", "associate-offline"],
-        "dispatch-declined": ["dispatch-booked", "dispatch-cancelled", "dispatch-confirmed", "dispatch-unserved"],
-        "dispatch-late": [
-            "dispatch-caller-order", "dispatch-cash-disputed", "dispatch-chargeback", "dispatch-complaint",
-            "dispatch-overrun", "dispatch-refunded",
-        ],
-    ]
-
-    /// The kinds without a link in the inbox, with the types of their subjects.
-    private static let withoutLink = [
-        "guest-sign-in": "sign-in", "team-invitation": "invitation", "user-erased": "erasure",
-        "offline-gift-receipt": "offline-gift", "receipt-copy": "receipt", "receipt-cancelled": "receipt",
-        "invoice-cancelled": "ticket-invoice", "message-to-donors": "organizer-message",
-        "message-to-ticket-holders": "organizer-message", "webhook-added": "webhook", "webhook-paused": "webhook",
-        "webhook-disabled": "webhook",
-    ]
-
-    fileprivate static let catalog = TemplateCatalog(Capabilities.all)
+    private static let folder =
+        ProcessInfo.processInfo.environment["NOTICE_LINKS"]
+        ?? URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Support/NoticeLinks").standardized.path
 
     @Test func theRecipientCanOpenTheLinkOfEveryKind() async throws {
-        let opened = OpenedKinds([])
-        for script in try WriteStep.scriptNames() {
+        let withoutLink = try Self.kindsWithoutLink()
+        for (kind, type) in withoutLink {
+            if let type { expectNil(NoticeLinks.link(to: NoticeSubject(type, 1), kind: kind), "\(kind)") }
+        }
+        let links = OpenedLinks(exempting: Set(withoutLink.map(\.kind)))
+        let scripts = try WriteStep.scriptNames().map { try WriteStep.script(named: $0) }
+        for script in try [WriteStep.script(named: "script.txt", in: Self.folder)] + scripts {
             try await WriteScene.run { scene in
-                for step in try WriteStep.script(named: script) { try await scene.openLinks(below: step, opened) }
+                for step in script { try await scene.openLinks(below: step, links) }
             }
         }
-        for (kind, type) in Self.withoutLink { expectNil(NoticeLinks.link(to: NoticeSubject(type, 1), kind: kind)) }
-        let covered = opened.withLockedValue { $0 }.union(Self.withoutLink.keys)
-        expectEqual(Self.catalog.all.map(\.name).filter { !covered.contains($0) }, [], "No script causes these kinds.")
+        let covered = links.kinds.withLockedValue { $0 }.union(links.exempt)
+        let all = Set(links.catalog.all.map(\.name))
+        expectEqual(all.subtracting(covered).sorted(), [], "Cause these kinds in Tests/Support/NoticeLinks/script.txt.")
+        expectEqual(covered.subtracting(all).sorted(), [], "These kinds do not exist.")
+    }
+
+    private static func kindsWithoutLink() throws -> [(kind: String, type: String?)] {
+        let lines = try String(contentsOfFile: folder + "/without-link.txt", encoding: .utf8).split(separator: "\n")
+        let kinds = try lines.filter { !$0.hasPrefix("#") }.flatMap { line in
+            let parts = line.components(separatedBy: " | ")
+            try requireComparison(parts.count, ==, 2, "\(line) needs a reason")
+            return parts[0].components(separatedBy: ",")
+        }
+        return kinds.map { $0.components(separatedBy: ":") }.map { ($0[0], $0.dropFirst().first) }
     }
 }
 
-private typealias OpenedKinds = NIOLockedValueBox<Set<String>>
+private struct OpenedLinks: Sendable {
+    let catalog = TemplateCatalog(Capabilities.all)
+    let kinds = NIOLockedValueBox<Set<String>>([])
+    /// The kinds for which no inbox may show a link.
+    let exempt: Set<String>
+
+    init(exempting exempt: Set<String>) { self.exempt = exempt }
+
+    func open(_ kind: String, about subject: NoticeSubject, in browser: Browser, after step: WriteStep) async throws {
+        let link = NoticeLinks.link(to: subject, kind: kind)
+        expectEqual(link == nil, exempt.contains(kind), "\(step.origin): \(kind) links to \(link ?? "nothing")")
+        guard let link else { return }
+        let page = try await browser.open(link)
+        expectEqual(page.status, 200, "\(step.origin): \(kind) leads to \(page.address)")
+        expect(!page.address.hasPrefix("/sign-in"), "\(step.origin): \(kind) asks to sign in")
+        kinds.withLockedValue { _ = $0.insert(kind) }
+    }
+}
 
 extension WriteScene {
-    fileprivate func openLinks(below step: WriteStep, _ opened: OpenedKinds) async throws {
+    fileprivate func openLinks(below step: WriteStep, _ links: OpenedLinks) async throws {
         guard !step.isOptional, step.ownerKinds(below: .organization).contains(.organization) else { return }
         var scene = self
         let start = try await database.snapshot().timestamp
         defer { backend.revert(to: start) }
         do {
-            try await scene.perform(step, for: .organization)
+            if step.verb == "gets" {
+                try await openStatedLinks(of: step, links)
+            } else {
+                try await scene.perform(step, for: .organization)
+                try await scene.openNewLinks(since: start, after: step, links)
+            }
         } catch let refusal as Refusal {
             Issue.record("\(step.origin) was refused: \(refusal.text)")
             return
         }
+        for child in step.children { try await scene.openLinks(below: child, links) }
+    }
+
+    private func openNewLinks(since start: Timestamp, after step: WriteStep, _ links: OpenedLinks) async throws {
         try await site.advance(seconds: 0)
         for row in backend.contents where row.entry.version > start {
             guard (try? KeyReader(row.key))?.table == .notifications else { continue }
             let notification = try Stored<DomainNotifications.Notification>(row.entry, at: row.key).record
-            try await scene.openLinks(of: notification, after: step, opened)
+            guard let browser = try await browser(of: notification.user.description) else { continue }
+            let kind = try require(links.catalog[notification.notice]).name
+            try await links.open(kind, about: notification.subject, in: browser, after: step)
         }
-        for child in step.children { try await scene.openLinks(below: child, opened) }
     }
 
-    private func openLinks(
-        of notification: DomainNotifications.Notification,
-        after step: WriteStep,
-        _ opened: OpenedKinds
-    ) async throws {
-        guard let browser = try await browser(of: notification.user) else { return }
-        let caused = try require(NoticeLinkTests.catalog[notification.notice]).name
-        for entry in [caused] + NoticeLinkTests.alike[caused, default: []] {
-            let parts = entry.split(separator: ":").map(String.init)
-            let subject = NoticeSubject(parts.dropFirst().first ?? notification.subject.type, notification.subject.id)
-            guard let link = NoticeLinks.link(to: subject, kind: parts[0]) else { continue }
-            let page = try await browser.open(link)
-            expectEqual(page.status, 200, "\(step.origin): \(parts[0]) leads to \(page.address)")
-            expect(!page.address.hasPrefix("/sign-in"), "\(step.origin): \(parts[0]) asks to sign in")
-            opened.withLockedValue { _ = $0.insert(parts[0]) }
-        }
+    /// Performs `USER: gets KIND TYPE ID`.
+    private func openStatedLinks(of step: WriteStep, _ links: OpenedLinks) async throws {
+        let words = try filled(step.body).components(separatedBy: " ")
+        guard let user = variables[step.caller ?? "owner"], let browser = try await browser(of: user),
+            words.count == 2, let id = UInt64(words[1])
+        else { throw Refusal(text: "It needs a user with a session, and a subject.") }
+        try await links.open(step.target, about: NoticeSubject(words[0], id), in: browser, after: step)
     }
 
     /// Returns a browser with the user's session. Returns nil for a guest, who has no inbox, and after a step has ended
     /// the session.
-    private func browser(of user: UserID) async throws -> Browser? {
-        let names = variables.filter { $0.value == user.description }.keys
+    private func browser(of user: String) async throws -> Browser? {
+        let names = variables.filter { $0.value == user }.keys
         guard let token = names.lazy.compactMap({ variables[$0 + "Token"] }).first else { return nil }
         let browser = Browser(client.client)
         browser.session = token + "~" + Base64.encodeForAddresses(Array(repeating: 1, count: 16)) + "~"
