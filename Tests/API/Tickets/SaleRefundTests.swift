@@ -187,6 +187,25 @@ import Testing
     }
 
     @Test(arguments: [true, false])
+    func anOwedRefundStaysListedDuringADispute(wasSent: Bool) async throws {
+        try await GuestScene.run { scene in
+            let admin = try await scene.browser(scene.admin())
+            let sale = try await CardSale(scene, card: "tok_refund_fails")
+            try await sale.send(ending: 0)
+            try await sale.deliverCallbacks()
+            let dispute = try require(scene.world.dispute(sale.intent, amount: 3_600, at: scene.now))
+            try await sale.deliverCallbacks()
+            let list = try await admin.open("/console/guest-refunds")
+            expectContains(list.text, "$12.00 in dispute")
+            expectNotContains(list.text, "I have paid")
+            if wasSent { try await expectContains(admin.send(list.form()).text, "No refund is owed") }
+            scene.world.win(dispute: dispute, at: scene.now)
+            try await sale.deliverCallbacks()
+            try await expectEqual(sale.owedToGuests(), wasSent ? [] : [1_200])
+        }
+    }
+
+    @Test(arguments: [true, false])
     func managersDecideIfAReturnEqualsTheGiftAndSomeTickets(isDispute: Bool) async throws {
         try await GuestScene.run { scene in
             let sale = try await CardSale(scene, gift: 2_400)

@@ -31,6 +31,10 @@ import Testing
         try await RefundLiabilities(platform.services).all(PageRequest()).items.map(\.money.amount)
     }
 
+    private func disputed() async throws -> [Int64] {
+        try await RefundLiabilities(platform.services).all(PageRequest()).items.map(\.disputed.amount)
+    }
+
     private func repay(_ amount: Int64) async throws -> String? {
         let key = TestDomain.key("\(try await platform.services.ids.mint(1)[0])", CardFixture.admin)
         let money = Money(amount, TestDomain.usd)
@@ -72,7 +76,9 @@ import Testing
         try await finishBackfills()
         _ = try await failRefund()
         let dispute = try await platform.chargeBack()
+        try await expectEqual([owed(), disputed()], [[0], [1_000]])
         try await expectNil(repay(1_000))
+        try await expectEqual(disputed(), [])
         platform.world.win(dispute: dispute)
         try await platform.hear(dispute)
         try await expectEqual(owed(), [])
@@ -97,6 +103,7 @@ import Testing
         _ = try await failRefund()
         let dispute = try await platform.chargeBack(700)
         try await expectEqual(owed(), [300])
+        try await expectEqual(disputed(), [700])
         try await expectNil(repay(300))
         platform.world.win(dispute: dispute)
         try await platform.hear(dispute)

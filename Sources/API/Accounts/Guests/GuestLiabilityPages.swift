@@ -16,12 +16,20 @@ struct GuestLiabilityPages: PlatformPageGroup {
 
     var routes: [PageRoute] { [PageRoute(Self.path, for: .admins, show: show, send: repay)] }
 
+    /// A bank transfer that the admin can record.
+    private struct Payable {
+        let label: String
+        let amount: String
+    }
+
     private struct Row {
         let payer: String
         let email: String
         let text: String
-        let amount: String
+        let isOwed: Bool
+        let disputed: String?
         let currency: String
+        let transfers: [Payable]
     }
 
     private struct View {
@@ -32,12 +40,25 @@ struct GuestLiabilityPages: PlatformPageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let page = try await liabilities.all(call.page(limit: 50))
         let rows = page.items.map { owed in
-            Row(
+            let whole = Money(owed.money.amount + owed.disputed.amount, owed.money.currency)
+            let isDisputed = owed.disputed.amount > 0
+            var transfers: [Payable] = []
+            if owed.money.amount > 0 {
+                let label = "I have paid " + MoneyText.exact(owed.money)
+                transfers.append(Payable(label: label, amount: "\(owed.money.amount)"))
+            }
+            if isDisputed {
+                let label = "I had already paid " + MoneyText.exact(whole)
+                transfers.append(Payable(label: label, amount: "\(whole.amount)"))
+            }
+            return Row(
                 payer: "\(owed.payer)",
                 email: owed.payee,
                 text: MoneyText.exact(owed.money),
-                amount: "\(owed.money.amount)",
-                currency: owed.money.currency.code
+                isOwed: owed.money.amount > 0,
+                disputed: isDisputed ? MoneyText.exact(owed.disputed) : nil,
+                currency: owed.money.currency.code,
+                transfers: transfers
             )
         }
         return .page("console-guest-refunds", View(rows: rows, more: call.next(page)), title: "Refunds owed")

@@ -65,6 +65,11 @@ package struct GuestLiabilityRoutes: PlatformRouteGroup {
             .id("userId") { $0.payer },
             .text("email") { $0.email ?? "" },
             .integer("amount") { $0.money.amount },
+            .integer(
+                "disputed",
+                .orAbsent,
+                "A further amount that an open dispute has returned to the payer. It is owed again if that is won."
+            ) { $0.disputed.amount > 0 ? $0.disputed.amount : nil },
             .currency("currency") { $0.money.currency },
             .text("note", .orAbsent, "If `email` is empty, as after an erasure: how to find the payer.") {
                 $0.email == nil ? $0.payee : nil

@@ -36,8 +36,9 @@ struct AdminQueue: Sendable {
             AdminQueue("Payouts to transfer", "/console/approved-payouts") { _ in
                 try await payouts.list(.approved, of: platform.payouts, at: platform.services.now)
             },
-            AdminQueue("Refunds owed", "/console/guest-refunds") {
-                try await RefundLiabilities(platform.services).all($0)
+            AdminQueue("Refunds owed", "/console/guest-refunds") { page in
+                // Money that is only in dispute needs no action.
+                try await page.select(where: { $0.money.amount > 0 }, in: RefundLiabilities(platform.services).all)
             },
             AdminQueue("Debts to settle", "/console/debts") { try await Debts(platform.services).all($0) },
             AdminQueue("Failed jobs", "/console/jobs") { try await platform.jobs.list(.dead, $0) },

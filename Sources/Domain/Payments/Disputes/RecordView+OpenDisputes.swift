@@ -7,6 +7,7 @@ extension RecordView {
         let prefix = DomainKey(.disputes, in: Bucket(of: payer)).appending(payer)
         var payments: [Payment] = []
         for dispute in try await allRecords(Dispute.self, under: prefix) where dispute.record.isOpen {
+            if payments.contains(where: { $0.id == dispute.record.payment }) { continue }
             if let found = try await payment(dispute.record.payment, of: payer) { payments.append(found.record) }
         }
         return payments

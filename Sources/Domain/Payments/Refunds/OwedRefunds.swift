@@ -50,6 +50,20 @@ struct OwedRefunds {
 
     func amount(for payment: PaymentID) -> Int64 { shares.first { $0.payment == payment }?.owed ?? 0 }
 
+    /// Returns the amount that was owed until open disputes returned it to the payer. It is owed again if they are won,
+    /// unless an admin records that they had already sent it.
+    ///
+    /// - Parameter payments: The payer's payments in this currency that have an open dispute, each once.
+    func disputed(in payments: [Payment]) -> Int64 {
+        guard payments.first?.payer.isGuest != true else {
+            return payments.reduce(0) {
+                $0 + min($1.disputed, $1.reclaimed - ($1.repayment.writtenOff ?? $1.reclaimed))
+            }
+        }
+        let taken = shares.filter { share in payments.contains { $0.id == share.payment } }
+        return min(maxRepayment - total, taken.reduce(0) { $0 + $1.reclaimed })
+    }
+
     private static func order(of entry: Stored<LedgerEntry>) -> (Timestamp, Int64) {
         (entry.record.postedAt ?? entry.version, -entry.record.money.amount)
     }

@@ -9,6 +9,8 @@ package struct RefundLiability: Hashable, Sendable {
     /// The payer's email address, or nil if the payer has none or is erased.
     package let email: String?
     package let money: Money
+    /// A further amount that open disputes have returned to the payer, and that is owed again if they are won.
+    package let disputed: Money
     /// Without an email address, the gateway's ids of the refunded payments. Only the gateway still knows the payer.
     package let intents: [String]
 }
@@ -17,7 +19,8 @@ package struct RefundLiability: Hashable, Sendable {
 ///
 /// The ledger keeps such a refund in the payer's wallet account, and ``OwedRefunds`` finds what is left of it. Nobody
 /// can spend from a guest user's account. A chargeback takes from that account only the money that is owed for its own
-/// payment, and the remainder of the chargeback is written off.
+/// payment, and the remainder of the chargeback is written off. The payer stays listed until the bank has decided, so
+/// that an admin can record a transfer that they had already sent.
 package struct RefundLiabilities: Sendable {
     private let services: Services
 
@@ -26,7 +29,7 @@ package struct RefundLiabilities: Sendable {
     package func all(_ page: PageRequest) async throws(TransactionError) -> Page<RefundLiability> {
         let snapshot = try await services.database.snapshot()
         return try await page.select(
-            where: { $0.money.amount > 0 },
+            where: { $0.money.amount > 0 || $0.disputed.amount > 0 },
             in: { part throws(TransactionError) in
                 let listed: Page<Stored<DebtAccount>> = try await snapshot.records(under: Self.listings, part)
                 var found: [RefundLiability] = []
@@ -34,9 +37,17 @@ package struct RefundLiabilities: Sendable {
                     guard let payer = account.debtor.user else { throw .unreadable("an event is listed as a payer") }
                     let email = try await snapshot.user(payer)?.profile.email
                     let owed = try await OwedRefunds(to: payer, account.currency, in: snapshot)
-                    let money = Money(owed.total, account.currency)
-                    let intents = email == nil ? owed.intents : []
-                    found.append(RefundLiability(payer: payer, email: email, money: money, intents: intents))
+                    let disputed = try await snapshot.openlyDisputedPayments(of: payer)
+                        .filter { $0.money.currency == account.currency }
+                    found.append(
+                        RefundLiability(
+                            payer: payer,
+                            email: email,
+                            money: Money(owed.total, account.currency),
+                            disputed: Money(owed.disputed(in: disputed), account.currency),
+                            intents: email == nil ? owed.intents : []
+                        )
+                    )
                 }
                 return Page(items: found, places: listed.places, next: listed.next)
             }

@@ -98,7 +98,9 @@ import Testing
             let first = try await scene.chargeBack(strangers)
             try await expectEqual(scene.amountsOwed(), [5_000])
             let second = try await scene.chargeBack(own)
-            try await expectEqual(scene.amountsOwed(), [])
+            try await expectEqual(scene.amountsOwed(), [0])
+            let listed = try await RefundLiabilities(scene.server.platform.services).all(PageRequest())
+            expectEqual(listed.items.map(\.disputed.amount), [5_000])
             for dispute in [second, first] {
                 scene.world.win(dispute: dispute, at: scene.now)
                 try await scene.server.platform.disputes.heard(ofDispute: dispute)
