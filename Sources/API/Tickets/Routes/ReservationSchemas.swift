@@ -76,11 +76,19 @@ package enum ReservationSchemas {
         [
             .id("id") { $0.part.id },
             .id("reservationId") { $0.reservation },
-            .choice("status", Refund.Status.allCases.map(\.name)) { ($0.money?.status ?? .succeeded).name },
+            .choice("status", Refund.Status.allCases.map(\.name)) {
+                ($0.isProcessing ? Refund.Status.processing : .succeeded).name
+            },
             .choice("to", Refund.Target.allCases.map(\.name), "A failed card refund goes to the wallet.") {
                 ($0.money?.target ?? .wallet).name
             },
-            .integer("amount") { $0.part.amount },
+            .integer("amount") { $0.amount },
+            .member(
+                "furtherRefundIds",
+                .list(of: .id),
+                .orAbsent,
+                "If `amount` is divided among several card payments: the other refunds. `id` and `to` are of the first."
+            ) { $0.further.isEmpty ? nil : $0.further.map(\.id.rawValue) },
             .currency("currency") { $0.currency },
             .member("ticketIds", .list(of: .id)) { $0.part.tickets.map(\.rawValue) },
             .text("reason", .orAbsent) { $0.part.reason },
@@ -92,7 +100,7 @@ package enum ReservationSchemas {
     @Sendable package static func answer(_ refund: TicketRefund) -> RecordedResponse {
         Self.refund.recorded(
             refund,
-            status: refund.money?.status == .processing ? 202 : 201,
+            status: refund.isProcessing ? 202 : 201,
             location: refund.money.map { "/v1/refunds/\($0.id)" } ?? "/v1/reservations/\(refund.reservation)"
         )
     }

@@ -13,6 +13,13 @@ package struct SaleChargeback: Hashable, Sendable {
 
     package static let nothing = SaleChargeback([])
 
+    /// Adds up the chargebacks of a sale's payments.
+    package init(sumOf parts: [SaleChargeback]) {
+        amount = parts.reduce(0) { $0 + $1.amount }
+        total = parts.reduce(0) { $0 + $1.total }
+        isOpen = parts.contains(where: \.isOpen)
+    }
+
     fileprivate init(_ disputes: [Dispute]) {
         let shares = disputes.flatMap(\.shares)
         amount = shares.filter { $0.isRecipient ? $0.purse == .sales : $0.isLoss }.reduce(0) { $0 + $1.amount }

@@ -36,6 +36,20 @@ public struct RefundOrder: Hashable, Sendable {
     var knownChargeback: Int64 = 0
     /// Whether the gateway has already made the refund. See ``ExternalRefund``.
     var isExternal = false
+    /// The refunds of the same sale's other card payments, which begin in the same commit. They and this order must
+    /// each have one share, of the same event's sales. If any of them goes to a card, this order must do so too.
+    package var further: [FurtherRefund] = []
+
+    /// The part of a sale's refund that goes to another payment.
+    package struct FurtherRefund: Hashable, Sendable {
+        package let id: RefundID
+        let order: RefundOrder
+
+        package init(_ order: RefundOrder, id: RefundID) {
+            self.id = id
+            self.order = order
+        }
+    }
 
     /// The part of a refund that one event funds.
     public struct Share: Hashable, Sendable {

@@ -68,6 +68,7 @@ public struct Refunds: Sendable {
             let refund = try await begin(order, id, withdrawal, claim: claim, in: txn)
             if key.caller != order.payer { try await txn.recordAction(of: key.caller, on: order.shares.map(\.event)) }
             try await recordActivity(of: order, id, by: key.caller, in: txn)
+            for part in order.further { try await recordActivity(of: part.order, part.id, by: key.caller, in: txn) }
             guard refund.status == .succeeded else { return .begun }
             return .concluded(.answered(try await answer(refund, txn)))
         } explaining: { reason, _ in
@@ -76,7 +77,17 @@ public struct Refunds: Sendable {
             withdrawal = try await Withdrawal(for: order, services)
             return withdrawal == nil ? .refundUnfunded : nil
         }
+        if case .begun = runResult.progress, !runResult.isReplay { try await sendFurtherRefunds(of: order) }
         return try await finish(runResult, once, answer: answer)
+    }
+
+    /// Sends the ``RefundOrder/further`` refunds to the gateway. If this is interrupted, their jobs complete them.
+    private func sendFurtherRefunds(of order: RefundOrder) async throws {
+        for part in order.further {
+            guard let refund = try await begun(part.id), refund.status == .processing else { continue }
+            let report = await submit(refund, isRepeated: false, timeout: payments.answerTime)
+            _ = try await settle(refund, report) { _, _ in }
+        }
     }
 
     /// Returns the outcome of a request after its first commit, sending the refund to the gateway if necessary.
@@ -178,6 +189,11 @@ public struct Refunds: Sendable {
         }
         // Ticket refunds send their own notification, which also covers the tickets.
         try await Self.write(refund, isNotified: order.purpose.kind != .reservation, in: txn)
+        for (index, part) in order.further.enumerated() {
+            let funds = withdrawal.part(forFurtherRefund: index)
+            let further = try await begin(part.order, part.id, funds, claim: { _, _ in }, in: txn)
+            precondition(refund.status == .processing || further.status == .succeeded, "refunds to cards come first")
+        }
         return refund
     }
 

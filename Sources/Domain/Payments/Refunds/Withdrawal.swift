@@ -85,18 +85,44 @@ struct Withdrawal {
         self = withdrawal
     }
 
-    /// Plans the withdrawal for a refund. If the payer has a right to the refund, the event may go into debt.
+    /// Plans the withdrawal for a refund and its ``RefundOrder/further`` ones, which the event must cover together. If
+    /// the payer has a right to the refund, the event may go into debt.
     init?(for order: RefundOrder, _ services: Services) async throws {
         // A voluntary refund to a card must not use flagged money, which would then leave without a payout's review.
         let isChecked = order.payment != nil && !order.isForWallet && !order.isOwed
+        let further = order.further.flatMap(\.order.shares)
+        var shares = order.shares
+        for share in further { shares[0].amount += share.amount }
         try await self.init(
-            order.shares,
+            shares,
             order.currency,
             services,
             feeRule: .mayOweFees,
             keepsFlaggedMoney: isChecked,
             mayOverdraw: order.isOwed
         )
+        if !further.isEmpty { try await divideSales(into: order.shares + further, services) }
+    }
+
+    /// Divides the withdrawal from one event's sales into shares that each have their own transfer.
+    private mutating func divideSales(into shares: [RefundOrder.Share], _ services: Services) async throws {
+        let whole = plans[0]
+        precondition(
+            plans.count == 1 && shares.allSatisfy { $0.purse == .sales && $0.event == whole.share.event },
+            "only the sales of one event can be divided"
+        )
+        let home = Home(of: whole.share.event)
+        let ids = try await services.ids.mint(at: Array(repeating: home, count: shares.count))
+        plans = zip(shares, ids).map { share, id in
+            Plan(
+                share: share,
+                portions: [CauseAccount.Portion(amount: share.amount, home: home)],
+                ids: [TransferID(id)],
+                floors: whole.floors,
+                overdraws: whole.overdraws,
+                isNewDebtor: whole.isNewDebtor
+            )
+        }
     }
 
     private func covered(
@@ -209,6 +235,13 @@ struct Withdrawal {
     func part(from fund: Fund) -> Withdrawal {
         var part = self
         part.plans.removeAll { $0.share.purse != fund }
+        return part
+    }
+
+    /// Returns the part of a refund's withdrawal that funds the ``RefundOrder/further`` refund at `index`.
+    func part(forFurtherRefund index: Int) -> Withdrawal {
+        var part = self
+        part.plans = [plans[1 + index]]
         return part
     }
 

@@ -12,11 +12,9 @@ struct RefundPlan: Sendable {
     private let reservation: Stored<Reservation>
     /// The tickets to invalidate.
     private let tickets: [Stored<Ticket>]
-    /// The amount to refund, in minor units.
-    let amount: Int64
-    /// The card payment that is refunded, or nil if there is none.
-    private(set) var payment: PaymentID?
-    /// Whether the refund returns all that is left of its payment.
+    /// The money that goes back to each payment. Empty if no money is refunded.
+    let parts: [SaleBalance.Part]
+    /// Whether the refund returns all that is left of the sale's payments.
     private var returnsRest = false
     private let reason: String?
     /// The user who has asked for the refund, or nil if nobody has.
@@ -27,8 +25,13 @@ struct RefundPlan: Sendable {
     private var isExternal = false
     /// See ``RefundOrder/isOwed``.
     var isOwed = false
+    /// See ``RefundDraft/isForWallet``.
+    var isForWallet = false
     /// The sale's chargeback that was taken into account when ``amount`` was planned.
-    private(set) var chargeback = SaleChargeback.nothing
+    private var chargeback = SaleChargeback.nothing
+
+    /// The amount to refund, in minor units.
+    var amount: Int64 { parts.reduce(0) { $0 + $1.amount } }
 
     /// Thrown if the reservation has changed, so that the amount to refund is no longer the planned amount.
     struct Outdated: Error {}
@@ -57,11 +60,10 @@ struct RefundPlan: Sendable {
         }
         self.reservation = reservation
         self.tickets = tickets
-        self.amount = amount
+        parts = balance.parts(ofRefund: amount)
         self.reason = reason
         isByBank = false
         chargeback = balance.chargeback
-        payment = balance.payment
         returnsRest = amount > 0 && amount == left
     }
 
@@ -69,7 +71,7 @@ struct RefundPlan: Sendable {
     init(takenBackFrom reservation: Stored<Reservation>, ending tickets: [Stored<Ticket>]) {
         self.reservation = reservation
         self.tickets = tickets
-        amount = 0
+        parts = []
         reason = nil
         isByBank = true
     }
@@ -78,19 +80,52 @@ struct RefundPlan: Sendable {
     init(refundedExternally reservation: Stored<Reservation>, ending tickets: [Stored<Ticket>], _ order: RefundOrder) {
         self.reservation = reservation
         self.tickets = tickets
-        amount = order.total.amount
-        payment = order.payment
+        parts = [SaleBalance.Part(payment: order.payment, chargeback: .nothing, amount: order.total.amount)]
         reason = nil
         isByBank = false
         isExternal = true
     }
 
+    /// Returns the order that moves the money of all ``parts``, of which there must be at least one.
+    func order(_ services: Services) async throws -> RefundOrder {
+        var first = order(for: parts[0])
+        for part in parts.dropFirst() {
+            let id = RefundID(try await services.ids.mint(at: [Home(of: reservation.record.event)])[0])
+            first.further.append(.init(order(for: part), id: id))
+        }
+        return first
+    }
+
+    private func order(for part: SaleBalance.Part) -> RefundOrder {
+        let sale = reservation.record
+        var order = RefundOrder(
+            to: sale.holder,
+            of: .init(.reservation, sale.id),
+            paidBy: part.payment,
+            sale.currency,
+            [RefundOrder.Share(sale.event, .sales, amount: part.amount)],
+            reason: reason,
+            isForWallet: isForWallet
+        )
+        order.isOwed = isOwed
+        order.follow(part.chargeback)
+        return order
+    }
+
     /// Invalidates the tickets if nothing has changed since they were read. ``Refunds`` moves the money in the same
     /// transaction.
     ///
-    /// - Parameter id: The id of the refund.
+    /// - Parameters:
+    ///   - id: The id of the refund.
+    ///   - further: The ids of the refunds of the ``parts`` after the first.
     /// - Throws: ``DomainError`` `not-refundable`, or ``TransactionError``.
-    func write(as id: RefundID, at now: Instant, in txn: Transaction) async throws -> Reservation.Refund {
+    func write(
+        as id: RefundID,
+        followedBy further: [RefundID] = [],
+        at now: Instant,
+        in txn: Transaction
+    ) async throws -> Reservation.Refund {
+        precondition(further.count == parts.dropFirst().count, "each part of a refund has its own id")
         var after = reservation.record
         let key = TicketKeys.reservation(after.id, of: after.holder)
         // The reservation is read rather than only checked, because another of its refunds may share the transaction.
@@ -99,7 +134,7 @@ struct RefundPlan: Sendable {
         }
         var refund = Reservation.Refund(
             id: id,
-            amount: amount,
+            amount: parts.first?.amount ?? 0,
             tickets: tickets.map(\.record.id),
             at: now,
             reason: reason,
@@ -109,12 +144,24 @@ struct RefundPlan: Sendable {
             refund.knownChargeback = chargeback.amount
         }
         after.refunds.append(refund)
+        for (part, partID) in zip(parts.dropFirst(), further) {
+            var record = Reservation.Refund(
+                id: partID,
+                amount: part.amount,
+                tickets: [],
+                at: now,
+                reason: reason,
+                isByBank: false
+            )
+            record.firstPart = id
+            after.refunds.append(record)
+        }
         if after.ownedPlaces.isEmpty { try after.take(.refund) }
         if after.status == .paid {
             let noLongerDue = reservation.record.outstanding - after.outstanding
             after.staffOrder?.cancelledUnpaid += max(0, noLongerDue)
         }
-        after.refundCardPart(payment, by: amount)
+        for part in parts { after.refundCardPart(part.payment, by: part.amount) }
         // Final refunds are exempt from the limit, so that a cancelled event can always refund everyone.
         let endsLastTickets = after.status == .refunded && reservation.record.status != .refunded
         guard endsLastTickets || returnsRest || isExternal || after.refunds.count <= Reservation.refundsLimit else {
@@ -123,7 +170,7 @@ struct RefundPlan: Sendable {
         try await txn.save(after, replacing: reservation.record)
         try await end(to: try await txn.ticketSales(of: after.event), because: id, at: now, in: txn)
         try txn.schedule(TicketsRefunded(after, refund), at: Home(of: after.holder), due: now)
-        try after.reportChange(since: reservation.record, by: author ?? after.holder, at: now, in: txn)
+        try await after.followChange(since: reservation.record, by: author ?? after.holder, at: now, in: txn)
         return refund
     }
 

@@ -18,6 +18,9 @@ extension Reservation {
         /// The amount that was charged back at the time of this refund. It is set only if the tickets ended for less
         /// than their price, so that a later chargeback is not counted as their repayment.
         var knownChargeback: Int64?
+        /// If one refund was divided among several ``Reservation/cardParts``, each part has its own record. The first
+        /// has the tickets, and the others have its id here.
+        var firstPart: RefundID?
         public var unknownFields = UnknownFields()
 
         init(
@@ -44,6 +47,7 @@ extension Reservation {
             reason = try reader.text(ifPresent: 5)
             isByBank = try reader.flag(ifPresent: 6) ?? false
             knownChargeback = try reader.signed(ifPresent: 7)
+            firstPart = try reader.id(ifPresent: 8)
         }
 
         public func write(to writer: inout RecordWriter) {
@@ -54,6 +58,7 @@ extension Reservation {
             writer.text(5, reason)
             writer.flag(6, isByBank ? true : nil)
             writer.signed(7, knownChargeback)
+            writer.id(8, firstPart)
         }
     }
 

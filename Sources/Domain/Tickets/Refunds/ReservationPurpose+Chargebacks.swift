@@ -10,6 +10,9 @@ package import KVStore
 ///     nothing is left, and a dispute is open       suspended
 ///     nothing is left, and the bank has decided    cancelled
 ///
+/// The money of an order that is paid in parts also changes when a part arrives, bounces or is returned. Such a change
+/// begins or ends a suspension, but cancels no ticket: staff can correct it, and the buyer can still pay what is due.
+///
 /// A sale that was disputed below level 8 has all its tickets suspended, whatever the amount. The table applies to it
 /// from the next change of its chargebacks.
 extension ReservationPurpose: OwingPurpose {
@@ -42,7 +45,7 @@ extension ReservationPurpose: OwingPurpose {
                 if changed != reservation { try await txn.save(changed, replacing: reservation) }
                 try reservation.scheduleReceipt(at: now, in: txn)
                 let isDecided = update == .lost || !isOpen && wereSuspended
-                if isDecided, balance.chargedBack > 0, !balance.isChargedBack {
+                if isDecided, balance.chargeback.amount > 0, !balance.isChargedBack {
                     try await txn.reportAdvance(balance.advance, of: reservation, revision: id, at: now)
                 }
             }
@@ -71,8 +74,19 @@ extension Transaction {
 }
 
 extension Reservation {
+    /// Suspends the tickets of an order that is paid in parts if an open dispute leaves none of its money, and ends
+    /// their suspension otherwise.
+    func updateSuspension(in txn: Transaction) async throws(TransactionError) {
+        guard status == .paid, !cardParts.isEmpty else { return }
+        let balance = try await txn.saleBalance(of: self)
+        guard balance.chargeback.isOpen else { return }
+        for ticket in try await txn.remainingTickets(of: self) {
+            try await ticket.record.setSuspended(balance.isChargedBack, in: txn)
+        }
+    }
+
     /// If the event was cancelled, schedules the refund of the money that is left, as after a dispute.
-    func resumeCancellation(at now: Instant, in txn: Transaction) async throws(TransactionError) {
+    fileprivate func resumeCancellation(at now: Instant, in txn: Transaction) async throws(TransactionError) {
         guard try await txn.ticketSales(of: event).status == .cancelled else { return }
         let job = ReservationCancelled(ReservationHolder(self), at: event)
         // The same job may be waiting already.

@@ -16,14 +16,16 @@ extension ReservationPurpose: RefundablePurpose {
         }
         let reservation = stored.record
         let keptOffline = reservation.staffOrder.map { $0.received - $0.returnedOffline } ?? 0
-        let isFull = reservation.refunded.amount + order.total.amount >= reservation.total.amount + keptOffline
+        let balance = try await snapshot.saleBalance(of: reservation)
+        let returned = reservation.refunded.amount + balance.finalChargebacks(besides: order.payment)
+        let isFull = returned + order.total.amount >= reservation.total.amount + keptOffline
         let tickets: [Stored<Ticket>] = try await snapshot.records(
             at: isFull ? reservation.tickets.map { TicketKeys.ticket($0, of: reservation.event) } : []
         )
         let ending = tickets.filter { [.valid, .used, .suspended].contains($0.record.status) }
         let plan = RefundPlan(refundedExternally: stored, ending: ending, order)
         let now = services.now
-        let advance = try await snapshot.saleBalance(of: reservation).advance(afterRefunding: order.total.amount)
+        let advance = balance.advance(afterRefunding: order.total.amount)
         return { refund, txn in
             _ = try await plan.write(as: refund.id, at: now, in: txn)
             guard let advance else { return }

@@ -48,6 +48,14 @@ public struct TicketRefund: Hashable, Sendable {
     public let currency: Currency
     /// The refund of the money, with its destination and status, or nil if the amount is 0.
     public let money: Refund?
+    /// If the money was divided among several card payments, the refunds after ``money``.
+    package fileprivate(set) var further: [Refund] = []
+
+    /// The whole amount, in minor units.
+    package var amount: Int64 { further.reduce(part.amount) { $0 + $1.money.amount } }
+
+    /// Whether the gateway has yet to decide on some of the money.
+    package var isProcessing: Bool { money?.status == .processing || further.contains { $0.status == .processing } }
 }
 
 extension TicketRefund {
@@ -58,6 +66,12 @@ extension TicketRefund {
             let part = reservation.refunds.first(where: { $0.id == money.id })
         else { throw .unreadable("no reservation lists refund \(money.id)") }
         self.init(reservation: reservation.id, part: part, currency: reservation.currency, money: money)
+        for later in reservation.refunds where later.firstPart == money.id {
+            guard let refund = try await view.refund(later.id, of: money.payer)?.record else {
+                throw .unreadable("refund \(later.id) has no record")
+            }
+            further.append(refund)
+        }
     }
 }
 
@@ -105,43 +119,36 @@ extension Reservations {
         once key: RequestKey,
         _ answer: (TicketRefund) -> RecordedResponse
     ) async throws -> IdempotentResult {
-        func order(_ shares: [RefundOrder.Share], paidBy payment: PaymentID?) -> RefundOrder {
-            RefundOrder(
-                to: known.holder,
-                of: .init(.reservation, known.id),
-                paidBy: payment,
-                known.currency,
-                shares,
-                reason: draft.reason,
-                isForWallet: draft.isForWallet
-            )
-        }
         var plan: RefundPlan
         switch try await self.plan(draft, known.id, for: key.caller) {
         case .success(let found): plan = found
         case .failure(let error):
             // An earlier attempt of the request may have begun the refund. If so, that refund is resumed instead of
             // reporting the error.
-            return try await context.refunds.give(order([], paidBy: nil), once: key) { _, _ in
+            let empty = RefundOrder(
+                to: known.holder,
+                of: .init(.reservation, known.id),
+                paidBy: nil,
+                known.currency,
+                []
+            )
+            return try await context.refunds.give(empty, once: key) { _, _ in
                 throw error
             } answer: { refund, txn in
                 answer(try await TicketRefund(refund, in: txn))
             }
         }
-        let amount = plan.amount
-        let payment = plan.payment
-        if amount == 0 { return try await endFree(known, plan, draft, once: key, answer) }
+        if plan.amount == 0 { return try await endFree(known, plan, draft, once: key, answer) }
+        let parts = plan.parts
+        let funded = try await plan.order(services)
         var isFirst = true
-        var funded = order([RefundOrder.Share(known.event, .sales, amount: amount)], paidBy: payment)
-        funded.isOwed = plan.isOwed
-        funded.follow(plan.chargeback)
         return try await context.refunds.give(funded, once: key) { refund, txn in
             // The first attempt uses the plan just made. A retry plans again, because the conflicting write may have
             // changed it.
             if !isFirst { plan = try await self.plan(draft, known.id, for: key.caller).get() }
             isFirst = false
-            guard plan.amount == amount, plan.payment == payment else { throw RefundPlan.Outdated() }
-            _ = try await plan.write(as: refund.id, at: services.now, in: txn)
+            guard plan.parts == parts else { throw RefundPlan.Outdated() }
+            _ = try await plan.write(as: refund.id, followedBy: funded.further.map(\.id), at: services.now, in: txn)
         } answer: { refund, txn in
             answer(try await TicketRefund(refund, in: txn))
         }
@@ -223,6 +230,7 @@ extension Reservations {
             }
             var plan = try RefundPlan(reservation, balance, ending: ending, amount: draft.amount, reason: draft.reason)
             plan.author = user
+            plan.isForWallet = draft.isForWallet
             // A refund is owed even after a payout only under the terms of the original sale. Otherwise an organizer
             // could extend the deadline after a payout, and both the organizer and the buyer would have the money.
             plan.isOwed =

@@ -15,17 +15,24 @@ package import KVStore
 /// A refund in the gateway's dashboard and a chargeback end the tickets only if they leave no money at all. Otherwise
 /// the organizers decide. While the dispute is open, such a chargeback only suspends the tickets.
 ///
-/// A refund goes to one payment. Of an order with several ``Reservation/cardParts``, the latest is refunded first, and
-/// none while one is disputed.
+/// The refund of an order with several ``Reservation/cardParts`` is divided among them, and none is refunded while one
+/// is disputed.
 package struct SaleBalance: Sendable {
-    /// The card payment to which the next refund goes, or nil if no card has paid.
-    let payment: PaymentID?
-    /// The chargebacks of ``payment``.
+    /// An amount that goes back, or can go back, to one payment.
+    struct Part: Hashable, Sendable {
+        /// The card payment, or nil if no card has paid.
+        let payment: PaymentID?
+        let chargeback: SaleChargeback
+        var amount: Int64
+    }
+
+    /// What is left of each payment, in the order in which they are refunded: the latest first, but those with a
+    /// chargeback last, because their cards take no refund.
+    private let parts: [Part]
+    /// The chargebacks of all the sale's payments.
     package let chargeback: SaleChargeback
-    /// The amount that can still be refunded to ``payment``.
+    /// The amount that can still be refunded.
     package let left: Int64
-    /// The amount that banks have taken back from all of the sale's payments.
-    let chargedBack: Int64
     /// The money that has not gone back to the buyer, including the offline money of an order that is paid in parts.
     private let remaining: Int64
     /// The ``advance``, or a negative amount if more was paid than the valid tickets cost.
@@ -37,10 +44,9 @@ package struct SaleBalance: Sendable {
     /// Creates the balance of a sale without ``Reservation/cardParts``.
     init(_ reservation: Reservation, _ chargeback: SaleChargeback) {
         let returned = min(reservation.total.amount, reservation.refunded.amount + chargeback.amount)
-        payment = reservation.payment
         self.chargeback = chargeback
         left = reservation.total.amount - returned
-        chargedBack = chargeback.amount
+        parts = [Part(payment: reservation.payment, chargeback: chargeback, amount: left)]
         remaining = left
         kept = reservation.keptPrices(chargedBack: chargeback.amount).values.reduce(0, +)
         shortfall = returned - (reservation.onlinePrice(of: reservation.refunds.flatMap(\.tickets)) - kept)
@@ -49,17 +55,14 @@ package struct SaleBalance: Sendable {
 
     /// - Parameter chargebacks: Those of each of the order's ``Reservation/cardParts``, of which it has at least one.
     fileprivate init(inParts order: Reservation, _ terms: StaffOrder, _ chargebacks: [SaleChargeback]) {
-        let parts = zip(terms.cardParts, chargebacks).map { part, chargeback in
-            (id: part.payment, chargeback: chargeback, left: max(0, part.amount - part.refunded - chargeback.amount))
+        let latestFirst = zip(terms.cardParts, chargebacks).reversed().map { paid, chargeback in
+            let left = max(0, paid.amount - paid.refunded - chargeback.amount)
+            return Part(payment: paid.payment, chargeback: chargeback, amount: left)
         }
-        let next =
-            parts.last { $0.chargeback.isOpen } ?? parts.last { $0.left > 0 }
-            ?? parts.last { $0.chargeback.amount > 0 } ?? parts[0]
-        payment = next.id
-        chargeback = next.chargeback
-        left = next.left
-        chargedBack = chargebacks.reduce(0) { $0 + $1.amount }
-        remaining = parts.reduce(max(0, terms.received - terms.returnedOffline)) { $0 + $1.left }
+        parts = latestFirst.filter { $0.chargeback.total == 0 } + latestFirst.filter { $0.chargeback.total != 0 }
+        chargeback = SaleChargeback(sumOf: chargebacks)
+        left = latestFirst.reduce(0) { $0 + $1.amount }
+        remaining = left + max(0, terms.received - terms.returnedOffline)
         kept = 0
         due = order.outstanding
         shortfall = order.priceOfRemainingPlaces - due - remaining
@@ -77,6 +80,25 @@ package struct SaleBalance: Sendable {
 
     /// Returns the ``advance`` after a refund that ends no ticket, or nil if that refund leaves no money.
     func advance(afterRefunding amount: Int64) -> Int64? { amount < remaining ? max(0, shortfall + amount) : nil }
+
+    /// Divides a refund of at most ``left`` among the payments. It omits those that get nothing.
+    func parts(ofRefund amount: Int64) -> [Part] {
+        var rest = amount
+        return parts.compactMap { available in
+            var part = available
+            part.amount = min(rest, available.amount)
+            rest -= part.amount
+            return part.amount > 0 ? part : nil
+        }
+    }
+
+    /// Whether some of ``left`` would be owed to the buyer, because its card takes no refund after a chargeback.
+    package var hasRestOfChargeback: Bool { parts.contains { $0.amount > 0 && $0.chargeback.total > 0 } }
+
+    /// Returns the amount that banks have finally taken from the sale's other payments.
+    func finalChargebacks(besides payment: PaymentID?) -> Int64 {
+        parts.filter { $0.payment != payment && !$0.chargeback.isOpen }.reduce(0) { $0 + $1.chargeback.amount }
+    }
 
     /// Whether the bank has taken all that was left of the price.
     var isChargedBack: Bool { remaining == 0 && chargeback.amount > 0 }

@@ -78,26 +78,17 @@ extension TicketContext {
         // A reservation whose tickets have all ended may still have money to refund.
         guard reservation.status == .paid || left > 0 else { return { _ in } }
         let ending = tickets.filter { $0.record.status == .valid || $0.record.status == .used }
-        let plan = try RefundPlan(stored, balance, ending: ending, amount: left)
+        var owed = try RefundPlan(stored, balance, ending: ending, amount: left)
+        // Buyers are repaid even if the money was paid out. The event then has a debt.
+        owed.isOwed = true
+        let plan = owed
         guard left > 0 else {
             let id = RefundID(try await services.ids.mint(at: [Home(of: reservation.event)])[0])
             return { txn in _ = try await plan.write(as: id, at: run.now, in: txn) }
         }
-        var order = RefundOrder(
-            to: reservation.holder,
-            of: .init(.reservation, reservation.id),
-            paidBy: plan.payment,
-            reservation.currency,
-            [.init(reservation.event, .sales, amount: left)]
-        )
-        // Buyers are repaid even if the money was paid out. The event then has a debt.
-        order.isOwed = true
-        order.follow(balance.chargeback)
+        let order = try await plan.order(services)
         return try await refunds.give(order) { refund, txn in
-            _ = try await plan.write(as: refund.id, at: run.now, in: txn)
-            // Each run of this job refunds one payment.
-            guard reservation.cardParts.count > 1 else { return }
-            try await reservation.resumeCancellation(at: run.now.advanced(by: .milliseconds(1)), in: txn)
+            _ = try await plan.write(as: refund.id, followedBy: order.further.map(\.id), at: run.now, in: txn)
         }
     }
 }

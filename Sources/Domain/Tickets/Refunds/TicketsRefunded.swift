@@ -5,7 +5,7 @@ import DomainPayments
 import KVStore
 
 /// Reports a ticket refund to the buyer, any other holders of the tickets and the organizers' webhooks. The buyer is
-/// not notified of their own chargeback.
+/// not notified of their own chargeback. A refund that is divided among several cards is reported once, with its sum.
 struct TicketsRefunded: Job {
     static let kind = JobKind(38, "tickets-refunded")
     let reservation: ReservationID
@@ -43,16 +43,22 @@ struct TicketsRefunded: Job {
             let tickets: [Stored<Ticket>] = try await run.snapshot.records(
                 at: refund.tickets.map { TicketKeys.ticket($0, of: reservation.event) }
             )
+            let variant = try await Notice.variant(for: refund, of: reservation, in: run.snapshot)
+            var amount = refund.amount
+            // A part that its card cannot take has its own notification.
+            for part in reservation.refunds where part.firstPart == refund.id {
+                let partVariant = try await Notice.variant(for: part, of: reservation, in: run.snapshot)
+                if partVariant.isEmpty == variant.isEmpty { amount += part.amount }
+            }
             let facts = [
                 NoticeArgument("event", .text(event.details.name)),
-                NoticeArgument("amount", .money(Money(refund.amount, reservation.currency))),
+                NoticeArgument("amount", .money(Money(amount, reservation.currency))),
                 NoticeArgument("tickets", .text(String(refund.tickets.count))),
                 NoticeArgument("reservation", .text(reservation.id.description)),
             ]
             let subject = NoticeSubject("reservation", reservation.id.rawValue)
             // The event may have been cancelled only after this refund.
             let isCancelled = event.status == .cancelled && !tickets.contains { $0.record.status == .refunded }
-            let variant = try await Notice.variant(for: refund, of: reservation, in: run.snapshot)
             let hasPaidOffline = (reservation.staffOrder?.received ?? 0) > 0 && !reservation.isKeptByStaff
             let buyerVariant: [NoticeArgument] =
                 hasPaidOffline && refund.amount == 0 ? [.variant(Notice.paidOffline)] : variant

@@ -57,6 +57,15 @@ package struct Sale: Sendable {
     /// Whether some of the money that was paid has not been returned.
     package var keepsMoney: Bool { returned.amount < paid.amount }
 
+    /// Whether the remaining money covers the whole price, so that any refund has only returned an overpayment.
+    package var keepsWholePrice: Bool { paid.amount - returned.amount >= price.amount }
+
+    /// Returns whether an offline payment was too high, and its refunds have returned just the excess.
+    package func hasReturnedExcess(of id: ReservationID) -> Bool {
+        guard let sale = offlinePayments.first(where: { $0.id == id }), sale.isKept else { return false }
+        return !sale.payment.refunds.isEmpty && paid.amount - returned.amount == price.amount
+    }
+
     /// The places and tables that the remaining money has bought, with the value of each. A place or table without a
     /// stated value is worth its full price.
     ///

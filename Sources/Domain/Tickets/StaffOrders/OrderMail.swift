@@ -117,16 +117,17 @@ struct OrderMail: Job {
 }
 
 extension Reservation {
-    /// Schedules what follows every change of a sale's money or tickets: the update of its documents and, if the change
-    /// has left nothing due for tickets that stay valid, the report that the order is paid.
-    func reportChange(
+    /// Writes what follows every change of a sale's money or tickets: the suspension during a dispute, the update of
+    /// its documents and, if the change has left nothing due for tickets that stay valid, the report that it is paid.
+    func followChange(
         since old: Reservation,
         by user: UserID,
         at now: Instant,
         in txn: Transaction
     )
-        throws(TransactionError)
+        async throws(TransactionError)
     {
+        try await updateSuspension(in: txn)
         try scheduleReceipt(at: now, in: txn)
         guard old.isUnpaid, !isUnpaid, status == .paid else { return }
         try txn.schedule(OrderMail(.paid, self, by: user), at: now)

@@ -76,7 +76,8 @@ extension Reservation {
 
     /// The number of places that the order charges for. For a cancelled order, these are the places that it had last.
     private var billedPlaces: Int64 {
-        max(1, refunds.dropLast(status == .refunded ? 1 : 0).reduce(places) { $0 - Int64($1.tickets.count) })
+        let endings = refunds.filter { !$0.tickets.isEmpty }.dropLast(status == .refunded ? 1 : 0)
+        return max(1, endings.reduce(places) { $0 - Int64($1.tickets.count) })
     }
 
     private var paidForRemainingPlaces: Int64 {

@@ -9,6 +9,8 @@ package struct ListedOfflineSale: Sendable {
     package let name: String?
     /// The part that staff must give back, in minor units. See ``Sale/dueBack(at:)``.
     package let dueBack: Int64
+    /// See ``Sale/hasReturnedExcess(of:)``.
+    package let hasReturnedExcess: Bool
 
     package var isDueBack: Bool { dueBack > 0 }
 }
@@ -36,7 +38,8 @@ extension StaffOrders {
             return ListedOfflineSale(
                 sale: payment,
                 name: order?.reservation.company ?? order?.reservation.statedName,
-                dueBack: isSurplus ? payment.payment.net.amount : order?.dueBack(of: payment.id, at: event) ?? 0
+                dueBack: isSurplus ? payment.payment.net.amount : order?.dueBack(of: payment.id, at: event) ?? 0,
+                hasReturnedExcess: order?.hasReturnedExcess(of: payment.id) == true
             )
         }
     }
@@ -87,7 +90,7 @@ extension StaffOrders {
         let sale = try await order.receive(entry, newID: newID, for: event.organizationID, at: txn.now())
         try await save(sale, replacing: nil, in: txn)
         try await txn.save(order, replacing: old)
-        try order.reportChange(since: old, by: user, at: services.now, in: txn)
+        try await order.followChange(since: old, by: user, at: services.now, in: txn)
         return sale
     }
 
@@ -136,7 +139,7 @@ extension StaffOrders {
         if payment.differsInReceipt(from: old.payment) { sale.isCorrected = true }
         try await save(sale, replacing: old, in: txn)
         try await txn.save(order, replacing: before)
-        try order.reportChange(since: before, by: user, at: services.now, in: txn)
+        try await order.followChange(since: before, by: user, at: services.now, in: txn)
     }
 }
 

@@ -326,7 +326,7 @@ package struct StaffOrders: Sendable {
             // An order without a price of its own is reported as paid with its tickets. See `TicketsBought`.
             order.staffOrder?.price = nil
         } else {
-            try order.reportChange(since: unpaid, by: user, at: services.now, in: txn)
+            try await order.followChange(since: unpaid, by: user, at: services.now, in: txn)
         }
     }
 

@@ -81,7 +81,7 @@ extension Reservation {
             )
         }
         try await txn.save(order, replacing: self)
-        if isPaid { try order.reportChange(since: self, by: holder, at: now, in: txn) }
+        if isPaid { try await order.followChange(since: self, by: holder, at: now, in: txn) }
         return isPaid
     }
 

@@ -98,10 +98,100 @@ import Testing
             try await expectEqual(order.sum("paid"), Self.seatPrice)
             let sale = try await scene.browser().open("/organize/\(scene.id)/sales/\(order.party.id)")
             expectContains(sale.text, "$70.00, card")
+        }
+    }
 
-            try await expectEqual(scene.must(.post, order.party.path + "/refunds", "{}").json["amount"].int, 5_000)
-            try await scene.must(.post, order.party.path + "/refunds", #"{"amount": 7000}"#)
-            expectEqual(order.keptOnCards, 0)
+    @Test func oneRefundReachesAllCardsOfAnOrder() async throws {
+        try await DinnerScene.run { scene in
+            let cases: [(body: String, refunded: [Int64])] = [
+                ("{}", [7_000, 5_000]), (#"{"amount": 6000}"#, [1_000, 5_000]), (#"{"amount": 5000}"#, [0, 5_000]),
+            ]
+            for (body, refunded) in cases {
+                let order = try await SponsorsOrder(paidByTwoCardsAt: scene)
+                let path = order.party.path + "/refunds"
+                try await expectEqual(scene.send(.post, path, #"{"amount": 12001}"#).code, "refund-too-large")
+                let refund = try await scene.must(.post, path, body)
+                expectEqual(refund.status, 201)
+                expectEqual(refund.json["amount"].int, Int(refunded[0] + refunded[1]))
+                expectEqual(refund.json["furtherRefundIds"].array?.count, refunded[0] > 0 ? 1 : nil)
+                expectEqual(order.charges.suffix(2).map(\.refunded), refunded)
+                try await expectEqual(scene.get(order.party.path)["due"], .null)
+            }
+            let mails = try await scene.base.mails().joined()
+            expectContains(mails, "Refund of $120")
+            expectNotContains(mails, "Refund of $70")
+        }
+    }
+
+    /// The later card has lost $10 in a dispute, and therefore takes no refund.
+    @Test func theRestOfACardWithAChargebackIsOwedInTheSameRefund() async throws {
+        try await DinnerScene.run { scene in
+            let order = try await SponsorsOrder(paidByTwoCardsAt: scene)
+            let world = scene.base.world
+            let dispute = try require(world.dispute(order.charges[1].id, amount: 1_000, at: scene.base.now))
+            world.lose(dispute: dispute, at: scene.base.now)
+            try await order.deliverCallbacks()
+            try await expectEqual(scene.must(.post, order.party.path + "/refunds", "{}").json["amount"].int, 11_000)
+            expectEqual(order.charges.map(\.refunded), [7_000, 0])
+            let owed = try await RefundLiabilities(scene.base.server.platform.services).all(PageRequest())
+            expectEqual(owed.items.map(\.money.amount), [4_000])
+            let mails = try await scene.base.mails().joined()
+            expectContains(mails, "Refund of $70")
+            expectContains(mails, "We still owe you $40")
+        }
+    }
+
+    @Test func aDashboardRefundOfTheLastMoneyEndsTheTicketsAfterAnotherCardsChargeback() async throws {
+        try await DinnerScene.run { scene in
+            let order = try await SponsorsOrder(paidByTwoCardsAt: scene)
+            let world = scene.base.world
+            let dispute = try require(world.dispute(order.charges[0].id, amount: nil, at: scene.base.now))
+            world.lose(dispute: dispute, at: scene.base.now)
+            try await order.deliverCallbacks()
+            try await expectEqual(order.ticketStatus(), "valid")
+            world.refundInDashboard(order.charges[1].id, amount: 5_000, at: scene.base.now)
+            try await order.deliverCallbacks()
+            try await expectEqual(order.ticketStatus(), "refunded")
+        }
+    }
+
+    /// While the first card's part is disputed, the other part bounces and is paid again.
+    @Test(arguments: [true, false], [true, false])
+    func aSuspensionFollowsTheOtherPartsOfAnOrder(isPaidByCard: Bool, isWon: Bool) async throws {
+        try await DinnerScene.run { scene in
+            let order = try await SponsorsOrder(seats: 1, scene)
+            let cheque = try await order.cheque(5_000)
+            try await order.payByCard()
+            let world = scene.base.world
+            let dispute = try require(world.dispute(order.charges[0].id, amount: nil, at: scene.base.now))
+            try await order.deliverCallbacks()
+            try await expectEqual(order.ticketStatus(), "valid")
+            try await order.bounce(cheque)
+            try await expectEqual(order.ticketStatus(), "suspended")
+            if isPaidByCard { try await order.payByCard() } else { _ = try await order.cheque(5_000) }
+            try await expectEqual(order.ticketStatus(), "valid")
+            if isWon {
+                world.win(dispute: dispute, at: scene.base.now)
+            } else {
+                world.lose(dispute: dispute, at: scene.base.now)
+            }
+            try await order.deliverCallbacks()
+            try await expectEqual(order.ticketStatus(), "valid")
+        }
+    }
+
+    @Test func theReturnedExcessOfAChequeIsNoPartialRefund() async throws {
+        try await DinnerScene.run { scene in
+            let id = try await require(
+                scene.firstCheque(#""amount": 13000, "allowExcess": true"#, .forInvoice).json["id"].string
+            )
+            let refund = #"{"amount": 1000, "date": "2020-01-05"}"#
+            try await scene.must(.post, scene.organization + "/offline-payments/\(id)/refunds", refund)
+            for path in ["sales/\(id)", "offline-sales"] {
+                let page = try await scene.browser().open("/organize/\(scene.id)/" + path)
+                expectContains(page.text, "Overpayment returned")
+                expectNotContains(page.text, "Partly refunded")
+            }
         }
     }
 
@@ -113,6 +203,9 @@ import Testing
             try await order.payByCard()
             try await scene.must(.post, order.path(of: cheque) + "/correct", #"{"status": "received"}"#)
             try await scene.must(.post, order.party.path + "/refunds", #"{"amount": 12000}"#)
+            let sales = try await scene.browser().open("/organize/\(scene.id)/sales")
+            expectContains(sales.text, "Paid")
+            expectNotContains(sales.text, "Partly refunded")
             try await order.bounce(cheque)
             try await expectEqual(scene.get(order.party.path)["due"]["amount"].int, Self.seatPrice)
         }
@@ -217,6 +310,15 @@ private struct SponsorsOrder: Sendable {
         token = try await scene.base.token(of: scene.base.link(to: party.id))
     }
 
+    /// Creates an order of one seat, for which a card has paid $70 and, after a bounce, another one $50.
+    init(paidByTwoCardsAt scene: DinnerScene) async throws {
+        try await self.init(seats: 1, scene)
+        let first = try await cheque(5_000)
+        try await payByCard()
+        try await bounce(first)
+        try await payByCard()
+    }
+
     var charges: [SandboxIntent] { scene.base.world.charges(at: scene.base.now) }
 
     /// What the gateway has charged and not refunded.
@@ -247,6 +349,8 @@ private struct SponsorsOrder: Sendable {
     func cancel(_ ticket: String) async throws {
         try await scene.must(.post, party.path + "/refunds", #"{"ticketIds": ["\#(ticket)"]}"#)
     }
+
+    func ticketStatus() async throws -> String? { try await scene.get(party.path)["tickets"][0]["status"].string }
 
     func receipt() async throws -> String { try await scene.must(.get, party.path + "/receipt").pdfText }
 

@@ -34,8 +34,9 @@ struct OfflineSalePages: OrganizerPageGroup {
         let rows = (due + all.filter { !$0.isDueBack }).map { listed in
             let sale = listed.sale
             let owed = MoneyText.exact(Money(listed.dueBack, event.currency))
+            let settled = listed.hasReturnedExcess ? OfflineSale.excessReturned : sale.state
             let (state, tone) =
-                listed.isDueBack ? ("To refund: " + owed, "warn") : (sale.state, sale.isKept ? "good" : "")
+                listed.isDueBack ? ("To refund: " + owed, "warn") : (settled, sale.isKept ? "good" : "")
             let details = [DonorsText.day(sale.date), sale.method.name, sale.reference].compactMap(\.self)
             return View.Row(
                 who: listed.name ?? "A former guest",
@@ -53,6 +54,8 @@ struct OfflineSalePages: OrganizerPageGroup {
 }
 
 extension OfflineSale {
+    static let excessReturned = "Overpayment returned"
+
     var pageLink: String { "/organizations/\(organization)/offline-payments/\(id)" }
 
     var state: String {

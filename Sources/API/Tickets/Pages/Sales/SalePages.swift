@@ -189,7 +189,7 @@ struct SalePages: OrganizerPageGroup {
             hasLiveTickets: hasLiveTickets,
             advance: hasLiveTickets && !isDisputed ? text(balance.advance) : nil,
             isDisputed: isDisputed,
-            refundsToWallet: isRefundable && balance.chargeback.total > 0,
+            refundsToWallet: isRefundable && balance.hasRestOfChargeback,
             opensRefund: !call.request.isRead || call.form.isPrefilled,
             refundable: isRefundable ? text(balance.left) : nil,
             sign: MoneyText.sign(event.currency),
@@ -197,7 +197,8 @@ struct SalePages: OrganizerPageGroup {
             isPaidOffline: reservation.paidOffline != nil,
             payments: (sale.offlinePayments + surplus).map { payment in
                 let text = "\(MoneyText.exact(payment.money)), \(payment.method.name), \(DonorsText.day(payment.date))"
-                return PaymentRow(state: payment.state, text: text, link: payment.pageLink)
+                let state = sale.hasReturnedExcess(of: payment.id) ? OfflineSale.excessReturned : payment.state
+                return PaymentRow(state: state, text: text, link: payment.pageLink)
             },
             cardParts: reservation.cardParts.map { part in
                 let day = DonorsText.day(zone.date(at: part.charged ?? reservation.made))
@@ -294,6 +295,7 @@ extension Sale {
         }
         if reservation.total.amount == 0 { return status == .paid ? ("Registered", "good") : ("Cancelled", "") }
         if returns.refunded == 0 { return status == .paid ? status.words : ("Cancelled without a refund", "") }
+        if status == .paid, keepsWholePrice { return status.words }
         return status == .paid || keepsMoney ? ("Partly refunded", "good") : status.words
     }
 }
