@@ -18,6 +18,7 @@ import Testing
             "restricted keys", "unfunded refunds", "funds added", "stored server errors",
             "requests for a recurring gift", "turns taken", "turns given up", "gifts in slices",
             "payouts paid into a debt", "payouts paid after a cancellation",
+            "approved payouts that a dispute has uncovered",
         ]
         // The seeds with the rarest events come first.
         let seeds = [216, 224, 232] + stride(from: 202 as UInt64, through: 400, by: 2)

@@ -13,7 +13,12 @@ import Testing
         mixed.run(seeds: 1...TestTier.choose(short: 3, long: 4), covering: MixedSimulation.starts)
     }
 
-    @Test func promisesAddUpInEverySnapshot() { promises.run(seeds: 1...2, covering: ["BalanceScenario started"]) }
+    @Test func promisesAddUpInEverySnapshot() {
+        let required: Set = [
+            "parts paid by cheque", "parts paid by card", "cards after a bounce", "balanced snapshots",
+        ]
+        promises.run(seeds: 1...40, atLeast: 2, covering: required)
+    }
 
     @Test func isDeterministic() { mixed.expectDeterminism(5) }
 }

@@ -15,7 +15,7 @@ import Testing
             "hold-expired", "entries of the waitlist", "offers", "scans: valid", "scans: redeemed", "scans: refunded",
             "verifications", "events cancelled", "callbacks", "tickets", "holds paid and released at once",
             "unpaid orders", "part payments", "cheques bounced", "card payments for unpaid orders", "orders cancelled",
-            "cards after a part payment", "cards after a bounce",
+            "cards after a part payment", "cards after a bounce", "refunds to several cards",
         ]
         runner.run(seeds: 21...200, atLeast: TestTier.choose(short: 6, long: 30), covering: required)
     }

@@ -48,6 +48,7 @@ SETS = {
     "backup": Set("backup and restore", "Backup/*.patch", "galasim run --workload backup", 200),
     "continuous-backup": Set("continuous backup", "ContinuousBackup/*.patch", TESTS, None),
     "mixed": Set("meetings, support, reports and settings", "Mixed/*.patch", "galasim run --workload mixed", 200),
+    "promises": Set("the balances of promises", "Promises/*.patch", "galasim run --workload promises", 200),
     "series": Set("moves of a series of meetings", "Series/*.patch", TESTS, None),
     "dispatch": Set("dispatch", "Dispatch/*.patch", "galasim run --workload dispatch", 200),
     "dispatch-model": Set("its reports and notices", "Dispatch/Model/*.patch", TESTS, None),

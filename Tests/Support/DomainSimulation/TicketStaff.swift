@@ -14,8 +14,14 @@ struct TicketStaff: Sendable {
         var received: Int64 = 0
     }
 
+    private enum Step {
+        case cheque, card, bounce, correction
+    }
+
     let client: TicketClient
     let sale: TicketSale
+    /// The number of orders to try even if the fault phase ends first.
+    let minOrders: Int
 
     private var cluster: SimulatedCluster<PaymentNode> { client.cluster }
     private var organizer: UserID { TicketWorkload.organizer }
@@ -24,16 +30,24 @@ struct TicketStaff: Sendable {
     func run() async throws -> [Order] {
         var orders: [Order] = []
         var number: Int = 0
-        while cluster.isFaultPhase {
+        while cluster.isFaultPhase || number < minOrders {
             try await cluster.sleep(.milliseconds(Int64(50 + cluster.draw(600))))
             number += 1
-            guard var order = try await add("order-\(number)") else { continue }
-            for step in 0..<cluster.draw(7) { try await change(&order, "order-\(number)-\(step)") }
+            let name = "order-\(sale.event)-\(number)"
+            guard var order = try await add(name) else { continue }
+            for (index, step) in steps().enumerated() { try await take(step, &order, "\(name)-\(index)") }
             // The buyers need the places too.
-            if orders.count > 0 || cluster.draw(2) == 0 { try await cancel(order, "order-\(number)") }
+            if orders.count > 0 || cluster.draw(2) == 0 { try await cancel(order, name) }
             orders.append(order)
         }
         return orders
+    }
+
+    /// Half of the orders take the steps that lead to two card payments, which random steps would rarely do.
+    private func steps() -> [Step] {
+        guard cluster.draw(2) == 0 else { return [.cheque, .card, .bounce, .card] }
+        let choices: [Step] = [.cheque, .cheque, .card, .card, .bounce, .correction]
+        return (0..<cluster.draw(7)).map { _ in choices[cluster.draw(choices.count)] }
     }
 
     private func add(_ name: String) async throws -> Order? {
@@ -54,40 +68,34 @@ struct TicketStaff: Sendable {
         return Order(id: ReservationID(ids[0]), holder: UserID(ids[1]), received: part)
     }
 
-    private func change(_ order: inout Order, _ name: String) async throws {
+    private func take(_ step: Step, _ order: inout Order, _ name: String) async throws {
         let id = order.id
         let event = sale.event
         let organizer = organizer
         guard let seen = try await read(id) else { return }
         check(seen, order)
-        switch cluster.draw(5) {
-        case 0 where seen.reservation.acceptsCard, 4 where seen.reservation.acceptsCard:
-            let cards = SandboxCard.allCases.filter { $0 != .wrongMode && $0 != .authenticationRequired }
-            let card = cards[cluster.draw(cards.count)].rawValue
-            let paid = try await send(name, "card payments for unpaid orders", by: order.holder) { node, key in
-                try await node.tickets.reservations.pay(id, fromCard: card, returnURL: "https://example.org", once: key)
-                {
-                    _ in Self.done
-                }
-            }
-            if paid != nil, order.received > 0 { cluster.count("cards after a part payment") }
-            if paid != nil, seen.offlinePayments.contains(where: \.isVoid) { cluster.count("cards after a bounce") }
-        case 1:
+        switch step {
+        case .card:
+            if seen.reservation.acceptsCard { try await payByCard(order, seen, name) }
+        case .bounce:
             guard let cheque = seen.offlinePayments.first(where: \.isKept) else { return }
+            let change: PaymentChange = cluster.draw(3) == 0 ? .void : .bounce(on: cheque.date)
             _ = try await client.call("\(name) bounces") { node in
-                try await node.registry[OfflinePayments.self].apply(.void, to: cheque.id, at: event, by: organizer)
+                try await node.registry[OfflinePayments.self].apply(change, to: cheque.id, at: event, by: organizer)
             }
             cluster.count("cheques bounced")
             order.received -= cheque.money.amount
-        case 2:
+        case .correction:
             _ = try await client.call("\(name) is corrected") { node in
                 let orders = node.registry[StaffOrders.self]
                 // A chargeback may have ended the order.
                 do { try await orders.setBilling(.init(company: name), of: id, by: organizer) } catch is DomainError {}
             }
-        default:
+        case .cheque:
             guard seen.due.amount > 0 else { return }
-            let amount = Int64(1 + cluster.draw(Int(seen.due.amount)))
+            // After a bounce, a pending card payment may leave a rest, and a cheque above that is an invalid request.
+            let mayLeaveRest = seen.reservation.hasPendingPayment && seen.offlinePayments.contains(where: \.isVoid)
+            let amount = mayLeaveRest ? 1 : Int64(1 + cluster.draw(Int(seen.due.amount)))
             let entry = Self.cheque(amount)
             let paid = try await send(name, "part payments", by: organizer) { node, key in
                 try await node.registry[StaffOrders.self].recordPayment(entry, of: id, once: key) { _ in Self.done }
@@ -96,10 +104,36 @@ struct TicketStaff: Sendable {
         }
     }
 
-    private func cancel(_ order: Order, _ name: String) async throws {
-        _ = try await send(name + "-cancel", "orders cancelled", by: organizer) { node, key in
-            try await node.tickets.reservations.refund(order.id, RefundDraft(), once: key) { _ in Self.done }
+    /// A card must be charged the price less what has arrived.
+    private func payByCard(_ order: Order, _ seen: Sale, _ name: String) async throws {
+        let cards = SandboxCard.allCases.filter { $0 != .wrongMode && $0 != .authenticationRequired }
+        let card = (cluster.draw(2) == 0 ? .ok : cards[cluster.draw(cards.count)]).rawValue
+        let charged = try await send(name, "card payments for unpaid orders", by: order.holder) { node, key in
+            let reservations = node.tickets.reservations
+            return try await reservations.pay(order.id, fromCard: card, returnURL: "https://example.org", once: key) {
+                RecordedResponse(status: 200, content: Array("\($0.payment?.money.amount ?? 0)".utf8))
+            }
         }
+        guard let charged else { return }
+        if order.received > 0 { cluster.count("cards after a part payment") }
+        if seen.offlinePayments.contains(where: \.isVoid) { cluster.count("cards after a bounce") }
+        // A payment that was pending may have arrived since the sale was read.
+        if seen.reservation.hasPendingPayment { return }
+        let due = TicketWorkload.price - order.received - seen.reservation.total.amount
+        if charged != "\(due)" { cluster.fail("order \(order.id) owed \(due), and its card was charged \(charged)") }
+    }
+
+    /// One refund must return the money of all the order's cards.
+    private func cancel(_ order: Order, _ name: String) async throws {
+        let cancelled = try await send(name + "-cancel", "orders cancelled", by: organizer) { node, key in
+            try await node.tickets.reservations.refund(order.id, RefundDraft(), once: key) {
+                RecordedResponse(status: 200, content: Array("\($0.further.count)".utf8))
+            }
+        }
+        guard let cancelled, let sale = try await read(order.id) else { return }
+        if cancelled != "0" { cluster.count("refunds to several cards") }
+        let kept = sale.reservation.total.amount - sale.returns.total
+        if kept > 0 { cluster.fail("order \(order.id) is cancelled, and has kept \(kept) of its cards' money") }
     }
 
     /// The sponsors whose bank asks for a confirmation give or refuse it. An order has no hold whose expiry would end the

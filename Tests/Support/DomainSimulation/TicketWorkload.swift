@@ -2,6 +2,7 @@ import Domain
 package import DomainHarness
 import IDGen
 import KVStore
+import NIOConcurrencyHelpers
 import Raft
 package import Simulation
 
@@ -67,9 +68,11 @@ package final class TicketWorkload: ServiceWorkload {
         else { return }
         cluster.opened()
         cards.startFaults()
-        let staff = TicketStaff(client: client, sale: sale)
+        let staff = TicketStaff(client: client, sale: sale, minOrders: 0)
+        // The small event soon sells out, so most orders are for the dinner.
+        let dinnerStaff = TicketStaff(client: client, sale: dinner, minOrders: 3)
         let changes = TicketChanges(client: client, dinner: dinner, cards: cards)
-        let orders = try await withThrowingTaskGroup(of: Void.self) { group in
+        let (orders, dinnerOrders) = try await withThrowingTaskGroup(of: Void.self) { group in
             for user in users {
                 let buyer = TicketBuyer(user: user, client: client, sale: sale)
                 group.addTask { try await buyer.run() }
@@ -81,16 +84,22 @@ package final class TicketWorkload: ServiceWorkload {
             group.addTask { try await changes.run() }
             group.addTask { try await self.cards.callBack(cluster) }
             group.addTask { try await self.verifyRepeatedly(cluster) }
+            let ofDinner = NIOLockedValueBox<[TicketStaff.Order]>([])
+            group.addTask {
+                let added = try await dinnerStaff.run()
+                ofDinner.withLockedValue { $0 = added }
+            }
             let orders = try await staff.run()
             try await group.waitForAll()
-            return orders
+            return (orders, ofDinner.withLockedValue { $0 })
         }
         cards.stopFaults()
         try await close(client, sale, dinner) {
             changes.decideDisputes()
-            try await staff.authenticate(orders, cards)
+            try await staff.authenticate(orders + dinnerOrders, cards)
         }
         try await staff.audit(orders)
+        try await dinnerStaff.audit(dinnerOrders)
     }
 
     // MARK: Opening

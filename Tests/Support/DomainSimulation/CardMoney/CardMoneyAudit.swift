@@ -270,6 +270,7 @@ struct CardMoneyAudit: Sendable {
         var paid = 0
         var paidIntoDebt = 0
         var paidAfterCancellation = 0
+        var uncoveredByDispute = 0
         for payout in try await MoneyNode.everything({ try await node.payouts.all($0) }) {
             try require(payout.status != .cancelled || payout.decider == nil, "approved payout \(payout.id) was voided")
             guard let event = books.events.first(where: { $0.record.id == payout.event }),
@@ -293,10 +294,17 @@ struct CardMoneyAudit: Sendable {
             paid += 1
             if books.balance(of: accounts, at: time) < 0 { paidIntoDebt += 1 }
             if paysCancelledSales(at: time) { paidAfterCancellation += 1 }
+            let wasUncovered = books.transfers.contains { taken in
+                taken.record.kind == .dispute && accounts.contains(taken.record.debit)
+                    && approval.version < taken.version && taken.version < time
+                    && books.balance(of: accounts, at: taken.version) < payout.money.amount
+            }
+            if wasUncovered { uncoveredByDispute += 1 }
         }
         return [
             ("payouts paid", paid), ("payouts paid into a debt", paidIntoDebt),
             ("payouts paid after a cancellation", paidAfterCancellation),
+            ("approved payouts that a dispute has uncovered", uncoveredByDispute),
         ]
     }
 }

@@ -5,8 +5,8 @@ import NIOConcurrencyHelpers
 import PaymentSandbox
 import Simulation
 
-/// Guests promise with their own and shared paddles, and pay in parts. Meanwhile they pass their tickets on and are erased,
-/// and staff void, refund, attach, write off, merge donors and close the event.
+/// Guests promise with their own and shared paddles, and pay in parts. Meanwhile they pass their tickets on and are
+/// erased, cheques bounce, and staff void, refund, attach, write off, merge donors and close the event.
 ///
 /// In every snapshot, what was promised is what is applied, due and written off, and all money is accounted for. Only a
 /// person's decision, a refund or a chargeback writes anything off.
@@ -47,7 +47,7 @@ struct BalanceScenario: Scenario {
             (500, dinner.enter), (500, dinner.enter), (900, dinner.payByCard), (900, dinner.recordCheque),
             (900, dinner.recordCheque), (1_500, dinner.attach), (1_500, dinner.takeBack), (2_500, dinner.writeOff),
             (1_200, dinner.transfer), (1_200, dinner.setPaddle), (1_500, dinner.merge), (4_000, dinner.erase),
-            (10_000, dinner.close), (400, dinner.check),
+            (10_000, dinner.close), (400, dinner.check), (1_500, dinner.bounceAndPayByCard),
         ]
     }
 
@@ -87,12 +87,13 @@ struct BalanceScenario: Scenario {
         private var organization: OrganizationID { BalanceScenario.organization }
 
         /// Runs a change and counts it. Its subject may have gone since it was chosen, which is a refusal like any other.
+        @discardableResult
         private func act(
             _ kind: String,
             _ name: String,
             as user: UserID = BalanceScenario.host,
             _ body: @escaping @Sendable (PaymentNode, RequestKey) async throws -> IdempotentResult?
-        ) async throws {
+        ) async throws -> Bool {
             let key = RequestKey(caller: user, route: "POST \(kind)", key: name, fingerprint: [])
             let isDone = try await client.attempt(kind) { node in
                 do {
@@ -101,6 +102,7 @@ struct BalanceScenario: Scenario {
                 } catch is DomainError { return false }
             }
             if isDone == true { world.cluster.count(kind) }
+            return isDone == true
         }
 
         @Sendable private static func ok<Value>(_ value: Value) -> RecordedResponse {
@@ -139,16 +141,44 @@ struct BalanceScenario: Scenario {
             }
         }
 
+        private func hasCard(_ found: CommitmentStatement) -> Bool {
+            found.person.promiser.user.map(world.payers.contains) == true
+        }
+
         @Sendable func payByCard(_ name: String) async throws {
-            let payers = world.payers
-            let found = try await somebody {
-                !$0.own.open.isEmpty && $0.person.promiser.user.map(payers.contains) == true
+            guard let found = try await somebody(where: { !$0.own.open.isEmpty && hasCard($0) }) else { return }
+            try await payPart(of: found, "parts paid by card", name)
+        }
+
+        /// Independent steps would rarely let the same person's card follow a bounce.
+        @Sendable func bounceAndPayByCard(_ name: String) async throws {
+            let before = try await somebody { hasCard($0) && $0.gifts.contains(where: \.reference.isOffline) }
+            guard let before, let cheque = client.pick(before.gifts.map(\.reference).filter(\.isOffline)),
+                try await bounce(OfflineGiftID(cheque.id), name),
+                let after = try await somebody(where: { $0.own.id == before.own.id && !$0.own.open.isEmpty })
+            else { return }
+            try await payPart(of: after, "cards after a bounce", name)
+        }
+
+        private func bounce(_ cheque: OfflineGiftID, _ name: String) async throws -> Bool {
+            try await act("bounced cheques", name) { node, key in
+                try await node.registry[OfflinePayments.self].apply(
+                    .bounce(on: CalendarDate(daysSince1970: 0)),
+                    to: .init(cheque, of: organization),
+                    by: host,
+                    once: key,
+                    answer: Self.ok
+                )
             }
-            guard let own = found?.own, let user = found?.person.promiser.user,
+        }
+
+        private func payPart(of found: CommitmentStatement, _ kind: String, _ name: String) async throws {
+            guard let user = found.person.promiser.user,
                 let card = client.pick([SandboxCard.ok, .ok, .late, .declined])
             else { return }
+            let own = found.own
             let part = min(own.due.amount, amount())
-            try await act("parts paid by card", name, as: user) { node, key in
+            try await act(kind, name, as: user) { node, key in
                 let source = CardSource.token(card.rawValue, returnURL: nil)
                 return try await node.commitments.pay(
                     own.due.amount,
