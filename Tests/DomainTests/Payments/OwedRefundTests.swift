@@ -98,6 +98,32 @@ import Testing
         try await expectEqual(repay(500), "nothing-owed")
     }
 
+    @Test func recordingTheUndisputedPartLeavesTheRestToRecord() async throws {
+        try await finishBackfills()
+        _ = try await failRefund()
+        try await platform.chargeBack(700)
+        try await expectNil(repay(300))
+        try await expectEqual([owed(), disputed()], [[0], [700]])
+        try await expectEqual([repay(701), repay(700)], ["nothing-owed", nil])
+        try await expectEqual(owed(), [])
+    }
+
+    /// Both top-ups are spent, so the chargeback of the second takes 600 of the owed money.
+    @Test(arguments: [(400, [600]), (1_000, [])] as [(Int64, [Int64])])
+    func moneyThatATopUpsChargebackHasTakenIsOwedAgainAfterAWin(paid: Int64, owedAfterWin: [Int64]) async throws {
+        try await finishBackfills()
+        let cause = try await failRefund().cause
+        try await platform.take(600, key: "disputed")
+        try await platform.money.give([(cause, 1_100)], key: "spent")
+        let dispute = try await platform.chargeBack()
+        try await expectEqual([owed(), disputed()], [[400], [600]])
+        try await expectNil(repay(paid))
+        try await platform.take(700, key: "later")
+        platform.world.win(dispute: dispute)
+        try await platform.hear(dispute)
+        try await expectEqual(owed(), owedAfterWin)
+    }
+
     @Test func aChargebackTakesTheOwedMoneyUntilTheDisputeIsWon() async throws {
         try await finishBackfills()
         _ = try await failRefund()

@@ -42,19 +42,22 @@ struct GuestLiabilityPages: PlatformPageGroup {
         let rows = page.items.map { owed in
             let whole = Money(owed.money.amount + owed.disputed.amount, owed.money.currency)
             let isDisputed = owed.disputed.amount > 0
+            var amounts: [String] = []
             var transfers: [Payable] = []
             if owed.money.amount > 0 {
+                amounts.append(MoneyText.exact(owed.money))
                 let label = "I have paid " + MoneyText.exact(owed.money)
                 transfers.append(Payable(label: label, amount: "\(owed.money.amount)"))
             }
             if isDisputed {
+                amounts.append(MoneyText.exact(owed.disputed) + " in dispute")
                 let label = "I had already paid " + MoneyText.exact(whole)
                 transfers.append(Payable(label: label, amount: "\(whole.amount)"))
             }
             return Row(
                 payer: "\(owed.payer)",
                 email: owed.payee,
-                text: MoneyText.exact(owed.money),
+                text: amounts.joined(separator: ", and "),
                 isOwed: owed.money.amount > 0,
                 disputed: isDisputed ? MoneyText.exact(owed.disputed) : nil,
                 currency: owed.money.currency.code,

@@ -11,7 +11,8 @@ import KVStore
 /// - A redirected refund adds to it, and an admin's repayment lowers it.
 /// - A chargeback or a dashboard refund of the same payment lowers it, and their return restores it.
 /// - The failed refund of a top-up is not owed as far as a chargeback has already repaid that top-up.
-/// - Any other debit uses the wallet's other money first. Owed money that the user has spent is no longer owed.
+/// - Any other debit uses the wallet's other money first. Owed money that the user has spent is no longer owed,
+///   but what the chargeback of another payment has taken is owed again if the bank returns it.
 struct OwedRefunds {
     private struct Share {
         let payment: PaymentID
@@ -20,15 +21,30 @@ struct OwedRefunds {
         var reclaimed: Int64 = 0
     }
 
+    /// Owed money that the chargeback of another payment has taken from the wallet.
+    private struct SetOff {
+        /// The id of the payment that was charged back.
+        let reference: UInt64
+        /// The index of the share from which the money was taken.
+        let share: Int
+        var amount: Int64
+    }
+
+    private let payer: UserID
+    private let currency: Currency
     /// The gateway's ids of the refunded payments.
     let intents: [String]
     private(set) var total: Int64 = 0
-    /// The most that was owed at any time since the last repayment, and that an admin may therefore have sent.
+    /// The most that an admin may have sent and not yet recorded: the highest total since the last repayment, or what
+    /// that repayment has left of the earlier one, as far as it is still owed or the gateway has taken it.
     private(set) var maxRepayment: Int64 = 0
     /// One share for each payment, oldest first. A guest has none: see `liability(for:)`.
     private var shares: [Share] = []
+    private var setOffs: [SetOff] = []
 
     init(to payer: UserID, _ currency: Currency, in view: some RecordView) async throws(TransactionError) {
+        self.payer = payer
+        self.currency = currency
         let refunds = try await view.allRecords(Refund.self, under: RefundKeys.refunds(to: payer)).map(\.record)
             .filter { $0.money.currency == currency }
         let redirected = refunds.filter(\.isRedirected)
@@ -52,16 +68,17 @@ struct OwedRefunds {
 
     /// Returns the amount that was owed until open disputes returned it to the payer. It is owed again if they are won,
     /// unless an admin records that they had already sent it.
-    ///
-    /// - Parameter payments: The payer's payments in this currency that have an open dispute, each once.
-    func disputed(in payments: [Payment]) -> Int64 {
-        guard payments.first?.payer.isGuest != true else {
+    func disputed(in view: some RecordView) async throws(TransactionError) -> Int64 {
+        let payments = try await view.openlyDisputedPayments(of: payer).filter { $0.money.currency == currency }
+        if payer.isGuest {
             return payments.reduce(0) {
                 $0 + min($1.disputed, $1.reclaimed - ($1.repayment.writtenOff ?? $1.reclaimed))
             }
         }
-        let taken = shares.filter { share in payments.contains { $0.id == share.payment } }
-        return min(maxRepayment - total, taken.reduce(0) { $0 + $1.reclaimed })
+        let ids = Set(payments.map(\.id.rawValue))
+        let reclaimed = shares.filter { ids.contains($0.payment.rawValue) }.reduce(0) { $0 + $1.reclaimed }
+        let setOff = setOffs.filter { ids.contains($0.reference) }.reduce(0) { $0 + $1.amount }
+        return min(maxRepayment - total, reclaimed + setOff)
     }
 
     private static func order(of entry: Stored<LedgerEntry>) -> (Timestamp, Int64) {
@@ -75,6 +92,7 @@ struct OwedRefunds {
         var chargedBack: [UInt64: Int64] = [:]
         for entry in entries {
             let amount = entry.money.amount
+            let totalBefore = total
             balance += amount
             let refund = entry.kind == .refund ? byID[entry.reference] : nil
             let reference = refund?.payment?.rawValue ?? entry.reference
@@ -96,8 +114,30 @@ struct OwedRefunds {
             } else if entry.kind != .refund, case .platform(.gatewayClearing, _) = entry.counterpart {
                 chargedBack[reference, default: 0] -= amount
             }
+            if entry.kind == .disputeWon { returnSetOffs(of: reference, upTo: amount - (total - totalBefore)) }
+            if entry.kind == .dispute { setOff(against: reference, leaving: max(0, balance)) }
             limit(to: max(0, balance))
             maxRepayment = max(maxRepayment, total)
+        }
+    }
+
+    /// Lowers the total to the balance that a chargeback has left, and notes from which shares it has taken money.
+    private mutating func setOff(against reference: UInt64, leaving balance: Int64) {
+        let before = shares
+        limit(to: balance)
+        for index in shares.indices where shares[index].owed < before[index].owed {
+            setOffs.append(SetOff(reference: reference, share: index, amount: before[index].owed - shares[index].owed))
+        }
+    }
+
+    private mutating func returnSetOffs(of reference: UInt64, upTo amount: Int64) {
+        var rest = amount
+        for index in setOffs.indices where setOffs[index].reference == reference && rest > 0 {
+            let part = min(setOffs[index].amount, rest)
+            setOffs[index].amount -= part
+            shares[setOffs[index].share].owed += part
+            total += part
+            rest -= part
         }
     }
 
@@ -110,7 +150,13 @@ struct OwedRefunds {
             shares[index].reclaimed -= part
             excess -= part
         }
-        maxRepayment = 0
+        for index in setOffs.indices {
+            let part = min(setOffs[index].amount, excess)
+            setOffs[index].amount -= part
+            excess -= part
+        }
+        let taken = shares.reduce(0) { $0 + $1.reclaimed } + setOffs.reduce(0) { $0 + $1.amount }
+        maxRepayment = min(max(0, maxRepayment - amount), total + taken)
     }
 
     /// Lowers the total to an amount, taking from the oldest payments first.

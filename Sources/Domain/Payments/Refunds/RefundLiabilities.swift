@@ -37,14 +37,12 @@ package struct RefundLiabilities: Sendable {
                     guard let payer = account.debtor.user else { throw .unreadable("an event is listed as a payer") }
                     let email = try await snapshot.user(payer)?.profile.email
                     let owed = try await OwedRefunds(to: payer, account.currency, in: snapshot)
-                    let disputed = try await snapshot.openlyDisputedPayments(of: payer)
-                        .filter { $0.money.currency == account.currency }
                     found.append(
                         RefundLiability(
                             payer: payer,
                             email: email,
                             money: Money(owed.total, account.currency),
-                            disputed: Money(owed.disputed(in: disputed), account.currency),
+                            disputed: Money(try await owed.disputed(in: snapshot), account.currency),
                             intents: email == nil ? owed.intents : []
                         )
                     )
@@ -71,6 +69,7 @@ package struct RefundLiabilities: Sendable {
         let account = DebtAccount(.user(payer), money.currency)
         return try await Requests(services).run(key, .init(.guestRepayment, id)) { txn in
             let owed = try await OwedRefunds(to: payer, money.currency, in: txn)
+            let disputed = try await owed.disputed(in: txn)
             guard money.amount > 0 else { throw Self.nothingOwed }
             if money.amount > owed.maxRepayment {
                 guard payer.isGuest else { throw Self.nothingOwed }
@@ -83,10 +82,8 @@ package struct RefundLiabilities: Sendable {
                 txn.listDebtor(account)
             }
             try Ledger.post(transfer, in: txn)
-            if money.amount >= owed.total {
-                txn.delete(Self.listing(account))
-                try await txn.resolve(.refundOwed, subject: payer.description)
-            }
+            if money.amount >= owed.total { try await txn.resolve(.refundOwed, subject: payer.description) }
+            if money.amount >= owed.total + disputed { txn.delete(Self.listing(account)) }
             return answer(id)
         }
     }
