@@ -1,27 +1,30 @@
 package import DomainCore
 package import KVStore
 
-/// Finds the donors who may be a given person: those with the person's email address or with a similar name.
+/// Finds all donors who may be a given person: those with the person's email address or with a similar name.
 package struct DonorFinder {
-    /// If at least this many records share a last name, only donors with exactly the same name are compared. A person
-    /// with only an initial has no exact name, and so gets a higher limit.
-    private static let maxNamesakes = 32
-    private static let maxNamesakesOfInitial = 256
+    /// An email address that more records share, such as a placeholder, identifies nobody.
+    private static let maxSharersOfAddress = 32
+    /// A record with a longer name may have too many terms to be listed under its words.
+    private static let maxShortNameBytes = 32
 
     private struct Person {
         let details: ContactDetails
         let firstName: String?
-        let lastNames: [DomainKey]
+        let name: NamesakeIndex.Name
         var donors: [Donor] = []
     }
 
+    private let namesakes: NamesakeIndex
     package let reader: DonorReader
 
     package var snapshot: Snapshot { reader.snapshot }
     package var organization: OrganizationID { reader.organization }
 
-    package init(of organization: OrganizationID, in snapshot: Snapshot) {
+    /// - Parameter namesakes: The index that the organization's previous finder has filled, if any.
+    package init(of organization: OrganizationID, in snapshot: Snapshot, namesakes: NamesakeIndex? = nil) {
         reader = DonorReader(of: organization, in: snapshot)
+        self.namesakes = namesakes ?? NamesakeIndex(of: organization)
     }
 
     /// Returns the possible donors of each person, in the order of `all`.
@@ -39,22 +42,21 @@ package struct DonorFinder {
     }
 
     private func person(_ details: ContactDetails) -> Person {
-        let scope = DonorKeys.rows(.donorWords, of: organization)
-        let (first, spellings) = Self.plainParts(of: details.name) ?? Self.parts(of: PersonName(details.name))
+        if let (first, last) = Self.plainParts(of: details.name) {
+            return Person(details: details, firstName: first, name: .init(first: first, spellingsOfLast: [last]))
+        }
+        let name = PersonName(details.name)
+        let first = name.first.searchWords.first
         return Person(
             details: details,
             firstName: first,
-            lastNames: spellings.map { SearchTerms.list(of: $0, in: scope) }
+            name: .init(first: first ?? name.last.searchWords.first, spellingsOfLast: name.spellingsOfLastName)
         )
-    }
-
-    private static func parts(of name: PersonName) -> (String?, [String]) {
-        (name.first.searchWords.first, name.spellingsOfLastName)
     }
 
     /// A fast path for the usual name of two words without an umlaut. Parsing such names in full would take longer than
     /// finding their donors.
-    private static func plainParts(of name: String) -> (String?, [String])? {
+    private static func plainParts(of name: String) -> (first: String, last: String)? {
         guard name.utf8.allSatisfy({ $0 == 32 || (97...122).contains($0 | 0x20) }) else { return nil }
         let words = name.searchWords
         guard words.count == 2, words[1].utf8.count > 1, PersonName.startOfLastName(in: words) == 1,
@@ -62,25 +64,14 @@ package struct DonorFinder {
                 "aou".utf8.contains($0) && "ae".utf8.contains($1)
             })
         else { return nil }
-        return (words[0], [words[1]])
+        return (words[0], words[1])
     }
 
     private func addDonors(to people: inout [Person]) async throws {
-        func list(_ trait: DonorTrait, _ person: Person) -> [DomainKey] {
-            trait.value(in: person.details).map { [DonorKeys.records(with: trait, $0, of: organization)] } ?? []
-        }
-        let mailLists = people.map { list(.email, $0) }
-        var found: [DomainKey: [DonorID]] = [:]
-        try await read(people.flatMap(\.lastNames) + mailLists.joined(), limit: Self.maxNamesakes, into: &found)
-        let crowded = Set(found.keys.filter { found[$0]?.count == Self.maxNamesakes })
-        let initials = people.filter { $0.firstName?.count == 1 }.flatMap(\.lastNames).filter(crowded.contains)
-        try await read(initials, limit: Self.maxNamesakesOfInitial, into: &found)
-        let nameLists = people.map { person in
-            guard person.lastNames.contains(where: crowded.contains) else { return person.lastNames }
-            return list(.name, person) + (person.firstName?.count == 1 ? person.lastNames : [])
-        }
-        try await read(nameLists.joined().filter { found[$0] == nil }, limit: Self.maxNamesakes, into: &found)
-        try await reader.load((nameLists + mailLists).joined().flatMap { found[$0] ?? [] })
+        var named = try await namesakes.records(like: people.map(\.name), in: snapshot)
+        for (index, ids) in try await recordsWithLongName(of: people) { named[index] += ids }
+        let addressed = try await recordsWithAddress(of: people)
+        try await reader.load(Array((named + addressed).joined()))
         var names: [String: PersonName.Comparison] = [:]
         func comparison(_ name: String) -> PersonName.Comparison {
             let found = names[name] ?? PersonName.Comparison(PersonName(name))
@@ -88,13 +79,13 @@ package struct DonorFinder {
             return found
         }
         for (index, person) in people.enumerated() {
-            var ids = nameLists[index].flatMap { found[$0] ?? [] }.filter { id in
+            var ids = named[index].filter { id in
                 guard let name = reader.records[id]?.details.name else { return false }
                 if name == person.details.name { return true }
                 guard Self.mayHave(person.firstName, name) else { return false }
                 return comparison(person.details.name).matches(comparison(name))
             }
-            ids += mailLists[index].flatMap { found[$0] ?? [] }
+            ids += addressed[index]
             var seen: Set<DonorID> = []
             people[index].donors = ids.compactMap(reader.donor).filter { seen.insert($0.id).inserted }
         }
@@ -111,11 +102,33 @@ package struct DonorFinder {
         }
     }
 
-    private func read(_ lists: [DomainKey], limit: Int, into found: inout [DomainKey: [DonorID]]) async throws {
-        var seen: Set<DomainKey> = []
-        let distinct = lists.filter { seen.insert($0).inserted }
-        for (list, keys) in zip(distinct, try await snapshot.firstKeys(under: distinct, limit: limit)) {
-            found[list] = keys.map { DonorID(endOf: $0) }
+    /// Returns the records that have exactly the name of each person with a long name, by the person's index.
+    private func recordsWithLongName(of people: [Person]) async throws -> [(index: Int, ids: [DonorID])] {
+        let lists = lists(.name, of: people) { $0.name.utf8.count > Self.maxShortNameBytes }
+        return zip(lists, try await snapshot.allKeys(in: lists.map(\.range))).map { list, keys in
+            (list.index, keys.map { DonorID(endOf: $0) })
+        }
+    }
+
+    private func recordsWithAddress(of people: [Person]) async throws -> [[DonorID]] {
+        let lists = lists(.email, of: people)
+        let found = try await snapshot.firstKeys(in: lists.map(\.range), limit: Self.maxSharersOfAddress + 1)
+        var ids = [[DonorID]](repeating: [], count: people.count)
+        for (list, keys) in zip(lists, found) where keys.count <= Self.maxSharersOfAddress {
+            ids[list.index] = keys.map { DonorID(endOf: $0) }
+        }
+        return ids
+    }
+
+    /// Returns the list of the records that share a trait with a person, for each person who has that trait.
+    private func lists(
+        _ trait: DonorTrait,
+        of people: [Person],
+        where isIncluded: (ContactDetails) -> Bool = { _ in true }
+    ) -> [(index: Int, range: KeyRange)] {
+        people.enumerated().compactMap { index, person in
+            guard isIncluded(person.details), let value = trait.value(in: person.details) else { return nil }
+            return (index, DonorKeys.records(with: trait, value, of: organization).range)
         }
     }
 }

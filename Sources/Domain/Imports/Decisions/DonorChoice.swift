@@ -33,7 +33,8 @@ package struct DonorChoice: Record, Hashable {
             .filter { email != nil || $0.name?.foldedWords == text.foldedWords }
         if found.count == 1 { return Self(id: found[0].id) }
         guard found.isEmpty, email == nil else {
-            let rule = "must be a new name, or the name or email address of one donor: \(found.count) donors have it"
+            let count = found.isEmpty ? "" : ": \(found.count) donors have it"
+            let rule = "must be a new name, or the name or email address of one donor" + count
             throw DomainError.invalid(pointer + "/name", "unknown-donor", rule)
         }
         return Self(id: nil, name: text)

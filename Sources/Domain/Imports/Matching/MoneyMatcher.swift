@@ -30,6 +30,7 @@ final class MoneyMatcher {
     private let payers: Payers
     private var loaded: MoneyCatalog?
     private var nearby: NearbyGifts
+    private let namesakes: NamesakeIndex
     private var matchCount = 0
 
     private var organization: OrganizationID { upload.organization }
@@ -41,6 +42,7 @@ final class MoneyMatcher {
         isStatement = upload.isStatement
         self.payers = upload.isStatement ? payers : .own
         nearby = NearbyGifts(of: upload.organization)
+        namesakes = NamesakeIndex(of: upload.organization)
     }
 
     /// Loads the catalog at most twice: for the first lines, and in full if later ones are older.
@@ -59,7 +61,7 @@ final class MoneyMatcher {
     func matches(of lines: [LineFacts], _ snapshot: Snapshot) async throws -> [LineMatches] {
         guard let firstDay = lines.map(\.day).min(), let lastDay = lines.map(\.day).max() else { return [] }
         let catalog = try await catalog(from: firstDay, snapshot)
-        let finder = DonorFinder(of: organization, in: snapshot)
+        let finder = DonorFinder(of: organization, in: snapshot, namesakes: namesakes)
         var donors = try await finder.donors(of: lines)
         if upload.keepsDecisions {
             try await nearby.scan(near: firstDay...lastDay, of: catalog.query.events, snapshot)
@@ -109,7 +111,8 @@ final class MoneyMatcher {
 
     // MARK: Gifts outside the donors' lists
 
-    /// Adds the donors of nearby gifts whom ``DonorFinder`` has passed over, because many others share their name.
+    /// Adds the donors of nearby gifts whom ``DonorFinder`` does not find: those who spell out an umlaut that the
+    /// line's last name omits, and those whose email address many others share.
     private func addNearbyDonors(to donors: inout [[Donor]], _ lines: [LineFacts], _ reader: DonorReader) async throws {
         let missing = zip(lines, donors).map { line, found in
             Set(nearby.donors(for: line)).subtracting(found.map(\.id)).sorted()

@@ -26,7 +26,7 @@ struct NearbyGifts {
     private var ofAnyPayer: [Slot: [OfflineGiftID]] = [:]
     /// The gifts by the hash of their reference.
     private var byReference: [Slot: [UInt64: [OfflineGiftID]]] = [:]
-    /// ``DonorFinder`` examines only some of many namesakes, but this index has them all.
+    /// The donors of the gifts, by their names and email addresses.
     private var byDonor: [DonorSlot: [DonorID]] = [:]
     /// The gifts under which an import may have stored an alias, which can only be looked up gift by gift.
     private var aliased: [Slot: [OfflineGiftID]] = [:]
