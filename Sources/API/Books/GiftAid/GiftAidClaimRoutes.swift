@@ -6,7 +6,8 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
     package static let title = "Gift Aid claims"
     package static let about = """
         A claim has up to 1,000 gifts with an unclaimed amount, and adjustments for claimed gifts that no longer \
-        qualify. Amounts are in pence. For managers and owners, who submit it to HMRC themselves.
+        qualify, of up to 100 causes in all. Amounts are in pence. For managers and owners, who submit it to HMRC \
+        themselves.
         """
     package static let problems = [nothingToClaim, laterClaim, withdrawn]
 

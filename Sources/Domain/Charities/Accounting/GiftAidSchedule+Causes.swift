@@ -2,9 +2,9 @@ import DomainCalendar
 import DomainCore
 
 extension GiftAidSchedule {
-    /// The most causes in a claim's booking, because each costs two operations in the transaction. The smallest parts
-    /// beyond this limit are booked without a cause.
-    private static let maxCauses = 100
+    /// The most causes of a claim, because booking each costs two operations in one transaction. ``GiftAidPlanner``
+    /// leaves the lines of further causes to the next claim.
+    static let maxCauses = 100
 
     /// Returns the claim's lines, with its income divided among the causes of its gifts.
     func bookLines(in zone: NamedTimeZone) -> [BookLine] {
@@ -30,6 +30,7 @@ extension GiftAidSchedule {
         parts.sort { ($0.tax.magnitude, $0.event?.rawValue ?? 0) > ($1.tax.magnitude, $1.event?.rawValue ?? 0) }
         let oddPence = claim.due - parts.reduce(0) { $0 + $1.tax }
         parts[0].tax += oddPence
+        // A claim from below level 9 may have more causes. Its smallest parts stay as they were booked.
         for index in parts.indices.dropFirst(Self.maxCauses) { parts[index].event = nil }
         return parts
     }

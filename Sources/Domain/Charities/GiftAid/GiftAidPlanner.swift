@@ -23,6 +23,8 @@ struct GiftAidPlanner {
     private var claimed: [UInt64: GiftAidLine] = [:]
     private var gifts: [GiftAidLine] = []
     private var adjustments: [GiftAidLine] = []
+    /// The causes of the adjustments.
+    private var adjustedCauses: Set<EventID?> = []
     private var held: [GiftAidSchedule.HeldGift] = []
     private var otherNames: [GiftAidSchedule.OtherName] = []
     private var olderGifts: [GiftAidLine] = []
@@ -72,6 +74,7 @@ struct GiftAidPlanner {
         }
         // The scan has not met these claimed gifts, so they are void or deleted, and their claims are repaid.
         for line in claimed.values.sorted(by: Self.isOlder) { _ = adjust(line, to: 0, .voided) }
+        keepGiftsOfFirstCauses()
         let claim = GiftAidClaim(
             id: GiftAidClaimID(UInt64(claims.count + 1)),
             organization: organization,
@@ -104,7 +107,12 @@ struct GiftAidPlanner {
         if let doubt = declaration?.doubt(about: gift, from: donor) {
             if held.count < GiftAidSchedule.maxLines { held.append(.init(line: line, doubt: doubt)) }
         } else if case .named(let name) = declaration?.giver(of: gift, from: donor) {
-            if otherNames.count < GiftAidSchedule.maxLines { otherNames.append(.init(line: line, name: name)) }
+            // Staff have confirmed only the names that the preview lists.
+            guard otherNames.count < GiftAidSchedule.maxLines else {
+                if selection.includesOtherNames { hasMore = true }
+                return
+            }
+            otherNames.append(.init(line: line, name: name))
             if selection.includesOtherNames { gifts.append(line) }
         } else {
             gifts.append(line)
@@ -153,9 +161,27 @@ struct GiftAidPlanner {
 
     /// Returns false if the adjustment has to wait for the next claim.
     private mutating func adjust(_ line: GiftAidLine, to balance: Int64, _ reason: GiftAidLine.Reason) -> Bool {
-        let fits = adjustments.count < GiftAidSchedule.maxLines
-        if fits { adjustments.append(line.reduced(to: balance, reason)) } else { hasMore = true }
-        return fits
+        // A claim needs a gift, so the adjustments leave one of its causes free.
+        let fitsCause = adjustedCauses.contains(line.event) || adjustedCauses.count < GiftAidSchedule.maxCauses - 1
+        guard fitsCause, adjustments.count < GiftAidSchedule.maxLines else {
+            hasMore = true
+            return false
+        }
+        adjustments.append(line.reduced(to: balance, reason))
+        adjustedCauses.insert(line.event)
+        return true
+    }
+
+    /// Ends the claim before the first gift whose cause could not be booked.
+    private mutating func keepGiftsOfFirstCauses() {
+        var causes = adjustedCauses
+        for (index, gift) in gifts.enumerated() {
+            causes.insert(gift.event)
+            guard causes.count > GiftAidSchedule.maxCauses else { continue }
+            gifts.removeSubrange(index...)
+            hasMore = true
+            return
+        }
     }
 
     /// Cuts the claim to the size of a schedule. The oldest gifts are kept, because their deadline is the nearest.

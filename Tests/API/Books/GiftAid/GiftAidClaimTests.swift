@@ -220,6 +220,22 @@ import Testing
         }
     }
 
+    @Test func theGiftsOfMoreThanAHundredCausesWaitForTheNextClaim() async throws {
+        try await GiftAidScene.run { scene, world in
+            try await scene.declare(scene.cheque(400).donor)
+            for number in 1...100 {
+                let body =
+                    #"{"name": "Boat \#(number)", "currency": "GBP", "organizationId": "\#(world.organization)"}"#
+                let cause = try await world.create("/v1/events", body)
+                _ = try await GiftAidScene(world: world, sandbox: scene.sandbox, event: cause)
+                    .cheque(800, on: "2026-02-01")
+            }
+            try await expectEqual(scene.claim().count, 100)
+            try await expectEqual(world.get(scene.uri + "/claims").json["items"].array?.first?["more"], .bool(true))
+            try await expectEqual(scene.claim(), [ClaimedLine(name: "Grace", amount: 400)])
+        }
+    }
+
     @Test(arguments: [false, true])
     func undoingAnImportKeepsDeclarationsAndClaimedGifts(isClaimed: Bool) async throws {
         try await GiftAidScene.run { scene, world in
