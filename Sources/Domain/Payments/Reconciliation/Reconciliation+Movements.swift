@@ -56,8 +56,10 @@ extension Reconciliation {
             let snapshot = try await services.database.snapshot()
             guard let charity = try await snapshot.siteCharity(), let begin = try await progress(in: snapshot).begin
             else { return true }
-            let request = PageRequest(limit: Self.batchSize)
-            let entries = try await snapshot.page(BalanceEntry.toPassOn, under: BalanceEntry.toPassOnKey, request).items
+            let queue = ListCursor(pageSize: Self.batchSize) {
+                try await snapshot.page(BalanceEntry.toPassOn, under: BalanceEntry.toPassOnKey, $0)
+            }
+            let entries = try await queue.page(PageRequest(limit: Self.batchSize)).items
             if entries.isEmpty {
                 for keeper in keepers { try await keeper.accountReconciled(of: charity, services) }
                 return true

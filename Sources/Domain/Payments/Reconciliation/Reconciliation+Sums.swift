@@ -39,8 +39,10 @@ extension Reconciliation {
             let snapshot = try await services.database.snapshot()
             guard let charity = try await snapshot.siteCharity(), let begin = try await progress(in: snapshot).begin
             else { return true }
-            let request = PageRequest(limit: Self.batchSize)
-            let entries = try await snapshot.page(BalanceEntry.toSum, under: BalanceEntry.toSumKey, request).items
+            let queue = ListCursor(pageSize: Self.batchSize) {
+                try await snapshot.page(BalanceEntry.toSum, under: BalanceEntry.toSumKey, $0)
+            }
+            let entries = try await queue.page(PageRequest(limit: Self.batchSize)).items
             let orders = try await snapshot.unbookedOrderMovements().batch
             if entries.isEmpty, orders.isEmpty { return try await passOnBalance(to: charity, at: snapshot) }
             if !entries.isEmpty { try await passOnSums(of: entries.map(\.record), to: charity, begin: begin) }
