@@ -7,7 +7,6 @@ import KVStore
 /// The forms that correct an offline payment, or record its bounce or refund. Each shows its effect before it saves.
 struct OfflinePaymentPages: OrganizerPageGroup {
     private static let path = "/organizations/{organization}/offline-payments/{payment}"
-    private static let maxOrdersOffered = 200
 
     let lookup: OrganizerLookup
 
@@ -73,9 +72,9 @@ struct OfflinePaymentPages: OrganizerPageGroup {
         chosen: String?,
         _ visit: DonorsVisit
     ) async throws -> [SelectOption] {
-        let unpaid = try await platform.registry[StaffOrders.self]
-            .sales(.unpaid, of: found.event, for: visit.user, PageRequest(limit: Self.maxOrdersOffered))
-        let others = unpaid.items.map(\.reservation).filter { $0.id != found.order?.id }
+        let orders = platform.registry[StaffOrders.self]
+        let unpaid = ListCursor { try await orders.sales(.unpaid, of: found.event, for: visit.user, $0) }
+        let others = try await unpaid.collect().map(\.reservation).filter { $0.id != found.order?.id }
         var options: [(value: String, text: String)] = []
         for order in [found.order].compactMap(\.self) + others {
             options.append(("order-\(order.id)", "Tickets of \(order.payerName), \(MoneyText.short(order.price))"))

@@ -17,6 +17,7 @@ package struct DecidedLine: Sendable {
 }
 
 extension GiftImports {
+    /// The most recorded payments that are suggested for a line, and separately the most invoices and promises.
     private static let maxAlternatives = 10
 
     /// Returns a page of an import's decisions, in the file's order.
@@ -64,19 +65,24 @@ extension GiftImports {
         let matches = try await matcher.matches(of: lines, snapshot)
         let items = try await snapshot.items(matches.flatMap(\.recorded).map(\.id), catalog)
         return zip(decisions, matches).map { decision, matches in
-            let recorded = matches.recorded.filter { !$0.isClaimed && !decision.claims.contains($0.id) }
+            let free = matches.recorded.filter { !$0.isClaimed && !decision.claims.contains($0.id) }
+            // Gifts that only have the line's amount must not displace a probable repetition.
+            let recorded = free.filter(\.isProbableRepetition) + free.filter { !$0.isProbableRepetition }
             let due = matches.due.compactMap { catalog[$0.id] } + catalog.due.filter { $0.money == decision.money }
             var seen = Set([decision.target])
             let all = (recorded.compactMap { items[$0.id] } + due).filter {
                 $0.money.amount > 0 && seen.insert($0.id).inserted
             }
+            let offered =
+                all.filter { !$0.id.kind.isDue }.prefix(Self.maxAlternatives)
+                + all.filter(\.id.kind.isDue).prefix(Self.maxAlternatives)
             let open = recorded.prefix(Self.maxAlternatives).filter { !decision.declined.contains($0.id.id) }
             let subject = decision.claims.last.flatMap { subjects[$0] }
             return DecidedLine(
                 decision: decision,
                 appearance: decision.appearances.first { $0.upload == upload.id } ?? decision.appearances[0],
                 subject: subject,
-                alternatives: decision.money.amount > 0 ? Array(all.prefix(Self.maxAlternatives)) : [],
+                alternatives: decision.money.amount > 0 ? Array(offered) : [],
                 mayBeDuplicate: subject != nil && decision.kind != .recorded
                     && open.contains(where: \.isProbableRepetition)
             )
