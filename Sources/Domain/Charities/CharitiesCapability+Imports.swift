@@ -47,7 +47,7 @@ extension CharitiesCapability: MoneyProvider {
         let byOrder = Dictionary(grouping: invoices, by: \.reservation)
         func codes(_ order: ReservationID) -> [MoneyItem.Code] { (byOrder[order] ?? []).map { .invoice($0.number) } }
 
-        let recent = sales.filter { sale in sale.payment.movements.contains { $0.date >= query.since } }
+        let recent = sales.filter { $0.payment.hasMoved(since: query.since) }
         let orders = try await snapshot.reservations(withIDs: recent.map { (id: $0.order, holder: $0.holder) })
         var items = zip(recent, orders).map { sale, order in
             MoneyItem(
@@ -78,27 +78,30 @@ extension CharitiesCapability: MoneyProvider {
                 codes: codes(order.id)
             )
         }
-        return try await items + closedItems(closed, codes, zone, snapshot)
+        return try await items + closedItems(closed, sales, codes, zone, snapshot)
     }
 
     /// Returns items for the invoices of orders that are no longer open. A payment for a cancelled order may have been
     /// on its way. It is recorded, and is then due back to the payer.
     private static func closedItems(
         _ invoices: [SaleInvoice],
+        _ sales: [OfflineSale],
         _ codes: (ReservationID) -> [MoneyItem.Code],
         _ zone: NamedTimeZone,
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
-        // Also read the orders of valid invoices with an amount due, because a job cancels an invoice some time after
-        // its order.
+        let payments = Dictionary(grouping: sales, by: \.order)
+        // Also read the orders of valid invoices that may have an amount due, because a job cancels an invoice some
+        // time after its order.
         let found = try await snapshot.reservations(
-            anyHolder: invoices.filter { $0.cancelledAt != nil || $0.due > 0 }.map(\.reservation)
+            anyHolder: invoices.filter { $0.mayBeDue(after: payments[$0.reservation] ?? []) }.map(\.reservation)
         )
         let orders = Dictionary(uniqueKeysWithValues: found.map { ($0.id, $0) })
         return invoices.map { invoice in
             let order = orders[invoice.reservation]
+            let holder = order?.holder ?? (invoice.due > 0 ? payments[invoice.reservation]?.first?.holder : nil)
             return MoneyItem(
-                MoneyReference(.invoice, invoice.reservation.rawValue, event: invoice.event, holder: order?.holder),
+                MoneyReference(.invoice, invoice.reservation.rawValue, event: invoice.event, holder: holder),
                 Money(order?.outstanding ?? 0, invoice.total.currency),
                 on: zone.date(at: invoice.issuedAt),
                 reference: invoice.name,
@@ -181,5 +184,14 @@ extension CharitiesCapability: MoneyProvider {
     ) async throws -> [ReservationID] {
         let keys = sales.map { BookKeys.deposit(holding: OfflineGiftID($0.rawValue), of: organization) }
         return zip(sales, try await snapshot.entries(at: keys)).filter { $1 != nil }.map(\.0)
+    }
+}
+
+extension SaleInvoice {
+    /// Returns false if the invoice is valid, and was paid when it was issued or by these payments of its order.
+    fileprivate func mayBeDue(after sales: [OfflineSale]) -> Bool {
+        if cancelledAt != nil { return true }
+        let isReturned = sales.contains { $0.payment.net != $0.money }
+        return due > 0 && (isReturned || sales.reduce(0) { $0 + $1.money.amount } < total.amount)
     }
 }

@@ -46,8 +46,9 @@ struct BankPages: SimplePageGroup {
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
         let visit = try await DonorsVisit(call, platform)
         let request = try call.page(limit: Self.rowsPerPage)
-        let page = try await imports.openLines(of: visit.organization, request, for: visit.user)
-        let statements = try await imports.statements(of: visit.organization, for: visit.user)
+        let overview = try await imports.bankOverview(of: visit.organization, request, for: visit.user)
+        let page = overview.openLines
+        let statements = overview.statements
         var form = call.form
         for row in page.items { BankRowFields(row.id).suggest(row, in: &form) }
         form.suggestCertification(like: statements)
@@ -70,7 +71,7 @@ struct BankPages: SimplePageGroup {
             sums: BankSum.all(of: page.items, form),
             more: call.next(page),
             isLaterPage: request.after != nil,
-            remainders: BankRemaindersView(try await imports.remainders(of: visit.organization, for: visit.user)),
+            remainders: BankRemaindersView(overview.remainders),
             statements: statements.prefix(Self.shownStatements).map {
                 ImportSummary($0, visit, now: platform.services.now)
             }

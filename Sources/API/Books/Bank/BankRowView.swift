@@ -31,6 +31,8 @@ struct BankRowView: Sendable {
     let options: [Option]
     /// A new gift from each known donor whose name the line has.
     let donorOptions: [SelectOption]
+    /// The number of further such donors, as in "1 more donor". Nil if all are offered.
+    let omittedDonors: String?
     let canSplit: Bool
     let rest: FormField
     /// The label of the choice that adds the rest to a payment. Nil if no option pays an invoice or a Gift Aid claim.
@@ -42,6 +44,8 @@ struct BankRowView: Sendable {
     /// Why the decision is preselected. Nil if there is no preselection, or if staff have chosen something else.
     let reason: String?
     let doubt: String?
+    /// The number of further payments with the line's amount, as in "3 more payments". Nil if all are offered.
+    let omitted: String?
     /// Whether the bank's own text is not stored, so that the page asks for the file again.
     let hasSubstituteText: Bool
 
@@ -76,6 +80,8 @@ struct BankRowView: Sendable {
                 isChosen: value == form.text(fields.decision)
             )
         }
+        let omittedCount = donors.count - donorOptions.count
+        omittedDonors = omittedCount == 0 ? nil : DonorsText.count(omittedCount, "more donor")
         canSplit = options.count > 1
         rest = form.field(fields.rest)
         let dues = row.options.flatMap(\.entries).filter { $0.action == .pay }.map(\.item.id.kind)
@@ -101,6 +107,7 @@ struct BankRowView: Sendable {
             case nil: nil
             }
         doubt = row.doubt?.text
+        omitted = row.omittedCount == 0 ? nil : DonorsText.count(row.omittedCount, "more payment")
         hasSubstituteText = row.hasSubstituteText
     }
 }

@@ -1,7 +1,6 @@
 import DomainCalendar
 package import DomainCore
 import DomainDonors
-import DomainEvents
 import KVStore
 
 /// A movement of the account `bank` that the books have, or that a line can record.
@@ -67,28 +66,11 @@ struct BankBook {
     func lines(explaining item: MoneyItem) -> [LineDecision] { claims[item.id] ?? [] }
 
     /// - Parameter amounts: A gift that was received elsewhere is read only if it has one of these amounts.
-    init(
-        of organization: OrganizationID,
-        near days: [CalendarDate],
-        amounts: [Int64] = [],
-        _ snapshot: Snapshot,
-        _ context: DonorContext
-    ) async throws {
+    init(near days: [CalendarDate], amounts: [Int64] = [], _ reader: BankReader) async throws {
         guard let first = days.min(), let last = days.max() else { return }
-        let query = MoneyQuery(
-            organization: organization,
-            events: try await snapshot.eventIDs(of: organization).reversed(),
-            since: CalendarDate(daysSince1970: max(0, first.daysSince1970 - Self.maxDays)),
-            includesUndeposited: false
-        )
-        let end = last.adding(days: Self.maxDays)
-        let keeper = context.bankKeeper
-        var items =
-            try await keeper?.bankMoney(matching: query, through: end, amounts: Set(amounts), in: snapshot) ?? []
-        for provider in context.moneyProviders { items += try await provider.money(matching: query, in: snapshot) }
-        let ids = Set(items.map(\.id))
-        items.removeAll { $0.id.kind == .deposit && $0.date < query.since && ids.isDisjoint(with: $0.contents) }
-        try await add(items, of: organization, snapshot)
+        let since = CalendarDate(daysSince1970: max(0, first.daysSince1970 - Self.maxDays))
+        let items = try await reader.items(on: since...last.adding(days: Self.maxDays), amounts: Set(amounts))
+        try await add(items, of: reader.organization, reader.snapshot)
     }
 
     /// Compares the records of some entries with the decisions of a later snapshot.

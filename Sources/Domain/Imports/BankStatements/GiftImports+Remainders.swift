@@ -46,6 +46,18 @@ extension GiftImports {
     ) async throws -> BankRemainders {
         let snapshot = try await context.snapshot(for: user, of: organization)
         let statements = try await snapshot.statements(of: organization)
+        let reader = BankReader(of: organization, in: snapshot, context)
+        return try await remainders(of: statements, days: period, lastClosing: lastClosing, reader)
+    }
+
+    func remainders(
+        of statements: [GiftImport],
+        days period: ClosedRange<CalendarDate>?,
+        lastClosing: Instant?,
+        _ reader: BankReader
+    ) async throws -> BankRemainders {
+        let organization = reader.organization
+        let snapshot = reader.snapshot
         var result = BankRemainders()
         if statements.isEmpty { return result }
         let undecided = try await snapshot.all(LineDecision.openByDay, under: DecisionKeys.open(of: organization))
@@ -67,13 +79,7 @@ extension GiftImports {
         let readDays = firstDay...days.upperBound
         let decided = try await snapshot.lines(on: readDays, of: organization).reversed()
             .filter { !$0.parts.isEmpty && !$0.appearances.isEmpty }
-        let book = try await BankBook(
-            of: organization,
-            near: [firstDay, days.upperBound],
-            amounts: decided.map(\.money.amount),
-            snapshot,
-            context
-        )
+        let book = try await BankBook(near: [firstDay, days.upperBound], amounts: decided.map(\.money.amount), reader)
         result.outdated = decided.filter { line in
             book.covered[line.id, default: 0] + line.parts.filter { $0.action == .ignore }.amount != line.money.amount
         }

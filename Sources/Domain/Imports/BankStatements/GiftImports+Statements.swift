@@ -3,6 +3,15 @@ package import DomainCore
 package import DomainDonors
 package import KVStore
 
+/// The state of an organization's reconciliation, from one snapshot.
+package struct BankOverview: Sendable {
+    /// A page of the undecided lines of all statements, oldest first.
+    package let openLines: Page<StatementRow>
+    package let remainders: BankRemainders
+    /// Newest first, including unconfirmed and undone ones.
+    package let statements: [GiftImport]
+}
+
 /// Reads bank statements. ``StatementRow`` has an overview of bank reconciliation.
 extension GiftImports {
     /// Confirms a statement and stores its lines. A very long statement is still running when this returns. Idempotent.
@@ -25,18 +34,31 @@ extension GiftImports {
         try await context.snapshot(for: user, of: organization).statements(of: organization)
     }
 
-    /// Returns a page of the undecided lines of all statements, oldest first.
-    package func openLines(
+    /// Returns a page of the undecided lines, together with what the page Bank shows below them.
+    package func bankOverview(
         of organization: OrganizationID,
         _ page: PageRequest,
         for user: UserID
-    ) async throws -> Page<StatementRow> {
+    ) async throws -> BankOverview {
         let snapshot = try await context.snapshot(for: user, of: organization)
-        let found = try await snapshot.page(LineDecision.openByDay, under: DecisionKeys.open(of: organization), page)
+        let reader = BankReader(of: organization, in: snapshot, context)
+        let statements = try await snapshot.statements(of: organization)
+        // The remainders come first, because their days usually include those of the open lines.
+        let remainders = try await remainders(of: statements, days: nil, lastClosing: nil, reader)
+        let lines = try await openLines(page, in: statements, reader)
+        return BankOverview(openLines: lines, remainders: remainders, statements: statements)
+    }
+
+    private func openLines(
+        _ page: PageRequest,
+        in statements: [GiftImport],
+        _ reader: BankReader
+    ) async throws -> Page<StatementRow> {
+        let list = DecisionKeys.open(of: reader.organization)
+        let found = try await reader.snapshot.page(LineDecision.openByDay, under: list, page)
         let lines = found.items.map(\.record)
         if lines.isEmpty { return Page(items: [], places: [], next: found.next) }
-        let statements = try await snapshot.statements(of: organization)
-        var rows = try await rows(of: lines, in: statements, snapshot)
+        var rows = try await rows(of: lines, in: statements, reader)
         var preselection = Preselection(firstDay: statements.days?.lowerBound)
         if page.after != nil || found.next != nil {
             preselection.pageDays = lines[0].date...lines[lines.count - 1].date
@@ -52,11 +74,11 @@ extension GiftImports {
     private func rows(
         of lines: [LineDecision],
         in statements: [GiftImport],
-        _ snapshot: Snapshot
+        _ reader: BankReader
     ) async throws -> [StatementRow] {
-        let organization = lines[0].organization
-        let amounts = lines.map(\.money.amount)
-        let book = try await BankBook(of: organization, near: lines.map(\.date), amounts: amounts, snapshot, context)
+        let organization = reader.organization
+        let snapshot = reader.snapshot
+        let book = try await BankBook(near: lines.map(\.date), amounts: lines.map(\.money.amount), reader)
         let finder = OptionFinder(book)
         let donors = try await DonorFinder(of: organization, in: snapshot).donors(of: lines.map(\.facts))
         let memory = PayerMemory(LineKey(try await snapshot.contactBook(of: organization)?.record, context.secrets))
@@ -94,6 +116,10 @@ extension StatementRow {
             $0.action == .pay || $0.fits && preselection?.options == [$0.id]
         }
         options = Array(useful.prefix(Self.maxOptions)) + rest.prefix(Self.maxOptions)
+        let isEqual = { (option: LineOption) in
+            option.fits && option.entries.count == 1 && (option.action == .match || option.action == .pay)
+        }
+        omittedCount = useful.count(where: isEqual) - options.count(where: isEqual)
     }
 
     /// Fills in the remembered donor, or the name of a new donor. A name alone never selects a known donor.

@@ -21,7 +21,8 @@ extension GiftImports {
         let stored = try await snapshot.decisions(answers.map(\.line), of: organization)
         let lines = answers.filter { !$0.answer.options.isEmpty }.compactMap { stored[$0.line] }
         let amounts = lines.map(\.money.amount)
-        let book = try await BankBook(of: organization, near: lines.map(\.date), amounts: amounts, snapshot, context)
+        let reader = BankReader(of: organization, in: snapshot, context)
+        let book = try await BankBook(near: lines.map(\.date), amounts: amounts, reader)
         let finder = OptionFinder(book)
         let key = LineKey(try await snapshot.contactBook(of: organization)?.record, context.secrets)
         var refusals: [LineID: String] = [:]

@@ -87,6 +87,8 @@ package struct StatementRow: Sendable {
 
     let line: LineDecision
     package internal(set) var options: [LineOption]
+    /// How many recorded or due payments have the line's amount, and are too unlikely to be among the options.
+    package internal(set) var omittedCount = 0
     /// The cause and the donor that are suggested for a new gift.
     package internal(set) var cause: EventID
     package internal(set) var donor: DonorChoice?

@@ -70,8 +70,14 @@ extension ImportRules {
     }
 
     /// Repeats what staff have answered about a line in an earlier import, unless they have answered again.
-    mutating func recall(_ decision: LineDecision, for line: Int) {
-        guard excludedLines.count + answers.count < Self.maxRecalledLines else { return }
+    ///
+    /// - Returns: False if the answer is needed, and the rules have no capacity for it.
+    mutating func recall(_ decision: LineDecision, for line: Int) -> Bool {
+        let hasAnswer = excludedLines.contains(line) || answers[line] != nil || retickedLines.contains(line)
+        let isRefund = decision.kind == .refund || decision.kind == .recorded && decision.money.amount < 0
+        guard excludedLines.count + answers.count < Self.maxRecalledLines || hasAnswer else {
+            return !isRefund && decision.kind != .ignored && decision.kind != .unchanged
+        }
         switch decision.kind {
         case .ignored: if !retickedLines.contains(line) { excludedLines.insert(line) }
         case .refund: answers[line] = answers[line] ?? .deduct
@@ -80,6 +86,7 @@ extension ImportRules {
         case .recorded where decision.money.amount < 0: answers[line] = .skip
         case .gift, .payment, .recorded, .open: break
         }
+        return true
     }
 
     /// Removes the answers that would now confirm something that staff have not seen.

@@ -116,3 +116,8 @@ package struct MoneyItem: Sendable {
         donor = gift.donor.map { DonorID($0.id) }
     }
 }
+
+extension OfflinePayment {
+    /// Returns whether the payment was received, refunded or returned by the bank on a day or later.
+    package func hasMoved(since day: CalendarDate) -> Bool { movements.contains { $0.date >= day } }
+}

@@ -91,7 +91,7 @@ final class ImportComparison {
                 continue
             }
             if let decision = lines.decision(of: row.line) {
-                revisedRules?.recall(decision, for: row.line)
+                if revisedRules?.recall(decision, for: row.line) == false { forecast.open[.size] = 1 }
                 if lines.doubtful.contains(row.line), reading.outcome == .gift {
                     ask(.init(.secondPayment, line: row.line, after: start))
                 }
@@ -141,7 +141,7 @@ final class ImportComparison {
         _ snapshot: Snapshot
     ) async throws {
         let days = upload.keepsDecisions ? refunds.map(\.line.entry.date) : []
-        let book = try await BankBook(of: upload.organization, near: days, snapshot, context)
+        let book = try await BankBook(near: days, BankReader(of: upload.organization, in: snapshot, context))
         let returns = (book.entries + book.explained).flatMap { entry in
             (entry.item.payment?.movements ?? []).filter { $0.amount < 0 }.map { (item: entry.item, movement: $0) }
         }

@@ -14,19 +14,31 @@ extension Snapshot {
 
     /// Returns the orders of some events that await payment through their link.
     package func ordersWithLinks(at events: [EventID]) async throws -> [Reservation] {
-        let now = timestamp.instant
-        // A hold ends within the longest term. The extra day allows for ids that are slightly out of order.
-        let longestAge = StaffOrders.longestTerm + .days(1)
+        let used = Set(try await nonEmptyLists(events.map { TicketKeys.reservations(of: $0) }))
         var orders: [Reservation] = []
-        for list in try await nonEmptyLists(events.map { TicketKeys.reservations(of: $0) }) {
-            let newestFirst = ListCursor(pageSize: 250) { try await page(Reservation.ofEvent, under: list, $0) }
-            for try await stored in newestFirst {
-                let order = stored.record
-                if order.made.advanced(by: longestAge) < now { break }
-                if order.staffOrder != nil, order.status(at: now) == .held { orders.append(order) }
+        for event in events where used.contains(TicketKeys.reservations(of: event)) {
+            orders += try await holds(at: event).filter {
+                $0.staffOrder != nil && $0.status(at: timestamp.instant) == .held
             }
         }
         return orders
+    }
+
+    /// Returns the reservations that hold an event's places, newest first. Their places add up to the event's held
+    /// places, so the search ends at the oldest hold.
+    private func holds(at event: EventID) async throws -> [Reservation] {
+        guard let offer = try await Offers.read(event, self) else { return [] }
+        var places = Availability(offer, try await PlaceCounts(of: event, self), at: timestamp).capacity.held
+        let list = TicketKeys.reservations(of: event)
+        var newestFirst = ListCursor(pageSize: 250) { try await page(Reservation.ofEvent, under: list, $0) }
+        var holds: [Reservation] = []
+        while places > 0, let page = try await newestFirst.nextPage() {
+            for hold in page.items.map(\.record) where hold.isHeld {
+                holds.append(hold)
+                places -= hold.places
+            }
+        }
+        return holds
     }
 
     /// Returns the reservations with the given ids, in order, whoever holds them. Ids that do not exist are skipped.

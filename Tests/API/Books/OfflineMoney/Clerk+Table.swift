@@ -24,7 +24,8 @@ extension Clerk {
             throw Failure("the table has the lines \(lines.values.sorted()) in place of \(expected)")
         }
         while !table.rows.isEmpty {
-            let offered = try await imports.openLines(of: organization, PageRequest(limit: 50), for: user).items
+            let offered = try await imports.bankOverview(of: organization, PageRequest(limit: 50), for: user)
+                .openLines.items
             var decided = [Int]()
             var booked = [Int]()
             var taken = Set<String>()
