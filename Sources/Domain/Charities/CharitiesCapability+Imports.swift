@@ -1,12 +1,12 @@
 import DomainCalendar
-package import DomainCore
-package import DomainDonors
+import DomainCore
+import DomainDonors
 package import DomainImports
 import DomainPayments
-package import DomainTickets
+import DomainTickets
 package import KVStore
 
-/// Tells an import which deposits, offline sales and invoices its lines may match, and which gifts its undo must keep.
+/// Tells an import which deposits, offline sales and invoices its lines may match.
 extension CharitiesCapability: MoneyProvider {
     package static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem] {
         let organization = query.organization
@@ -131,59 +131,6 @@ extension CharitiesCapability: MoneyProvider {
                 MoneyItem(MoneyReference(.undeposited, id), Money($0 + payment.inHand, currency), on: payment.date)
             }
         }
-    }
-
-    // MARK: Undoing
-
-    /// Returns what the undo of an import must keep: the gifts that are excluded from Gift Aid, claimed, deposited or
-    /// on a delivered document, and the donors who have a declaration or such a document.
-    package static func reliance(
-        on gifts: [OfflineGift],
-        of organization: OrganizationID,
-        in snapshot: Snapshot
-    ) async throws -> GiftReliance {
-        var reliance = GiftReliance()
-        let exclusions = try await snapshot.entries(
-            at: gifts.map { GiftAidKeys.exclusion($0.id.rawValue, of: organization) }
-        )
-        for (gift, exclusion) in zip(gifts, exclusions) where exclusion != nil { reliance.gifts[gift.id] = .staff }
-        let delivered = try await snapshot.giftsOnDeliveredDocuments(among: gifts, of: organization)
-        let claimed = try await claimedGifts(among: gifts, of: organization, snapshot)
-        for id in delivered.union(claimed) { reliance.gifts[id] = .document }
-        let deposits = try await snapshot.entries(at: gifts.map { BookKeys.deposit(holding: $0.id, of: organization) })
-        for (gift, deposit) in zip(gifts, deposits) where deposit != nil { reliance.gifts[gift.id] = .deposit }
-
-        let donors = Set(gifts.compactMap(\.contact)).sorted()
-        let lists = donors.map { GiftAidKeys.declarations(ofRecord: $0, of: organization) }
-        let declared = Set(try await snapshot.nonEmptyLists(lists))
-        reliance.donors = Set(zip(donors, lists).filter { declared.contains($1) }.map(\.0))
-        reliance.donors.formUnion(gifts.filter { delivered.contains($0.id) }.compactMap(\.contact))
-        return reliance
-    }
-
-    private static func claimedGifts(
-        among gifts: [OfflineGift],
-        of organization: OrganizationID,
-        _ snapshot: Snapshot
-    ) async throws -> Set<OfflineGiftID> {
-        guard let earliest = gifts.map(\.recordedAt).min() else { return [] }
-        var ids = Set(gifts.map(\.id))
-        var claimed = Set<OfflineGiftID>()
-        for claim in try await snapshot.giftAidClaims(of: organization)
-        where claim.createdAt >= earliest && !ids.isEmpty {
-            let lines = try await snapshot.giftAidSchedule(claim.id, of: organization).effectiveLines
-            claimed.formUnion(lines.compactMap { ids.remove(OfflineGiftID($0.gift)) })
-        }
-        return claimed
-    }
-
-    package static func deposited(
-        among sales: [ReservationID],
-        of organization: OrganizationID,
-        in snapshot: Snapshot
-    ) async throws -> [ReservationID] {
-        let keys = sales.map { BookKeys.deposit(holding: OfflineGiftID($0.rawValue), of: organization) }
-        return zip(sales, try await snapshot.entries(at: keys)).filter { $1 != nil }.map(\.0)
     }
 }
 

@@ -1,5 +1,5 @@
 import DomainCalendar
-package import DomainCore
+import DomainCore
 package import DomainDonors
 package import DomainImports
 import DomainPayments
@@ -32,20 +32,6 @@ extension CommitmentsCapability: PromiseProvider {
             reference: "Paddle \(first.paddle)",
             codes: own.open.map { .paddle(UInt64(clamping: $0.paddle)) }
         )
-    }
-
-    /// Returns the gifts that pay a promise, which undoing their import must keep.
-    package static func reliance(
-        on gifts: [OfflineGift],
-        of organization: OrganizationID,
-        in snapshot: Snapshot
-    ) async throws -> GiftReliance {
-        var reliance = GiftReliance()
-        let references = try await snapshot.entries(
-            at: gifts.map { CommitmentKeys.reference($0.id.rawValue, of: $0.event) }
-        )
-        for (gift, reference) in zip(gifts, references) where reference != nil { reliance.gifts[gift.id] = .promise }
-        return reliance
     }
 
     package static func promise(

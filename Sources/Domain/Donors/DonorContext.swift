@@ -1,7 +1,7 @@
 package import DomainAccounts
 import DomainConfiguration
 package import DomainCore
-import DomainEvents
+package import DomainEvents
 package import DomainNotifications
 package import DomainTickets
 package import KVStore
@@ -15,6 +15,7 @@ package final class DonorContext: Sendable {
     package let notifications: NotificationSettings
     package let orders: StaffOrders
     package let bookObservers: [any DonorBookObserver.Type]
+    package let dependents: Dependents
     let mentionErasers: [any DonorMentionEraser.Type]
 
     init(
@@ -33,6 +34,7 @@ package final class DonorContext: Sendable {
         self.notifications = notifications
         self.orders = orders
         bookObservers = capabilities.compactMap { $0 as? any DonorBookObserver.Type }
+        dependents = Dependents(capabilities: capabilities)
         mentionErasers = capabilities.compactMap { $0 as? any DonorMentionEraser.Type }
     }
 

@@ -1,14 +1,12 @@
 import DomainAccounts
 package import DomainCore
-import DomainLedger
 import DomainNotifications
 package import KVStore
 
 extension Events {
     /// Gives an event to another organization. Its id, links and ticket types stay. Repeating it changes nothing.
     ///
-    /// People pay a particular recipient, so an event cannot be moved once it has a gift, even a pending or refunded
-    /// one. An ``EventBindingProvider`` also prevents the move, for example for ticket orders or meetings.
+    /// A ``Dependent`` that blocks the ``EventMove`` prevents it, such as a gift, a ticket order or a meeting.
     ///
     /// - Parameter user: An owner of the present organization, and a manager of the new one.
     /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `event-in-use`, `organization-hidden`), or
@@ -64,15 +62,7 @@ extension Events {
     }
 
     private func binding(of event: Event, in txn: Transaction) async throws -> String? {
-        for home in try await txn.homes(of: event.id).all {
-            let account = LedgerAccount.cause(event.id)
-            if try await txn.hasRows(under: LedgerKeys.entries(of: account, in: home)) { return "gifts" }
-            if try await txn.hasRows(under: LedgerKeys.holds(at: account, in: home)) { return "a pending gift" }
-        }
-        for provider in bindingProviders {
-            if let binding = try await provider.binding(of: event, in: txn) { return binding }
-        }
-        return nil
+        try await dependents.of(EventMove(event: event, txn: txn)).first { $0.effect == .blocks }?.kind
     }
 }
 

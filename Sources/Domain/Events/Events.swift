@@ -8,7 +8,7 @@ public struct Events: Sendable {
     let services: Services
     let organizers: any Organizers
     @Boxed var quotas: Quotas
-    let bindingProviders: [any EventBindingProvider.Type]
+    let dependents: Dependents
     private let requests: Requests
     private let observers: [any EventObserver.Type]
 
@@ -22,7 +22,7 @@ public struct Events: Sendable {
         self.services = services
         self.organizers = organizers
         requests = Requests(services)
-        bindingProviders = capabilities.compactMap { $0 as? any EventBindingProvider.Type }
+        dependents = Dependents(capabilities: capabilities)
         observers = capabilities.compactMap { $0 as? any EventObserver.Type }
     }
 

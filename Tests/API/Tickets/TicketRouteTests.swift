@@ -333,6 +333,8 @@ import Testing
             let waiting = try await client.send(.post, "/v1/events/\(event)/waitlist", as: .stranger, body: wish)
             expectEqual(waiting.status, 201)
             expectEqual(waiting.json["status"].string, "waiting")
+            let affected = try await client.send(.get, "/v1/events/\(event)/dependents", as: .organizer).json
+            expectEqual(affected["items"].array?.map { $0["kind"].string }, ["waitlist"])
             let queue = try await client.send(.get, "/v1/events/\(event)/waitlist", as: .organizer).json
             expectEqual(queue["items"].array?.first?["userId"].string, "8")
 

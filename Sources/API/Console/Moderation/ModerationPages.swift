@@ -89,18 +89,14 @@ struct ModerationPages: PlatformPageGroup {
         let hasTickets: Bool
         let ifClosed: [EventDependentsRow]
         let ifCancelled: [EventDependentsRow]
+        let ifHidden: [EventDependentsRow]
     }
 
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let reviewed = try await platform.events.review(call.id("event"), under: platform.policy, call.actor())
         let event = reviewed.event
-        func dependents(_ status: Event.Status) async throws -> [EventDependentsRow] {
-            try await platform.events.dependentRows(
-                of: event,
-                becoming: status,
-                for: call.actor(),
-                linksToRecords: false
-            )
+        func dependents(_ change: EventChange.Kind) async throws -> [EventDependentsRow] {
+            try await platform.events.dependentRows(of: change, event, for: call.actor(), linksToRecords: false)
         }
         let view = One(
             row: Self.row(reviewed),
@@ -113,8 +109,9 @@ struct ModerationPages: PlatformPageGroup {
             isOpen: event.status == .open,
             canEnd: event.status != .cancelled,
             hasTickets: try await !platform.tickets.types.availability(of: event.id).types.isEmpty,
-            ifClosed: try await dependents(.closed),
-            ifCancelled: try await dependents(.cancelled)
+            ifClosed: try await dependents(.becoming(.closed)),
+            ifCancelled: try await dependents(.becoming(.cancelled)),
+            ifHidden: event.isHiddenItself ? [] : try await dependents(.hiding)
         )
         return .page("moderation-event", view, title: "Moderate " + event.details.name)
     }

@@ -1,7 +1,7 @@
 import APIPageFramework
 package import APISiteServices
 
-/// One line of the list that a page shows before an event is closed or cancelled. Its template is `event-dependents`.
+/// One line of the list that a page shows before it changes or copies an event. Its template is `event-dependents`.
 package struct EventDependentsRow: Sendable {
     let title: String
     let number: Int
@@ -13,12 +13,12 @@ package struct EventDependentsRow: Sendable {
 extension Events {
     /// - Parameter linksToRecords: Whether the reader is an organizer, who can open the pages that list the records.
     package func dependentRows(
-        of event: Event,
-        becoming status: Event.Status,
+        of change: EventChange.Kind,
+        _ event: Event,
         for actor: Actor,
         linksToRecords: Bool
     ) async throws -> [EventDependentsRow] {
-        try await dependents(of: event, becoming: status, for: actor).map { found in
+        try await dependents(of: change, event, for: actor).map { found in
             EventDependentsRow(
                 title: found.title,
                 number: found.count,

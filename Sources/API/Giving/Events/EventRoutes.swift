@@ -115,7 +115,7 @@ struct EventRoutes: SimpleRouteGroup {
             ) { call in
                 let event = try await events.event(call.id("event")).record
                 let status = try call.parameter(Self.nextStatus) ?? .closed
-                return try await events.dependents(of: event, becoming: status, for: call.actor())
+                return try await events.dependents(of: .becoming(status), event, for: call.actor())
             },
             ending(.closeEvent, "Closes an event to new donations and ticket sales. It refunds nothing.", as: .closed),
             ending(.cancelEvent, "Cancels an event. It refunds online ticket sales, but no donations.", as: .cancelled),

@@ -41,7 +41,7 @@ package enum EventSchemas {
         ]
     )
 
-    private static let dependentsOfOneKind = ResponseSchema<EventDependents>(
+    private static let dependentsOfOneKind = ResponseSchema<Dependent>(
         "EventDependentsOfOneKind",
         [
             .text("kind") { $0.kind },
@@ -51,7 +51,7 @@ package enum EventSchemas {
         ]
     )
 
-    static let dependents = ResponseSchema<[EventDependents]>(
+    static let dependents = ResponseSchema<[Dependent]>(
         "EventDependents",
         [.member("items", .list(of: dependentsOfOneKind)) { $0 }]
     )

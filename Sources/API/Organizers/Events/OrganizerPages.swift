@@ -205,8 +205,6 @@ struct OrganizerPages: PageGroup {
         /// The ticket money that was paid out, and the debt that refunding it would leave.
         let paidOut: String?
         let debt: String?
-        /// The ticket money whose payout is only requested.
-        let requested: String?
         let ifClosed: [EventDependentsRow]
         let ifCancelled: [EventDependentsRow]
     }
@@ -218,8 +216,8 @@ struct OrganizerPages: PageGroup {
         let text = { (amount: Int64) in amount > 0 ? MoneyText.exact(Money(amount, event.currency)) : nil }
         func dependents(_ status: Event.Status) async throws -> [EventDependentsRow] {
             try await platform.events.dependentRows(
-                of: event,
-                becoming: status,
+                of: .becoming(status),
+                event,
                 for: call.actor(),
                 linksToRecords: true
             )
@@ -231,7 +229,6 @@ struct OrganizerPages: PageGroup {
             hasTickets: !places.types.isEmpty,
             paidOut: text(outlook.paidSales),
             debt: text(outlook.debtIfCancelled),
-            requested: text(outlook.requestedSales),
             ifClosed: try await dependents(.closed),
             ifCancelled: try await dependents(.cancelled)
         )

@@ -170,18 +170,10 @@ extension CharitiesCapability: BankAccountKeeper {
 
     // MARK: Reversing
 
-    package static func hasChanged(
-        since part: LinePart,
-        on day: CalendarDate,
-        of organization: OrganizationID,
-        in view: some RecordView
-    ) async throws -> Bool {
-        if case .changed = try await PartReversal(part, on: day, of: organization, in: view) { true } else { false }
-    }
-
-    package static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws {
+    package static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool {
         switch try await PartReversal(part, on: clerk.date, of: clerk.organization, in: txn) {
-        case .nothingLeft, .changed: break
+        case .changed: return false
+        case .nothingLeft: break
         case .deposit(let old):
             var deposit = old
             deposit.isCancelled = true
@@ -195,6 +187,7 @@ extension CharitiesCapability: BankAccountKeeper {
         case .returnedMoney(let old, let restored):
             try await clerk.payments.save(restored, .init(), replacing: old, by: clerk.user, in: txn)
         }
+        return true
     }
 }
 

@@ -103,10 +103,7 @@ struct ImportBatch {
     private func reverseParts(in txn: Transaction, _ context: DonorContext) async throws {
         guard let line = reversed, let user = upload.actor, let keeper = context.bankKeeper else { return }
         for part in line.parts where part.isKeepers {
-            if try await keeper.hasChanged(since: part, on: line.date, of: line.organization, in: txn) {
-                throw Overtaken()
-            }
-            try await keeper.reverse(part, BankClerk(line, by: user, context), in: txn)
+            guard try await keeper.reverse(part, BankClerk(line, by: user, context), in: txn) else { throw Overtaken() }
         }
     }
 

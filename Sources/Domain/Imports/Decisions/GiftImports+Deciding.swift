@@ -194,18 +194,18 @@ extension GiftImports {
 
     /// Plans the removal of what a decision booked. Receipts, claims, orders and promises adjust to the removal.
     ///
-    /// - Throws: `import-changed-since` if ``ImportDependents`` finds that something relies on that money.
+    /// - Throws: `import-changed-since` if something relies on that money.
     private func planRemoval(
         of decision: LineDecision,
         _ batch: inout ImportBatch,
         _ snapshot: Snapshot
     ) async throws {
-        let dependents = try await ImportDependents(lines: [decision], in: batch.upload, snapshot, context)
-        if dependents.preventsChange(of: decision) { throw Self.moneyInUse }
-        let gifts = dependents.gifts(of: decision)
-        batch.removedSales = dependents.sales(of: decision).filter { $0.payment.status != .removed }.map(\.id)
+        let booked = try await BookedMoney(lines: [decision], in: batch.upload, snapshot, context)
+        if booked.preventsChange(of: decision) { throw Self.moneyInUse }
+        let gifts = booked.gifts(of: decision)
+        batch.removedSales = booked.sales(of: decision).filter { $0.payment.status != .removed }.map(\.id)
         batch.reversed = decision
-        batch.keptDonors = dependents.donors
+        batch.keptDonors = booked.donors
         batch.rows = try await snapshot.importedRows(gifts.compactMap(\.row), of: batch.upload)
         for gift in gifts { batch.remove(gift) }
     }

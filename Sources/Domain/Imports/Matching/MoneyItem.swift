@@ -1,6 +1,6 @@
 package import DomainCore
 package import DomainDonors
-import DomainTickets
+package import DomainTickets
 
 /// Identifies money that an organization has recorded or expects.
 package struct MoneyReference: Record, Hashable {
@@ -36,9 +36,9 @@ package struct MoneyReference: Record, Hashable {
         self.holder = holder
     }
 
-    init(_ gift: OfflineGiftID) { self.init(.offlineGift, gift.rawValue) }
+    package init(_ gift: OfflineGiftID) { self.init(.offlineGift, gift.rawValue) }
 
-    init(_ sale: OfflineSale) { self.init(.sale, sale.id.rawValue) }
+    package init(_ sale: OfflineSale) { self.init(.sale, sale.id.rawValue) }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         kind = try reader.choice(1)

@@ -1,34 +1,11 @@
 package import DomainCore
 package import DomainDonors
-package import DomainTickets
 package import KVStore
 
-/// A capability that records or expects money which may match an imported line, or that depends on imported gifts.
+/// A capability that records or expects money which may match an imported line.
 package protocol MoneyProvider: Capability {
     /// Returns all recorded and expected money. A line whose money were missing would be booked a second time.
     static func money(matching query: MoneyQuery, in snapshot: Snapshot) async throws -> [MoneyItem]
-
-    /// Returns the gifts and the donors of gifts that an undo must keep.
-    static func reliance(
-        on gifts: [OfflineGift],
-        of organization: OrganizationID,
-        in snapshot: Snapshot
-    ) async throws -> GiftReliance
-
-    /// Returns the offline sales that are in one of the capability's deposits.
-    static func deposited(
-        among sales: [ReservationID],
-        of organization: OrganizationID,
-        in snapshot: Snapshot
-    ) async throws -> [ReservationID]
-}
-
-extension MoneyProvider {
-    package static func deposited(
-        among sales: [ReservationID],
-        of organization: OrganizationID,
-        in snapshot: Snapshot
-    ) async throws -> [ReservationID] { [] }
 }
 
 /// The capability whose promises an imported gift can pay.
@@ -53,14 +30,6 @@ package struct MoneyQuery: Sendable {
     package let since: CalendarDate
     /// Whether to add items of the kind ``MoneyReference/Kind/undeposited``.
     package let includesUndeposited: Bool
-}
-
-/// The gifts that an undo must keep, each with the reason, and the donors that it must keep.
-package struct GiftReliance: Sendable {
-    package var gifts: [OfflineGiftID: KeptMoney.Reason] = [:]
-    package var donors: Set<DonorID> = []
-
-    package init() {}
 }
 
 extension DonorContext {

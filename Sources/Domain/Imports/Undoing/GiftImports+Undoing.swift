@@ -7,7 +7,7 @@ import KVStore
 /// Plans the undo of an import. The undo reverses the import's changes to other records, last first, and then deletes
 /// the import's gifts and decisions. ``ImportJob`` commits one planned batch at a time.
 ///
-/// Money that something relies on stays: see ``ImportDependents``. A gift that another import also contains passes to
+/// Money that something relies on stays: see ``BookedMoney``. A gift that another import also contains passes to
 /// that import. A change to an earlier gift cannot stay in this way, so `checkReversible` refuses the whole undo before
 /// it starts if such a change can no longer be reversed.
 extension GiftImports {
@@ -60,9 +60,9 @@ extension GiftImports {
         }
         guard var line = lines.map(\.record).min(by: { $0.money.amount < $1.money.amount }) else { return nil }
         var batch = ImportBatch(upload: upload)
-        let dependents = try await ImportDependents(lines: [line], in: upload, snapshot, context)
-        let isShared = dependents.mayBeInUnlistedImport(line)
-        let kept = isShared ? line.parts.filter(\.isKeepers) : dependents.changedParts(of: line)
+        let booked = try await BookedMoney(lines: [line], in: upload, snapshot, context)
+        let isShared = booked.mayBeInUnlistedImport(line)
+        let kept = isShared ? line.parts.filter(\.isKeepers) : booked.changedParts(of: line)
         for part in kept {
             guard let id = part.target else { continue }
             batch.upload.keep(
@@ -83,13 +83,13 @@ extension GiftImports {
     ) async throws -> ImportBatch {
         var batch = ImportBatch(upload: upload)
         batch.rows = try await snapshot.importedRows(gifts.compactMap(\.row), of: upload)
-        let dependents = try await ImportDependents(gifts: gifts, rows: batch.rows, in: upload, snapshot, context)
-        batch.keptDonors = dependents.donors
+        let booked = try await BookedMoney(gifts: gifts, rows: batch.rows, in: upload, snapshot, context)
+        batch.keptDonors = booked.donors
         for gift in gifts {
-            let heir = dependents.heir(of: gift, gift.row.flatMap { batch.rows[$0] })
+            let heir = booked.heir(of: gift, gift.row.flatMap { batch.rows[$0] })
             let id = MoneyReference(gift.id)
-            let own = dependents.reason(toKeep: id) ?? (heir == nil ? nil : .otherImport)
-            guard let reason = own ?? dependents.line(thatBooked: gift).flatMap({ dependents.reason(toKeep: $0) })
+            let own = booked.reason(toKeep: id) ?? (heir == nil ? nil : .otherImport)
+            guard let reason = own ?? booked.line(thatBooked: gift).flatMap({ booked.reason(toKeep: $0) })
             else {
                 batch.remove(gift)
                 continue
@@ -114,15 +114,15 @@ extension GiftImports {
         let decisions = try await list.page(PageRequest(limit: count)).items.map(\.record)
         // A line that another import contains stays in any case, and only its sales must be listed.
         let lines = decisions.filter { $0.appearances.count == 1 || !$0.created(.sale).isEmpty }
-        let dependents = try await ImportDependents(lines: lines, in: upload, snapshot, context)
+        let booked = try await BookedMoney(lines: lines, in: upload, snapshot, context)
         for stored in decisions where batch.removedSales.isEmpty {
             var decision = stored
             decision.appearances.removeAll { $0.upload == upload.id }
-            let sales = dependents.sales(of: stored)
+            let sales = booked.sales(of: stored)
             // A gift that is left although nothing relies on it has passed to another import.
-            let hasGift = !dependents.gifts(of: stored).isEmpty
-            let isShared = !decision.appearances.isEmpty || !sales.isEmpty && dependents.mayBeInUnlistedImport(stored)
-            let reason = isShared ? .otherImport : dependents.reason(toKeep: stored) ?? (hasGift ? .otherImport : nil)
+            let hasGift = !booked.gifts(of: stored).isEmpty
+            let isShared = !decision.appearances.isEmpty || !sales.isEmpty && booked.mayBeInUnlistedImport(stored)
+            let reason = isShared ? .otherImport : booked.reason(toKeep: stored) ?? (hasGift ? .otherImport : nil)
             guard let reason else {
                 batch.removedDecisions.append(stored)
                 batch.removedSales = sales.map(\.id)
@@ -131,7 +131,7 @@ extension GiftImports {
             batch.decisions.append(decision)
             for sale in sales where stored.appearances.first?.upload == upload.id {
                 let id = MoneyReference(sale)
-                let own = isShared ? reason : dependents.reason(toKeep: id)
+                let own = isShared ? reason : booked.reason(toKeep: id)
                 var kept = KeptMoney(id, amount: sale.money.amount, on: stored.date, because: own ?? reason)
                 kept.isKeptWithLine = own == nil
                 batch.upload.keep(kept)
@@ -236,7 +236,7 @@ extension GiftImports {
             return gifts[change.replacement ?? id].map { (change, $0) }
         }
         let rows = try await snapshot.importedRows(changed.compactMap(\.gift.row), of: upload)
-        let dependents = try await ImportDependents(
+        let booked = try await BookedMoney(
             gifts: changed.map(\.gift),
             rows: rows,
             in: upload,
@@ -245,10 +245,10 @@ extension GiftImports {
         )
         let confirmed = (upload.confirmedAt ?? upload.createdAt, upload.id)
         for (change, gift) in changed {
-            let later = dependents.holders(of: gift, gift.row.flatMap { rows[$0] }).last { id in
-                dependents.imports[id].map { ($0, id) > confirmed } == true
+            let later = booked.holders(of: gift, gift.row.flatMap { rows[$0] }).last { id in
+                booked.imports[id].map { ($0, id) > confirmed } == true
             }
-            let isUsed = change.replacement != nil && dependents.isInUse(gift)
+            let isUsed = change.replacement != nil && booked.isInUse(MoneyReference(gift.id))
             guard later != nil || isUsed else { continue }
             let event =
                 later.map { "listed again by import \($0). Undo that import first." }

@@ -21,8 +21,6 @@ extension Payouts {
         package let refundableSales: Int64
         /// Sales whose payout is approved or paid, and that buyers get back if the event is cancelled.
         package let paidSales: Int64
-        /// Sales whose payout is only requested. A cancellation voids these payouts.
-        package let requestedSales: Int64
         /// The event's debt after a cancellation.
         package let debtIfCancelled: Int64
         /// The part of the balance that the gateway has paid to the charity directly.
@@ -45,7 +43,6 @@ extension Payouts {
             payableSales: isOver ? max(0, sales.surplus(of: .sales)) : 0,
             refundableSales: sales.reserved,
             paidSales: paidSales,
-            requestedSales: held(.sales),
             debtIfCancelled: max(0, spentSales - gifts.amount(of: .gifts) - held(.gifts)),
             banked: gifts.banked.values.reduce(0, +)
         )

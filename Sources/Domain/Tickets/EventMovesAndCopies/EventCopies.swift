@@ -11,8 +11,8 @@ package struct EventCopies: Sendable {
     private var services: Services { context.services }
 
     /// Creates a draft in the same organization, with an event's details, story, ticket types, questions and tables.
-    /// Nothing else is copied, such as the picture, promo codes or sales. Blocked places that staff have given out are
-    /// blocked again.
+    /// Blocked places that staff have given out are blocked again. Nothing else is copied: the dependents of
+    /// `EventChange.Kind.copy` tell the organizer what stays behind.
     ///
     /// - Parameter starts: The new start. The end, and the dates of the ticket types, move with it by the rules of
     ///   ``EventShift``. If either event has no start, the copy has none of these dates.

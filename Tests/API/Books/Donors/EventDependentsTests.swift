@@ -27,6 +27,20 @@ import Testing
                 has: "It cannot be moved",
                 lacks: "Move it to"
             )
+
+            try await scene.create(event + "/pledges", #"{"sponsor": "Acme", "limit": 100}"#)
+            _ = try await scene.post(event + "/promo-codes", #"{"code": "EARLY", "percentOff": 10}"#)
+            try await browser.open("/organize/\(scene.event)/copy").text.expect(
+                has: "What the copy leaves behind",
+                "Promo codes",
+                "Matching pledges",
+                lacks: "Unpaid promises"
+            )
+            let admin = try await scene.browser("admin", "secret")
+            try await admin.open("/console/moderation/events/\(scene.event)").text.expect(
+                has: "While the event is hidden, guests cannot pay them by card"
+            )
+
             try await scene.create(event + "/close")
             try await expectEmpty(scene.json(.get, event + "/dependents?status=closed")["items"].elements)
         }

@@ -142,6 +142,8 @@ extension Platform {
             let queued = try require(try await client.send(.get, "/v1/payouts").json["items"].array?.first)
             expectEqual(queued["requestedByName"].string, "organizer")
             expectEqual(queued["eventName"].string, "Run")
+            let warning = try await scene.open("/organize/\(event)/end").text
+            expectContains(warning, "Requested payouts of ticket money")
             let payout = "/v1/payouts/\(queued["id"].string ?? "")"
             try await expectEqual(client.send(.post, payout + "/approve").status, 200)
             try await expectEqual(client.send(.post, payout + "/pay", body: #"{"bankReference": "B-1"}"#).status, 200)

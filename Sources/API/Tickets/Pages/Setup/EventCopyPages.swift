@@ -1,3 +1,4 @@
+import APIGiving
 import APIPageFramework
 import APIRequestHandling
 import APISiteServices
@@ -11,6 +12,7 @@ struct EventCopyPages: OrganizerPageGroup {
 
     private struct View: Sendable {
         let hasDate: Bool
+        let leftBehind: [EventDependentsRow]
     }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
@@ -24,9 +26,10 @@ struct EventCopyPages: OrganizerPageGroup {
         {
             form.suggest("\(day.adding(days: 364))\(local.dropFirst(10))", for: "startsAt")
         }
+        let left = try await platform.events.dependentRows(of: .copy, event, for: call.actor(), linksToRecords: true)
         return .page(
             "event-copy",
-            View(hasDate: event.details.starts != nil),
+            View(hasDate: event.details.starts != nil, leftBehind: left),
             title: "Copy " + event.details.name,
             form: form
         )

@@ -1,10 +1,11 @@
 import DomainCore
 import DomainDonors
+import DomainEvents
 import DomainTickets
 import KVStore
 
-/// What relies on the money that some of an import's rows have booked. An undo, a reopening and a changed decision all
-/// ask this type before they write.
+/// The money that some of an import's rows have booked, with the dependents of its ``MoneyRemoval`` and the other
+/// imports that contain it. An undo, a reopening and a changed decision plan their writes from it.
 ///
 /// | what relies on the money                 | an undo   | a changed decision |
 /// | ---------------------------------------- | --------- | ------------------ |
@@ -16,7 +17,7 @@ import KVStore
 ///
 /// A changed decision may remove more, because staff have chosen that one line. An undo keeps all gifts and sales of a
 /// line if it keeps one, because the line then stays decided and a later file could not book the others again.
-struct ImportDependents {
+struct BookedMoney {
     /// The reason to list, if money has several.
     private static let precedence: [KeptMoney.Reason] = [.deposit, .staff, .document, .promise, .otherImport]
 
@@ -27,7 +28,7 @@ struct ImportDependents {
     /// The other finished imports that may repeat rows, oldest first. They are read only if a row or a line is in more
     /// imports than it can list.
     private var repeatingImports: [GiftImport] = []
-    private var reasons: [MoneyReference: Set<KeptMoney.Reason>] = [:]
+    private var dependents: [MoneyReference: [Dependent]] = [:]
     /// The decisions whose lines account for each gift. These are not Gift Aid claims.
     private var claims: [OfflineGiftID: [LineDecision]] = [:]
     private var gifts: [OfflineGiftID: OfflineGift] = [:]
@@ -45,22 +46,28 @@ struct ImportDependents {
         _ context: DonorContext
     ) async throws {
         let organization = upload.organization
-        try await add(wanted, of: organization, snapshot, context)
+        try await add(wanted, of: organization, snapshot)
         let allLines = lines + wanted.compactMap(line(thatBooked:))
         let others = Set(allLines.flatMap { $0.created(.offlineGift) }.map { OfflineGiftID($0.id) }).subtracting(
             gifts.keys
         )
         let otherGifts = try await snapshot.offlineGifts(withIDs: others.sorted(), of: organization)
-        try await add(otherGifts.compactMap(\.self), of: organization, snapshot, context)
-        try await addSales(of: allLines, organization, snapshot, context)
-        for line in lines {
-            for part in line.parts where part.isKeepers {
-                let keeper = context.bankKeeper
-                if try await keeper?.hasChanged(since: part, on: line.date, of: organization, in: snapshot) == true {
-                    changedParts[line.id, default: []].append(part)
-                }
-            }
+        try await add(otherGifts.compactMap(\.self), of: organization, snapshot)
+        let saleIDs = Set(allLines.flatMap { $0.created(.sale) }.map { ReservationID($0.id) }).sorted()
+        let saleKeys = saleIDs.map { OfflineSale.key($0, of: organization) }
+        for case let sale? in try await snapshot.optionalRecords(OfflineSale.self, at: saleKeys) {
+            sales[sale.id] = sale
         }
+        let removal = MoneyRemoval(
+            organization: organization,
+            gifts: wanted + otherGifts.compactMap(\.self),
+            sales: saleIDs.compactMap { sales[$0] },
+            movements: lines.flatMap { line in
+                line.parts.filter(\.isKeepers).map { MoneyRemoval.Movement(line: line.id, part: $0, day: line.date) }
+            },
+            snapshot: snapshot
+        )
+        for dependent in try await context.dependents.of(removal) { add(dependent) }
         let holders =
             rows.values.flatMap(\.allHolders).map(\.upload)
             + claims.values.joined().flatMap(\.appearances).map(\.upload)
@@ -95,7 +102,8 @@ struct ImportDependents {
 
     /// Returns why an undo must keep a gift or a sale for its own sake, or nil if nothing relies on it.
     func reason(toKeep money: MoneyReference) -> KeptMoney.Reason? {
-        Self.precedence.first { reasons[money]?.contains($0) == true }
+        let kinds = dependents[money]?.map(\.kind) ?? []
+        return Self.precedence.first { kinds.contains($0.name) }
     }
 
     /// Returns why an undo must keep the gifts and sales of a line, or nil if it can remove them all.
@@ -107,21 +115,17 @@ struct ImportDependents {
         claims[gift.id]?.first { $0.created(.offlineGift).contains(MoneyReference(gift.id)) }
     }
 
-    /// Returns whether a gift is in a deposit, or staff have attached it to a promise.
-    func isInUse(_ gift: OfflineGift) -> Bool {
-        reasons[MoneyReference(gift.id)]?.isDisjoint(with: gift.isVoid ? [.deposit] : [.deposit, .promise]) == false
-    }
+    /// Returns whether a dependent blocks the removal of a gift or a sale, as a deposit does.
+    func isInUse(_ money: MoneyReference) -> Bool { dependents[money]?.contains { $0.effect == .blocks } == true }
 
     /// Returns whether a line's decision must stay, because something relies on what the line has booked.
     func preventsChange(of line: LineDecision) -> Bool {
         let isGiftNeeded = gifts(of: line).contains { gift in
             let isShared = claims[gift.id]?.contains { $0.id != line.id } == true
             let hasMoved = !gift.refunds.isEmpty || gift.payment.bouncedOn != nil || gift.isVoidedByImport
-            return isShared || hasMoved || isInUse(gift)
+            return isShared || hasMoved || isInUse(MoneyReference(gift.id))
         }
-        let isSaleNeeded = sales(of: line).contains { sale in
-            sale.payment.status != .removed && reasons[MoneyReference(sale)]?.isSubset(of: [.document]) == false
-        }
+        let isSaleNeeded = sales(of: line).contains { $0.payment.status != .removed && isInUse(MoneyReference($0)) }
         return isGiftNeeded || isSaleNeeded || !changedParts(of: line).isEmpty
     }
 
@@ -153,62 +157,33 @@ struct ImportDependents {
 
     // MARK: Reading
 
-    private mutating func add(
-        _ new: [OfflineGift],
-        of organization: OrganizationID,
-        _ snapshot: Snapshot,
-        _ context: DonorContext
-    ) async throws {
+    private mutating func add(_ new: [OfflineGift], of organization: OrganizationID, _ snapshot: Snapshot) async throws
+    {
         if new.isEmpty { return }
         for (gift, lines) in zip(new, try await snapshot.claims(of: new.map { MoneyReference($0.id) }, organization)) {
             gifts[gift.id] = gift
             claims[gift.id] = lines
-            if gift.isChangedByStaff { note(.staff, for: MoneyReference(gift.id)) }
         }
-        for provider in context.moneyProviders {
-            let reliance = try await provider.reliance(on: new, of: organization, in: snapshot)
-            donors.formUnion(reliance.donors)
-            for (id, reason) in reliance.gifts {
-                let isOwnPayment = reason == .promise && claims[id]?.contains { $0.paidPromise(with: id) } == true
-                if !isOwnPayment { note(reason, for: MoneyReference(id)) }
+    }
+
+    private mutating func add(_ dependent: Dependent) {
+        precondition(
+            !dependent.subjects.isEmpty && Self.precedence.contains { $0.name == dependent.kind },
+            "A dependent of a removal needs subjects and a reason, or an undo would ignore it"
+        )
+        for subject in dependent.subjects {
+            switch subject {
+            case let money as MoneyReference:
+                let gift = OfflineGiftID(money.id)
+                let isOwnPayment =
+                    dependent.kind == KeptMoney.Reason.promise.name
+                    && claims[gift]?.contains { $0.paidPromise(with: gift) } == true
+                if !isOwnPayment { dependents[money, default: []].append(dependent) }
+            case let movement as MoneyRemoval.Movement: changedParts[movement.line, default: []].append(movement.part)
+            case let donor as DonorID: donors.insert(donor)
+            default: preconditionFailure("A removal of money has no subject of the type \(type(of: subject))")
             }
         }
-    }
-
-    private mutating func addSales(
-        of lines: [LineDecision],
-        _ organization: OrganizationID,
-        _ snapshot: Snapshot,
-        _ context: DonorContext
-    ) async throws {
-        let ids = Set(lines.flatMap { $0.created(.sale) }.map { ReservationID($0.id) }).sorted()
-        if ids.isEmpty { return }
-        let keys = ids.map { OfflineSale.key($0, of: organization) }
-        let found = try await snapshot.optionalRecords(OfflineSale.self, at: keys).compactMap(\.self)
-        let orders = try await snapshot.reservations(withIDs: found.map { (id: $0.order, holder: $0.holder) })
-        let claims = try await snapshot.claims(of: found.map { MoneyReference($0) }, organization)
-        for (sale, (order, lines)) in zip(found, zip(orders, claims)) {
-            let id = MoneyReference(sale)
-            sales[sale.id] = sale
-            if sale.isVoid || sale.isCorrected || !sale.payment.refunds.isEmpty { note(.staff, for: id) }
-            if order?.isConfirmedAsPaid(thanksTo: sale) == true { note(.document, for: id) }
-            if lines.contains(where: { !$0.created(.sale).contains(id) }) { note(.otherImport, for: id) }
-        }
-        for provider in context.moneyProviders {
-            for id in try await provider.deposited(among: ids, of: organization, in: snapshot) {
-                note(.deposit, for: MoneyReference(.sale, id.rawValue))
-            }
-        }
-    }
-
-    private mutating func note(_ reason: KeptMoney.Reason, for money: MoneyReference) {
-        reasons[money, default: []].insert(reason)
-    }
-}
-
-extension OfflineGift {
-    fileprivate var isChangedByStaff: Bool {
-        !isVoidedByImport && (isVoid || isCorrected || refunds.contains(where: \.isByHand))
     }
 }
 

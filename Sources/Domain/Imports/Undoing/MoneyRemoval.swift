@@ -1,0 +1,31 @@
+package import DomainCore
+package import DomainDonors
+package import DomainEvents
+package import DomainTickets
+package import KVStore
+
+/// Removing money that an import has booked, by an undo or by a changed decision. One value covers a whole batch.
+///
+/// The subjects of its dependents are the ``MoneyReference`` of a gift or a sale, a ``Movement``, or the `DonorID` of a
+/// donor who must stay even if they lose their last gift.
+package struct MoneyRemoval: IntendedChange {
+    /// A deposit, bounce, refund or Gift Aid payment that a line has booked.
+    package struct Movement: Sendable {
+        let line: LineID
+        package let part: LinePart
+        package let day: CalendarDate
+    }
+
+    package let organization: OrganizationID
+    package let gifts: [OfflineGift]
+    package let sales: [OfflineSale]
+    package let movements: [Movement]
+    package let snapshot: Snapshot
+}
+
+extension Dependent {
+    /// Describes a dependent of a ``MoneyRemoval``.
+    package init(_ reason: KeptMoney.Reason, _ effect: Effect, on subjects: [any Sendable]) {
+        self.init(kind: reason.name, effect, on: subjects)
+    }
+}
