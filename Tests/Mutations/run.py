@@ -62,7 +62,7 @@ SETS = {
     "gaps": Set("lost payments and renewals", "Gaps/*.patch", TESTS, None),
     "background": Set("pacing and shared commits of jobs", "Background/*.patch", TESTS, None),
     "locality": Set("where the rows of a gift lie", "Locality/*.patch", TESTS, None),
-    "safeguards": Set("cost budgets, quotas and private names", "Safeguards/*.patch", TESTS, None),
+    "safeguards": Set("cost budgets, quotas, privacy and undos", "Safeguards/*.patch", TESTS, None),
     "feeds": Set("the pace of live feeds", "Feeds/*.patch", TESTS, None),
     "placement": Set("placement of replicas", "Placement/*.patch", TESTS, None),
     "repartitioning": Set("splits and merges", "Repartitioning/*.patch", TESTS, None),

@@ -45,6 +45,15 @@ extension Clerk {
         try await postCorrections()
     }
 
+    /// The ids of the gifts that the year end has listed on their donors' statements.
+    var giftsOnStatements: Set<String> {
+        let listed = entries.values.filter { entry in
+            let gift = entry.payment
+            return gift.isValidGift && gift.kept > 0 && gift.day.year == Self.taxYear && !entry.hasLostDonor
+        }
+        return today.year > Self.taxYear ? Set(listed.map(\.id)) : []
+    }
+
     private func finishedYearEnd() async throws -> ReadJSON {
         for _ in 0..<10 {
             try await runJobsAndReadMail()

@@ -40,6 +40,29 @@ extension Clerk {
         try await compareDocuments()
     }
 
+    /// Undoes all imports after staff have worked with their money, and donors have received their statements.
+    func runUndoingAfterYearEnd() async throws {
+        try await begin()
+        for payer in ModelCharity.otherDonors {
+            charity.receive(dice.number(in: 2_000...30_000), from: payer, for: .gift(.roof), by: .transfer)
+        }
+        try await importStatement(charity.statement.indices)
+        try await perform(Action.allCases.filter { ![.statement, .undo, .apiUndo].contains($0) })
+        try await reviseDecisions()
+        try await catchUp()
+        try await runYearEnd()
+        let stated = giftsOnStatements
+        if stated.isEmpty { throw Failure("no statement relies on a gift") }
+        while !imported.imports.isEmpty { try await undoImport() }
+        try requireKept(stated, because: "its donor holds a statement that lists it")
+        try await importStatement(charity.statement.indices)
+        try await reviseDecisions()
+        try await catchUp()
+        try await runYearEnd()
+        try await compareFigures()
+        try await compareDocuments()
+    }
+
     func importSomeLines() async throws {
         guard let line = dice.pick(charity.statement.indices) else { return }
         try await importStatement((dice.oneIn(2) ? 0 : line)..<charity.statement.count)
@@ -82,7 +105,7 @@ extension Clerk {
             }
             entries[index] = nil
         }
-        try requireKept(confirmed)
+        try requireKept(confirmed, because: "its buyer was told that the order is paid")
         try await forgetUndoneDonors()
     }
 

@@ -65,9 +65,9 @@ extension Clerk {
         return Set(paid.flatMap { entered(for: .order($0)) }.map(\.id))
     }
 
-    func requireKept(_ payments: Set<String>) throws {
+    func requireKept(_ payments: Set<String>, because reason: String) throws {
         guard let lost = payments.subtracting(entries.values.map(\.id)).first else { return }
-        throw Failure("the undo has removed \(lost), although its buyer was told that the order is paid")
+        throw Failure("the undo has removed \(lost), although \(reason)")
     }
 
     /// Checks that what is due is the price less what has been entered, however late or wrong those entries are.

@@ -88,7 +88,7 @@ extension Clerk {
             statements.decided.remove(line)
             if statements.booked.remove(line) != nil { try await noteUndo(of: line) }
         }
-        try requireKept(confirmed)
+        try requireKept(confirmed, because: "its buyer was told that the order is paid")
         try await forgetUndoneDonors()
     }
 

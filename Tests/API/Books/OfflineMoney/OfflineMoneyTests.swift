@@ -36,6 +36,11 @@ import Testing
         try await check(seed) { try await $0.runWithImports() }
     }
 
+    @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "1,2", long: "1..300"))
+    func anUndoKeepsTheMoneyThatSomethingReliesOn(seed: UInt64) async throws {
+        try await check(seed) { try await $0.runUndoingAfterYearEnd() }
+    }
+
     private func check(_ seed: UInt64, _ work: @Sendable (Clerk) async throws -> Void) async throws {
         try await CharityScene.runWithRegister { scene in
             let clerk = try Clerk(scene, seed: seed)
