@@ -17,7 +17,6 @@ extension ProblemKind {
         403,
         "The guest's address is not confirmed."
     )
-    package static let addressCorrected = ProblemKind("address-corrected", 409, "A charity has corrected the address.")
     package static let promoCodeTaken = ProblemKind("promo-code-taken", 409, "The event already has this promo code.")
     package static let promoExhausted = ProblemKind("promo-exhausted", 409, "The promo code is used up.")
     package static let alreadyPaid = ProblemKind("already-paid", 409, "The reservation is paid already.")

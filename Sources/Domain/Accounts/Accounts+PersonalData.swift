@@ -137,8 +137,10 @@ extension Username {
 struct ErasureRule: VerificationRule {
     func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
         guard item.table == .erasures else { return [] }
-        let user = try item.record(Erasure.self).user
-        try item.require(Erasure.key(of: user))
+        let erasure = try item.record(Erasure.self)
+        try item.require(erasure.key)
+        if erasure.isPartial { return [] }
+        let user = erasure.user
         return [
             Expectation("erased", nothingAt: .user(user), "the record of erased user \(user)"),
             Expectation("erased", nothingAt: .credentials(user), "the password of erased user \(user)"),

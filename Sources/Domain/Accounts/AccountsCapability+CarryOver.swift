@@ -8,7 +8,7 @@ extension AccountsCapability: CarryOverProvider {
             var user: User = try row.record()
             guard live.keeps(user.id) else { return }
             user.claimedGuests = []
-            user.withheldGuests = []
+            user.withheldGifts = []
             live.put(user, from: row)
             live.put(UsernameEntry(user.id), at: AddressIndex.listing(of: user.address, user.id), from: row)
         }

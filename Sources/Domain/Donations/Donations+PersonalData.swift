@@ -102,6 +102,7 @@ extension DonationsCapability: PersonalDataProvider {
     @Sendable private static func eraseMessage(_ stored: Stored<Donation>, _ context: inout ErasureContext) async throws
     {
         var donation = stored.record
+        if context.withheld.contains(donation) { return }
         guard donation.message != nil || donation.options != donation.options.erased else { return }
         donation.options = donation.options.erased
         for leg in donation.legs where donation.message != nil {
@@ -157,6 +158,11 @@ extension Transaction {
         put(donation, at: key)
         return isLast
     }
+}
+
+extension WithheldData {
+    /// Also holds for a donation that a withheld recurring gift has made since.
+    package func contains(_ donation: Donation) -> Bool { contains(donation.id) || contains(donation.recurringGift) }
 }
 
 extension GuestMark {

@@ -46,11 +46,15 @@ extension Snapshot {
         switch pass.scope {
         case .visit: return origin.mark?.visit == pass.mark.visit
         case .object(let root): if origin.root != root { return false }
-        case .address: if pass.isOfAccount { return true }
+        case .address: break
         }
         // The pass comes from an email, which staff may since have found to have gone to the wrong address.
+        guard origin.root.kind == .donation || origin.root.kind == .recurringGift else { return true }
+        if let account = pass.account {
+            return try await !withheldData(of: pass.user, from: account).records.contains(origin.root.id)
+        }
         let subject = NoticeSubject(origin.root.kind.name, origin.root.id)
-        return try await correctedAddress(for: subject, of: pass.user) == nil
+        return try await correctedAddress(forGift: subject, of: pass.user) == nil
     }
 
     /// Returns nil unless the object belongs to the guest user.

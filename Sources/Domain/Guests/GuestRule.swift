@@ -1,7 +1,7 @@
 import DomainAccounts
 import DomainCore
 
-/// Checks that each guest user belongs to either one address or one account.
+/// Checks that each guest user belongs to either one address or one account, unless an erasure has removed their address.
 struct GuestRule: VerificationRule {
     private static let name = "guests"
 
@@ -9,7 +9,7 @@ struct GuestRule: VerificationRule {
         switch item.table {
         case .users:
             let user: User = try item.record()
-            guard user.id.isGuest, user.claimedBy == nil else { return Self.claims(of: user) }
+            guard user.id.isGuest, user.hasOwnAddress else { return Self.claims(of: user) }
             let label = "the address of guest user \(user.id)"
             return [
                 Expectation(Self.name, GuestEntry.key(of: user.address), label) { (entry: GuestEntry) in

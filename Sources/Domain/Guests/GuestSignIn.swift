@@ -98,7 +98,7 @@ extension GuestVisits {
             guard var signIns = try await txn.record(GuestSignIns.self, at: key)?.record,
                 signIns.use(id, by: request, at: now)
             else { throw Accounts.linkExpired }
-            guard let guest = try await txn.user(user), guest.claimedBy == nil else { throw Accounts.linkExpired }
+            guard let guest = try await txn.user(user), guest.hasOwnAddress else { throw Accounts.linkExpired }
             txn.put(signIns, at: key)
             // The link has arrived, so the mailbox works.
             try await bounces.unblock(guest.profile.email, in: txn)

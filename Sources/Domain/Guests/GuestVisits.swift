@@ -1,7 +1,9 @@
 package import DomainAccounts
 package import DomainCore
+package import DomainDonations
 import DomainDonors
 package import DomainNotifications
+package import DomainRecurringGifts
 import KVStore
 
 /// Issues the passes of people without an account: for a typed address, and for the links that emails carry.
@@ -102,38 +104,29 @@ package struct GuestVisits: Sendable {
         return (pass, origin.shown)
     }
 
-    /// Removes the records that a guest's pass does not open from a page. Without a pass, it returns the whole page.
-    package func keeping<Item>(
-        _ page: Page<Item>,
-        openTo pass: GuestPass?,
-        _ kind: GuestObject.Kind,
-        _ id: (Item) -> some Identifier
-    ) async throws -> Page<Item> {
-        guard let pass else { return page }
-        let snapshot = try await services.database.snapshot().remembering()
-        if try await snapshot.organizationsCorrecting(guest: pass.user).isEmpty { return page }
-        var opened: Set<UInt64> = []
-        for item in page.items where try await snapshot.opens(pass, GuestObject(kind, id(item).rawValue)) {
-            opened.insert(id(item).rawValue)
-        }
-        return page.keeping { opened.contains(id($0).rawValue) }
+    // MARK: Lists
+
+    /// Removes the donations that a charity's correction of an address withholds from a user.
+    package func keeping(_ page: Page<Stored<Donation>>, openTo reader: UserID) async throws -> Page<Stored<Donation>> {
+        let withheld = try await withheldRecords(of: page.items.map(\.record.donor), from: reader)
+        return page.keeping { !withheld.contains($0.record.id.rawValue) }
     }
 
-    // MARK: Personal data
+    /// Removes the recurring gifts that a charity's correction of an address withholds from a user.
+    package func keeping(
+        _ page: Page<Stored<RecurringGift>>,
+        openTo reader: UserID
+    ) async throws -> Page<Stored<RecurringGift>> {
+        let withheld = try await withheldRecords(of: page.items.map(\.record.gift.donor), from: reader)
+        return page.keeping { !withheld.contains($0.record.id.rawValue) }
+    }
 
-    package static let addressCorrected = DomainError(
-        .conflict,
-        "address-corrected",
-        "A charity has corrected this address, so it no longer proves whose data this is. Please contact the people who "
-            + "run this site."
-    )
-
-    /// Checks that the holder of a sign-in link may export and erase all data of the guest user.
-    ///
-    /// - Throws: ``addressCorrected``, or a store error.
-    package func requireOwnAddress(of guest: UserID) async throws {
-        let correctors = try await services.database.snapshot().organizationsCorrecting(guest: guest)
-        guard correctors.isEmpty else { throw Self.addressCorrected }
+    private func withheldRecords(of payers: [UserID], from reader: UserID) async throws -> Set<UInt64> {
+        var ids: Set<UInt64> = []
+        for guest in Set(payers.filter(\.isGuest)).sorted() {
+            ids.formUnion(try await services.database.snapshot().withheldData(of: guest, from: reader).records)
+        }
+        return ids
     }
 }
 

@@ -23,13 +23,16 @@ extension GuestsCapability: PersonalDataProvider {
         },
         eraseNames("guest-donations", under: DonationKeys.history(of:)) { (stored: Stored<Donation>, context) in
             var gift = stored.record
+            // After a partial erasure, the name still selects the gift's donor record. It goes with that record.
+            let hasRecord = !gift.isAnonymous && gift.status == .succeeded
+            if context.withheld.contains(gift) || context.erasure.isPartial && hasRecord { return }
             guard gift.guest.take() != nil else { return }
             context.replace(DonationKeys.donation(gift.id, of: gift.donor), version: stored.version, with: gift)
         },
         eraseNames("guest-recurring-gifts", under: RecurringGiftKeys.gifts(of:)) {
             (stored: Stored<RecurringGift>, context) in
             var gift = stored.record
-            if gift.removeGuest() != nil { context.replace(stored, with: gift) }
+            if !context.withheld.contains(gift.id), gift.removeGuest() != nil { context.replace(stored, with: gift) }
         },
         eraseNames("guest-reservations", under: Reservation.keys(of:)) { (stored: Stored<Reservation>, context) in
             var reservation = stored.record

@@ -65,7 +65,7 @@ extension PaymentsCapability: PersonalDataProvider {
         },
         .each("refund-reasons", under: Table.refunds.rows(of:)) { (stored: Stored<Refund>, context) in
             var refund = stored.record
-            guard refund.reason != nil else { return }
+            guard refund.reason != nil, !context.withheld.contains(refund.id) else { return }
             refund.reason = nil
             context.replace(stored, with: refund)
         },

@@ -46,7 +46,7 @@ struct ErasureProgress: Sendable {
 
     func write(in txn: Transaction) async throws {
         for change in changes { try await change(txn) }
-        txn.put(erasure, at: Erasure.key(of: erasure.user))
+        txn.put(erasure, at: erasure.key)
     }
 }
 

@@ -5,8 +5,7 @@ extension PersonalData {
     package var handlers: [JobHandler] { [JobHandler.commit(ErasureJob.self) { job, run in try await plan(job, run) }] }
 
     private func plan(_ job: ErasureJob, _ run: JobRun) async throws -> JobChanges {
-        let key = Erasure.key(of: job.user)
-        guard let stored = try await run.snapshot.record(Erasure.self, at: key),
+        guard let stored = try await run.snapshot.latestErasure(of: job.user),
             stored.record.generation == job.generation
         else { return { _ in } }
 
@@ -17,7 +16,7 @@ extension PersonalData {
         return { txn in
             var due = run.now
             // Otherwise a request has made progress meanwhile, and the successor starts from there.
-            if try await txn.get(key.bytes)?.version == stored.version {
+            if try await txn.get(stored.record.key.bytes)?.version == stored.version {
                 try await progress.write(in: txn)
                 if progress.erasure.passStartedAt == nil {
                     if progress.erasure.finishedAt != nil { return }

@@ -11,6 +11,8 @@ import KVStore
 /// includes their *guest users*, which hold what was done under their confirmed addresses without an account. An
 /// admin's export omits those, the user's anonymous donations and the rows that would reveal them.
 ///
+/// Users neither export nor erase a guest user's `WithheldData`. An admin does.
+///
 /// An erasure is too large for one transaction. Its progress is stored in an `Erasure`:
 ///
 /// 1. ``beginErasure(of:by:passwordHash:)`` deletes the account and its guest users in one commit, unless a capability
@@ -52,6 +54,7 @@ package struct PersonalData: Sendable {
         /// The account's guest users. Their rows follow the account's in each list.
         fileprivate let guests: [UserID]
         fileprivate let concealed: Set<UInt64>
+        fileprivate let withheld: [UserID: WithheldData]
         fileprivate let snapshot: Snapshot
         fileprivate let registry: ServiceRegistry
 
@@ -79,6 +82,8 @@ package struct PersonalData: Sendable {
             let page = PageRequest(limit: 200, after: cursor)
             var context = ExportContext(user: user, snapshot: snapshot, page: page, registry: registry)
             context.followsAccount = user != self.user
+            context.withheld = withheld[user] ?? WithheldData()
+            let concealed = concealed.union(context.withheld.records)
             context.concealed = concealed
             let (rows, next) = try await section.read(context)
             return (concealed.isEmpty || !section.isList ? rows : rows.filter { !$0.mentions(concealed) }, next)
@@ -93,15 +98,34 @@ package struct PersonalData: Sendable {
         if reader != user { try await services.recordSensitive(.userExported, by: reader, subject: user.rawValue) }
         var concealed: Set<UInt64> = []
         for find in concealments where reader != user { concealed.formUnion(try await find(user, snapshot)) }
+        let guests = reader == user ? try await snapshot.guestUsers(of: user) : []
         return Export(
             user: user,
             sections: sections,
             isForUser: reader == user,
-            guests: reader == user ? try await snapshot.guestUsers(of: user) : [],
+            guests: guests,
             concealed: concealed,
+            withheld: reader == user ? try await withheldData(of: [user] + guests, from: user, snapshot) : [:],
             snapshot: snapshot,
             registry: registry
         )
+    }
+
+    /// Omits the users of whom nothing is withheld.
+    private func withheldData(
+        of users: [UserID],
+        from reader: UserID,
+        _ snapshot: Snapshot
+    ) async throws -> [UserID: WithheldData] {
+        guard let corrector = registry.capabilities.compactMap({ $0 as? any AddressCorrector.Type }).first else {
+            return [:]
+        }
+        var found: [UserID: WithheldData] = [:]
+        for user in users {
+            let data = try await corrector.withheldData(of: user, from: reader, snapshot)
+            if !data.isEmpty { found[user] = data }
+        }
+        return found
     }
 
     // MARK: Erasure
@@ -115,7 +139,7 @@ package struct PersonalData: Sendable {
     /// - Parameter passwordHash: The hash that the user's password was checked against. Nil if an admin or a guest
     ///   user makes the request.
     /// - Returns: The revocation of the user's tokens, which the node should apply immediately. Nil if the user was
-    ///   already erased.
+    ///   already erased, or the erasure is partial.
     /// - Throws: `not-found`, `unauthenticated` if the password has changed, a conflict that a capability reports, or a
     ///   store error.
     package func beginErasure(
@@ -126,6 +150,7 @@ package struct PersonalData: Sendable {
         let snapshot = try await services.database.snapshot()
         var changes: [JobChanges] = []
         var guests: [UserID] = []
+        var withheld: [UserID: WithheldData] = [:]
         if try await !snapshot.isErased(user) {
             guard try await snapshot.userExists(user) else { throw DomainError.notFound }
             for plan in beginnings { changes.append(try await plan(user, snapshot)) }
@@ -134,6 +159,8 @@ package struct PersonalData: Sendable {
             for guest in guests {
                 for plan in beginnings { changes.append(try await plan(guest, snapshot)) }
             }
+            // Whoever erases an account, its guest users' withheld gifts are not the account's.
+            withheld = try await withheldData(of: requester == user ? [user] + guests : guests, from: user, snapshot)
         }
         return try await services.database.transact { txn -> Revocation? in
             txn.allowDiskReserve()
@@ -152,12 +179,16 @@ package struct PersonalData: Sendable {
             }
             let addresses = try await txn.confirmedAddresses(of: user)
             for change in changes { try await change(txn) }
-            var (erasure, revocation) = try await Accounts.remove(user, by: requester, passwordHash: passwordHash, txn)
+            func remove(_ id: UserID, passwordHash: String?) async throws -> (Erasure, Revocation?) {
+                guard let kept = withheld[id] else {
+                    return try await Accounts.remove(id, by: requester, passwordHash: passwordHash, txn)
+                }
+                return (try await Accounts.removeAddress(of: id, keeping: kept, by: requester, txn), nil)
+            }
+            var (erasure, revocation) = try await remove(user, passwordHash: passwordHash)
             erasure.addresses = addresses.map(\.text)
             try start(erasure, in: txn)
-            for guest in guests {
-                try start(await Accounts.remove(guest, by: requester, passwordHash: nil, txn).0, in: txn)
-            }
+            for guest in guests { try start(await remove(guest, passwordHash: nil).0, in: txn) }
             return revocation
         }.value
     }
@@ -173,13 +204,15 @@ package struct PersonalData: Sendable {
     package func continueErasure(of user: UserID, commits: Int = 40) async throws -> Bool {
         let deadline = services.now.advanced(by: Self.jobDelay - .seconds(1))
         for _ in 0..<commits where services.now < deadline {
-            guard let stored = try await erasure(of: user) else { throw DomainError.notFound }
+            guard let stored = try await services.database.snapshot().latestErasure(of: user) else {
+                throw DomainError.notFound
+            }
             if stored.record.passStartedAt == nil { return true }
             let progress = try await advance(stored.record)
             do {
                 _ = try await services.database.transact { txn in
                     txn.allowDiskReserve()
-                    txn.check(Erasure.key(of: user).bytes, .hasVersion(stored.version))
+                    txn.check(stored.record.key.bytes, .hasVersion(stored.version))
                     try await progress.write(in: txn)
                 }
                 if progress.erasure.passStartedAt == nil { return true }
@@ -193,5 +226,13 @@ package struct PersonalData: Sendable {
     /// Returns a user's erasure, or nil if none was requested.
     package func erasure(of user: UserID) async throws -> Stored<Erasure>? {
         try await services.database.snapshot().record(at: Erasure.key(of: user))
+    }
+}
+
+extension Snapshot {
+    /// Returns a user's erasure or, if there is none, their partial erasure.
+    func latestErasure(of user: UserID) async throws -> Stored<Erasure>? {
+        if let whole = try await record(Erasure.self, at: Erasure.key(of: user)) { return whole }
+        return try await record(Erasure.self, at: Erasure.partialKey(of: user))
     }
 }

@@ -20,11 +20,12 @@ extension RecurringGiftsCapability: PersonalDataProvider {
         },
         // Ending one takes its own commit, and has the gateway delete its saved card.
         .each("recurring-donations", under: RecurringGiftKeys.gifts(of:)) { (stored: Stored<RecurringGift>, context) in
-            guard stored.record.status != .ended else { return }
+            guard stored.record.status != .ended, !context.withheld.contains(stored.record.id) else { return }
             try await context.registry[RecurringGifts.self].end(stored.record.id, by: context.user)
         },
         .each("recurring-details", under: RecurringGiftKeys.gifts(of:)) { (stored: Stored<RecurringGift>, context) in
             let recurring = stored.record.withoutDetails
+            if context.withheld.contains(recurring.id) { return }
             guard recurring.status == .ended, recurring != stored.record else { return }
             context.replace(stored, with: recurring)
         },

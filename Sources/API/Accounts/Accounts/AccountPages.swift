@@ -57,7 +57,7 @@ struct AccountPages: PlatformPageGroup {
         async let movements = platform.wallets.entries(of: user, PageRequest(limit: Self.maxRows))
         async let balances = platform.wallets.balances(of: user)
         async let account = users.accounts.user(user)
-        let gifts = try await donations
+        let gifts = try await platform.guests.keeping(donations, openTo: user)
         let view = Overview(
             name: try await account.record.profile.name,
             gifts: try await GiftRow.rows(gifts, platform),

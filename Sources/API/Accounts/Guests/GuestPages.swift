@@ -99,15 +99,14 @@ struct GuestPages: PlatformPageGroup {
 
     // MARK: Personal data
 
-    private func guest(_ call: PageCall) async throws -> UserID {
+    private func guest(_ call: PageCall) throws -> UserID {
         guard let pass = call.context.caller?.guest else { throw Problem.notFound() }
-        try await guests.requireOwnAddress(of: pass.user)
         return pass.user
     }
 
     @Sendable private func showData(_ call: PageCall) async throws -> PageReply {
         guard call.isGuest else { return .redirect("/me/data") }
-        let guest = try await self.guest(call)
+        let guest = try self.guest(call)
         return .page(
             "guest-data",
             try await personalData.affected(byErasureOf: guest, for: guest),
@@ -116,7 +115,7 @@ struct GuestPages: PlatformPageGroup {
     }
 
     @Sendable private func erase(_ call: PageCall) async throws -> PageReply {
-        let guest = try await self.guest(call)
+        let guest = try self.guest(call)
         try call.read { form in
             if !form.isTicked("sure") {
                 form.refuse("sure", tr("Erase my data"), tr("Please tick this box to continue."))

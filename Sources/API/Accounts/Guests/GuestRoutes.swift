@@ -18,7 +18,7 @@ package struct GuestRoutes: PlatformRouteGroup {
         is not open to guests answers their token with 403. Free places stay `held` until they are paid, without a \
         source, with the token of the link that is mailed for them.
         """
-    package static let problems = [ProblemKind.addressNotConfirmed, .addressCorrected]
+    package static let problems = [ProblemKind.addressNotConfirmed]
 
     private let guests: GuestVisits
     private let tokens: GuestTokens
@@ -91,21 +91,24 @@ package struct GuestRoutes: PlatformRouteGroup {
             Route(
                 .get("/v1/guests/me/export"),
                 "Returns all data about a guest's address. For the token of a sign-in link.",
+                details: "Omits the gifts and records of a charity that has corrected the address.",
                 for: .users,
                 guests: .address,
-                reply: PersonalDataRoutes.download(personalData),
-                problems: [.addressCorrected]
+                reply: PersonalDataRoutes.download(personalData)
             ) { call in
                 try await personalData.export(of: guest(call), for: call.user())
             },
             Route(
                 .delete("/v1/guests/me"),
                 "Erases the data of a guest's address. For the token of a sign-in link. This cannot be undone.",
-                details: "Ends the guest's recurring donations, and invalidates their tokens and links.",
+                details: """
+                    Ends the guest's recurring donations, and invalidates their tokens and links. A charity that has \
+                    corrected the address keeps its gifts and records, and its recurring donations continue.
+                    """,
                 for: .users,
                 guests: .address,
                 reply: PersonalDataRoutes.erased,
-                problems: PersonalDataRoutes.problems + [.addressCorrected]
+                problems: PersonalDataRoutes.problems
             ) { call in
                 try await personalData.erase(guest: guest(call))
             },
@@ -113,9 +116,8 @@ package struct GuestRoutes: PlatformRouteGroup {
     }
 
     /// Returns the calling guest. An account gets 403: it has its own routes, whose erasure asks for the password.
-    private func guest(_ call: Call<Void>) async throws -> UserID {
+    private func guest(_ call: Call<Void>) throws -> UserID {
         guard let pass = call.context.caller?.guest else { throw Problem.forbidden }
-        try await guests.requireOwnAddress(of: pass.user)
         return pass.user
     }
 

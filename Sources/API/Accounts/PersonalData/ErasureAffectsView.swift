@@ -17,8 +17,10 @@ struct ErasureAffectsView: Sendable {
 
     let donors: [Donor]
     let endingGifts: [Gift]
+    let isPartial: Bool
 
     init(_ preview: DonorData.UserErasurePreview) {
+        isPartial = preview.isPartial
         donors = preview.donors.map { Donor(name: $0.name, organization: $0.organization) }
         endingGifts = preview.endingGifts.map {
             Gift(amount: MoneyText.short($0.money), often: $0.interval.words, guestName: $0.guestName)

@@ -100,7 +100,7 @@ package struct DonationRoutes: PlatformRouteGroup {
                 reply: .page(DonationSchemas.donation.found())
             ) { call in
                 let page = try await donations.history(of: call.user(), call.page, at: call.at)
-                return try await guests.keeping(page, openTo: call.context.caller?.guest, .donation, \.record.id)
+                return try await guests.keeping(page, openTo: call.user())
             },
         ]
     }

@@ -234,7 +234,7 @@ struct DonorPages: PlatformPageGroup {
 
     @Sendable private func showAll(_ call: PageCall) async throws -> PageReply {
         let all = try await platform.donations.history(of: call.user(), call.page(limit: Self.pageSize))
-        let page = try await platform.guests.keeping(all, openTo: call.context.caller?.guest, .donation, \.record.id)
+        let page = try await platform.guests.keeping(all, openTo: call.user())
         let view = ListView(gifts: try await GiftRow.rows(page, platform), next: call.next(page))
         return .page("gifts", view, title: tr("Your gifts"))
     }

@@ -8,11 +8,10 @@ extension PageCall {
     func recurringGifts(_ platform: Platform, limit: Int) async throws -> Page<Stored<RecurringGift>> {
         let gifts = platform.recurringGifts
         var found: [Stored<RecurringGift>] = []
-        guard let pass = context.caller?.guest else { return try await gifts.list(of: user(), page(limit: limit)) }
+        guard let pass = context.caller?.guest, pass.scope != .address else {
+            return try await platform.guests.keeping(gifts.list(of: user(), page(limit: limit)), openTo: user())
+        }
         switch pass.scope {
-        case .address:
-            let all = try await gifts.list(of: pass.user, page(limit: limit))
-            return try await platform.guests.keeping(all, openTo: pass, .recurringGift, \.record.id)
         case .visit:
             found = try await ListCursor { try await gifts.list(of: pass.user, $0) }.collect()
                 .filter { $0.record.gift.guest?.visit == pass.mark.visit }
@@ -24,7 +23,7 @@ extension PageCall {
             {
                 found = [gift]
             }
-        case .object: break
+        case .object, .address: break
         }
         // The page has no cursor, because a cursor would reveal that the email address has more gifts.
         return Page(items: found, places: found.map { _ in [] }, next: nil)

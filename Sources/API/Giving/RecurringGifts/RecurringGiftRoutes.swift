@@ -54,12 +54,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 reply: .page(RecurringGiftSchemas.gift.stored)
             ) { call in
                 let page = try await gifts.list(of: call.user(), call.page)
-                return try await platform.guests.keeping(
-                    page,
-                    openTo: call.context.caller?.guest,
-                    .recurringGift,
-                    \.record.id
-                )
+                return try await platform.guests.keeping(page, openTo: call.user())
             },
         ]
     }

@@ -74,7 +74,7 @@ extension Accounts {
             user.emailStatus = .confirmed
             user.addressConfirmedAt = now
             user.updatedAt = now
-            try await withholdCorrectedGuest(from: &user, txn)
+            try await withholdCorrectedGifts(from: &user, txn)
             try await saveProfile(of: &user, replacing: old, txn)
             let former = try await FormerAddresses.read(of: id, txn)
             AddressIndex.update(from: (old, former), to: (user, former), txn)

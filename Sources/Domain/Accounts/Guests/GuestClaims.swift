@@ -15,7 +15,7 @@ extension RecordView {
     /// confirmed it since.
     package func confirmedAddresses(of id: UserID) async throws -> [FoldedAddress] {
         guard let user = try await user(id) else { return [] }
-        if id.isGuest { return user.claimedBy == nil ? [user.address] : [] }
+        if id.isGuest { return user.hasOwnAddress ? [user.address] : [] }
         var addresses = user.isEmailConfirmed ? [user.address] : []
         for entry in try await FormerAddresses.read(of: id, self).entries where entry.status == .confirmed {
             let address = FoldedAddress(entry.address)
@@ -26,22 +26,19 @@ extension RecordView {
 
     fileprivate func currentGuest(of account: User) async throws(TransactionError) -> UserID? {
         guard account.isEmailConfirmed else { return nil }
-        let guest = try await record(GuestEntry.self, at: GuestEntry.key(of: account.address))?.record.user
-        return guest.flatMap { account.withheldGuests.contains($0) ? nil : $0 }
+        return try await record(GuestEntry.self, at: GuestEntry.key(of: account.address))?.record.user
     }
 
     /// Returns the address at which a user is reached now. For a claimed guest user, it is that of their account.
     package func currentAddress(of user: User) async throws(TransactionError) -> String? {
-        guard let account = user.claimedBy else { return user.profile.email }
+        guard let account = user.claimedBy else { return user.hasOwnAddress ? user.profile.email : nil }
         return try await self.user(account.user)?.profile.email
     }
 }
 
-/// A capability in which staff can correct the address of a guest.
-///
-/// The replaced address may be a stranger's, so confirming it must not open the guest's records.
-package protocol AddressCorrector: Capability {
-    static func hasCorrectedAddress(ofGuest guest: UserID, _ snapshot: Snapshot) async throws -> Bool
+extension User {
+    /// False for a guest user whom an account has claimed, or whose address an erasure has removed.
+    package var hasOwnAddress: Bool { claimedBy == nil && !profile.email.isEmpty }
 }
 
 extension Accounts {
@@ -60,17 +57,6 @@ extension Accounts {
         try await txn.save(guest, replacing: unclaimed)
         txn.delete(GuestEntry.key(of: old.address))
         user.claimedGuests.append(id)
-    }
-
-    /// Decides whether an account that is confirming its address gains the guest user of that address.
-    func withholdCorrectedGuest(from user: inout User, _ txn: Transaction) async throws {
-        guard let guest = try await txn.record(GuestEntry.self, at: GuestEntry.key(of: user.address))?.record.user
-        else { return }
-        user.withheldGuests.removeAll { $0 == guest }
-        let snapshot = try await services.database.snapshot()
-        for corrector in addressCorrectors where try await corrector.hasCorrectedAddress(ofGuest: guest, snapshot) {
-            return user.withheldGuests.append(guest)
-        }
     }
 }
 

@@ -10,8 +10,8 @@ package struct GuestPass: Record, Hashable {
     /// Identifies the visit. The gifts and reservations that the pass creates store a copy.
     package let mark: GuestMark
     package let expiresAt: Instant
-    /// Whether an account acts as its guest user with this pass. Such a pass is never signed or handed out.
-    package fileprivate(set) var isOfAccount = false
+    /// The account that acts as its guest user with this pass. Such a pass is never signed or handed out.
+    package fileprivate(set) var account: UserID?
     package var unknownFields = UnknownFields()
 
     package enum Scope: Hashable, Sendable {
@@ -68,15 +68,15 @@ extension Snapshot {
         guard timestamp.instant < pass.expiresAt else { return false }
         let found = try await entries(at: pass.validityKeys)
         guard found[0] == nil, let user = found[1] else { return false }
-        if pass.isOfAccount { return true }
-        return try Stored<User>(user, at: DomainKey.user(pass.user).bytes).record.claimedBy == nil
+        if pass.account != nil { return true }
+        return try Stored<User>(user, at: DomainKey.user(pass.user).bytes).record.hasOwnAddress
     }
 
     /// Returns the passes with which an account acts as its guest users.
     package func guestPasses(of account: UserID) async throws(TransactionError) -> [GuestPass] {
         try await unblockedGuestUsers(of: account).map { guest in
             var pass = GuestPass(guest, .address, GuestMark(visit: 0, isConfirmed: true), from: timestamp.instant)
-            pass.isOfAccount = true
+            pass.account = account
             return pass
         }
     }

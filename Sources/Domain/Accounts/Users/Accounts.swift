@@ -9,7 +9,7 @@ public struct Accounts: Sendable {
     package let secrets: any SecretMaker
     @Boxed package var policy: SecurityPolicy
     let observers: [any ProfileObserver.Type]
-    let addressCorrectors: [any AddressCorrector.Type]
+    let addressCorrector: (any AddressCorrector.Type)?
     let sessionHolders: [any SessionHolder.Type]
     private let requests: Requests
 
@@ -21,7 +21,7 @@ public struct Accounts: Sendable {
         capabilities: [any Capability.Type]
     ) {
         observers = capabilities.compactMap { $0 as? any ProfileObserver.Type }
-        addressCorrectors = capabilities.compactMap { $0 as? any AddressCorrector.Type }
+        addressCorrector = capabilities.compactMap { $0 as? any AddressCorrector.Type }.first
         sessionHolders = capabilities.compactMap { $0 as? any SessionHolder.Type }
         self.services = services
         _policy = Boxed(wrappedValue: policy)

@@ -24,9 +24,8 @@ public struct User: Record, Hashable {
     package internal(set) var claimedBy: AccountID?
     /// When the account last confirmed an address. Nil if that was before feature level 9.
     package internal(set) var addressConfirmedAt: Instant?
-    /// The guest users whom the account has not gained by confirming their address, because a charity had corrected
-    /// that address by then. See ``AddressCorrector``.
-    var withheldGuests: [UserID] = []
+    /// The gifts that the account has not gained by confirming their address. See ``AddressCorrector``.
+    var withheldGifts: [WithheldGifts] = []
     public var unknownFields = UnknownFields()
 
     init(id: UserID, username: Username, profile: Profile, roles: Roles, createdAt: Instant) {
@@ -58,7 +57,7 @@ public struct User: Record, Hashable {
         claimedGuests = try reader.numbers(11).map { UserID($0) }
         claimedBy = try reader.number(ifPresent: 12).flatMap { AccountID(UserID($0)) }
         addressConfirmedAt = try reader.instant(ifPresent: 13)
-        withheldGuests = try reader.numbers(14).map { UserID($0) }
+        withheldGifts = try reader.records(14)
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -75,7 +74,7 @@ public struct User: Record, Hashable {
         writer.numbers(11, claimedGuests.map(\.rawValue))
         writer.id(12, claimedBy?.user)
         writer.instant(13, addressConfirmedAt)
-        writer.numbers(14, withheldGuests.map(\.rawValue))
+        writer.records(14, withheldGifts)
     }
 }
 

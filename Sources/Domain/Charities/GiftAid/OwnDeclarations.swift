@@ -15,14 +15,16 @@ package struct OwnDeclarations: Sendable {
         self.user = user
     }
 
-    /// Returns a page of the declarations, newest first. A guest does not get those to a charity that has corrected
+    /// Returns a page of the declarations, newest first. It omits those of a guest user to a charity that has corrected
     /// their address.
     package func page(_ request: PageRequest) async throws -> Page<GiftAidDeclaration> {
         let snapshot = try await database.snapshot()
-        let lists = try await ([user] + snapshot.guestUsers(of: user)).map(Table.userDeclarations.rows(of:))
-        let closed = try await snapshot.organizationsCorrecting(guest: user)
+        let payers = try await [user] + snapshot.guestUsers(of: user)
+        var closed: [UserID?: Set<OrganizationID>] = [:]
+        for payer in payers { closed[payer] = try await snapshot.organizationsWithholding(giftsOf: payer, from: user) }
+        let lists = payers.map(Table.userDeclarations.rows(of:))
         return try await snapshot.page(GiftAidDeclaration.byUser, under: lists, request).map(\.record)
-            .keeping { !closed.contains($0.organization) }
+            .keeping { closed[$0.user]?.contains($0.organization) != true }
     }
 
     /// Cancels a declaration from today, with its donor's other declarations to that charity. If an account's
@@ -30,12 +32,11 @@ package struct OwnDeclarations: Sendable {
     package func cancel(_ id: GiftAidDeclarationID) async throws -> GiftAidDeclaration {
         try await database.transact { txn in
             let snapshot = try await database.snapshot()
-            let keys = try await ([user] + snapshot.guestUsers(of: user)).map {
-                GiftAidKeys.declaration(id, ofUser: $0)
-            }
+            let payers = try await [user] + snapshot.guestUsers(of: user)
+            let keys = payers.map { GiftAidKeys.declaration(id, ofUser: $0) }
             let found: [GiftAidReference?] = try await snapshot.optionalRecords(at: keys)
-            guard let charity = found.compactMap(\.self).first?.organization,
-                try await !snapshot.organizationsCorrecting(guest: user).contains(charity)
+            guard let index = found.firstIndex(where: { $0 != nil }), let charity = found[index]?.organization,
+                try await !snapshot.organizationsWithholding(giftsOf: payers[index], from: user).contains(charity)
             else { throw DomainError.notFound }
             return try await txn.cancel(txn.declaration(id, of: charity), from: nil, by: .donor, snapshot)
         }.value
@@ -47,7 +48,8 @@ extension PersonalDataPart {
     static let giftAidDeclarations = export("giftAidDeclarations") { context in
         let list = Table.userDeclarations.rows(of: context.user)
         let page = try await context.snapshot.page(GiftAidDeclaration.byUser, under: list, context.page)
-        return (page.items.map(\.record.exported), page.next)
+        let open = page.items.map(\.record).filter { !context.withheld.organizations.contains($0.organization) }
+        return (open.map(\.exported), page.next)
     }
 }
 

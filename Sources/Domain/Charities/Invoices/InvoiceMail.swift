@@ -38,7 +38,7 @@ struct InvoiceMail: Job {
             let isReplaced = try await snapshot.replacement(of: invoice) != nil
             let mail = AddressMail(
                 to: buyer.email,
-                addressee: .user(buyer.user),
+                addressee: .buyer(buyer.user, at: invoice.event),
                 notice: Notices.invoiceCancelled,
                 subject: NoticeSubject("ticket-invoice", job.number),
                 facts: [

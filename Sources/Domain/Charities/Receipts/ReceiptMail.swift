@@ -153,7 +153,8 @@ struct ReceiptMail: Job {
             } else {
                 try await snapshot.language(of: holder.donor, in: organization)
             }
-        let buyer = receipt.kind == .tickets ? receipt.payer.map(AddressMail.Addressee.user) : nil
+        let payer = receipt.kind == .tickets ? receipt.payer : nil
+        let buyer = payer.map { AddressMail.Addressee.buyer($0, at: receipt.lines[0].event) }
         let mail = AddressMail(
             to: address,
             addressee: holder.proxy.map { .user($0) } ?? holder.donor?.addressee ?? buyer,

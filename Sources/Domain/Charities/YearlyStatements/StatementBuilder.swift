@@ -80,24 +80,22 @@ extension Snapshot {
     /// Returns the settled gifts that some users have made since a time, by organization. The result may include older
     /// gifts.
     ///
-    /// - Parameter reader: A guest does not get the gifts whose address staff have corrected.
+    /// - Parameter reader: The result omits the gifts that a correction of a guest's address withholds from this user.
     func paidGifts(
         by payers: [UserID],
         for reader: UserID,
         to wanted: OrganizationID?,
         since: Instant
     ) async throws -> [(builder: StatementBuilder, gifts: [PaidGift])] {
-        let isCorrected = try await !organizationsCorrecting(guest: reader).isEmpty
         var donations: [Stored<Donation>] = []
         for payer in payers {
+            let withheld = try await withheldData(of: payer, from: reader)
             for try await stored in ListCursor({ try await self.donations(of: payer, $0) }) {
                 // The list is in the order in which payments began, and a charge can come much later, so read 31 days
                 // further.
                 let made = stored.record.made ?? stored.version.instant
                 if made.advanced(by: .days(31)) < since { break }
-                let subject = NoticeSubject("donation", stored.record.id.rawValue)
-                if isCorrected, try await correctedAddress(for: subject, of: payer) != nil { continue }
-                if stored.record.status == .succeeded { donations.append(stored) }
+                if stored.record.status == .succeeded, !withheld.contains(stored.record) { donations.append(stored) }
             }
         }
         var byLeg: [UInt64: Stored<Donation>] = [:]

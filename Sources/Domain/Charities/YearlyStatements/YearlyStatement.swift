@@ -66,8 +66,10 @@ extension Receipts {
         // Anyone can give under a contact's name and email address, and must not learn the contact's postal address
         // that way.
         // The same holds for whoever reads a guest's address that staff have corrected.
-        if try await snapshot.organizationsCorrecting(guest: user).contains(id) { return nil }
         let payers = try await [user] + snapshot.guestUsers(of: user)
+        for payer in payers where try await snapshot.organizationsWithholding(giftsOf: payer, from: user).contains(id) {
+            return nil
+        }
         guard donor.records.allSatisfy({ $0.user.map(payers.contains) == true }) else { return nil }
         let (draft, _) = try await builder.draft(for: donor, year: year)
         guard Set(draft.lines.map(\.gift)) == Set(own.lines.map(\.gift)) else { return nil }

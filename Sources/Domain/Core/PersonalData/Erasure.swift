@@ -6,6 +6,9 @@ package import KVStore
 ///
 /// The first commit deletes the account. A pass runs the steps of all capabilities. The last pass removes what requests
 /// and jobs wrote that were already running at the first commit.
+///
+/// The erasure of a guest user is *partial* if some of their data is ``withheld``. Its first commit removes only their
+/// address, and the steps skip that data. It has a key of its own, because the user does not count as erased.
 package struct Erasure: Record, Hashable {
     package let user: UserID
     package let requestedAt: Instant
@@ -20,6 +23,7 @@ package struct Erasure: Record, Hashable {
     /// The email addresses, in folded form, that the user had confirmed. Kept until the end of the first pass, from
     /// feature level 4.
     package var addresses: [String] = []
+    package var withheld = WithheldData()
     /// The start of the running pass, or nil between passes.
     package private(set) var passStartedAt: Instant?
     /// The name of the step to continue with, or nil for the first.
@@ -48,6 +52,12 @@ package struct Erasure: Record, Hashable {
     }
 
     package static func key(of user: UserID) -> DomainKey { DomainKey(.erasures, in: Bucket(of: user)).appending(user) }
+
+    package static func partialKey(of user: UserID) -> DomainKey { key(of: user).appending(1 as UInt64) }
+
+    package var isPartial: Bool { !withheld.isEmpty }
+
+    package var key: DomainKey { isPartial ? Self.partialKey(of: user) : Self.key(of: user) }
 
     /// The earliest start of the last pass.
     package var settledAt: Instant { requestedAt.advanced(by: Self.settlingTime) }
@@ -85,6 +95,7 @@ package struct Erasure: Record, Hashable {
         finishedAt = try reader.instant(ifPresent: 10)
         generation = try reader.number(11)
         addresses = try reader.texts(12)
+        withheld = try reader.record(ifPresent: 13) ?? WithheldData()
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -100,6 +111,7 @@ package struct Erasure: Record, Hashable {
         writer.instant(10, finishedAt)
         writer.number(11, generation)
         writer.texts(12, addresses)
+        writer.record(13, isPartial ? withheld : nil)
     }
 }
 

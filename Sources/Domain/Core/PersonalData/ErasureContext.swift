@@ -28,6 +28,9 @@ package struct ErasureContext: Sendable {
 
     package var user: UserID { erasure.user }
 
+    /// The data that the steps must leave as it is.
+    package var withheld: WithheldData { erasure.withheld }
+
     // MARK: Writes
 
     /// Adds a change of about two operations.

@@ -41,7 +41,7 @@ package struct ErasureJob: Job {
 extension Transaction {
     /// Stores a new or restarted erasure, and schedules the job that runs its passes.
     package func start(_ erasure: Erasure, due: Instant) throws(TransactionError) {
-        put(erasure, at: Erasure.key(of: erasure.user))
+        put(erasure, at: erasure.key)
         try schedule(ErasureJob(erasure), at: Home(of: erasure.user), due: due)
     }
 }

@@ -29,6 +29,8 @@ package struct ExportContext: Sendable {
     package var concealed: Set<UInt64> = []
     /// Whether `user` is a guest user whose data is included in the export of the account that has claimed it.
     package var followsAccount = false
+    /// The data that the reader may not export. Its ids are among the ``concealed`` ones.
+    package var withheld = WithheldData()
 
     package init(user: UserID, snapshot: Snapshot, page: PageRequest, registry: ServiceRegistry) {
         self.user = user

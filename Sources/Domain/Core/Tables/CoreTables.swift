@@ -61,7 +61,7 @@ package enum CoreTables {
         TableDeclaration(
             .erasures,
             "erasures",
-            key: "user",
+            key: "user, and 1 if the erasure is partial",
             value: .record(Erasure.self),
             personalData: .erased("only ids and times remain after the first pass")
         ),

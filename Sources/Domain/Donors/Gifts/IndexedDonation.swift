@@ -70,6 +70,7 @@ extension IndexedDonation {
 
     static let erasure = PersonalDataPart.each("donation-words", under: Table.indexedDonations.rows(of:)) {
         (stored: Stored<IndexedDonation>, context) in
+        if context.withheld.contains(stored.record.id) { return }
         var record = stored.record
         record.texts = []
         if !stored.record.texts.isEmpty { context.replace(stored, with: record) }

@@ -125,7 +125,7 @@ extension OrganizerMessages {
         let next: [UInt8]?
         if message.draft.audience == .ticketHolders, let event = message.draft.event {
             let page = try await snapshot.ticketHolders(of: event, after: message.cursor)
-            found = try await recipients(page.holders.map { ($0, .user($0)) }, snapshot)
+            found = try await recipients(page.holders.map { ($0, .buyer($0, at: event)) }, snapshot)
             next = page.next
         } else {
             let gifts = try await GiftReader(

@@ -11,6 +11,8 @@ extension DonorData {
         /// The name of each record, and the name of its organization.
         package let donors: [(name: String, organization: String)]
         package let endingGifts: [EndingGift]
+        /// Whether some records stay, because a charity has corrected a guest user's address.
+        package let isPartial: Bool
     }
 
     /// - Parameter reader: Only `user` is told of anonymous recurring gifts.
@@ -19,8 +21,13 @@ extension DonorData {
         let addresses = try await snapshot.confirmedAddresses(of: user)
         var donors: [(name: String, organization: String)] = []
         var ending: [EndingGift] = []
+        var isPartial = false
         for payer in try await [user] + snapshot.guestUsers(of: user) {
+            let isErasedByAdmin = payer == user && reader != user
+            let withheld = isErasedByAdmin ? WithheldData() : try await snapshot.withheldData(of: payer, from: user)
+            isPartial = isPartial || !withheld.isEmpty
             for try await record in ListCursor({ try await snapshot.donorRecords(of: payer, $0) }) {
+                if try await snapshot.isCorrected(record, in: withheld.organizations) { continue }
                 let book = DonorReader(of: record.organization, in: snapshot)
                 let own = try await book.contacts(mergedWith: record, provedBy: addresses) + [record]
                 let organization = try await snapshot.senderName(of: record.organization)
@@ -29,13 +36,14 @@ extension DonorData {
                 }
             }
             for try await stored in snapshot.all(RecurringGift.self, under: RecurringGiftKeys.gifts(of: payer)) {
+                if withheld.contains(stored.record.id) { continue }
                 let gift = stored.record.gift
                 guard stored.record.status != .ended, reader == user || !gift.isAnonymous else { continue }
                 let interval = stored.record.interval
                 ending.append(EndingGift(money: gift.total, interval: interval, guestName: gift.guest?.name))
             }
         }
-        return UserErasurePreview(donors: donors, endingGifts: ending)
+        return UserErasurePreview(donors: donors, endingGifts: ending, isPartial: isPartial)
     }
 
     /// Returns one page of the section `donorRecords`.
@@ -44,6 +52,7 @@ extension DonorData {
         let page = try await export.snapshot.donorRecords(of: export.user, request)
         var rows: [ExportValue] = []
         for record in page.items {
+            if try await export.snapshot.isCorrected(record, in: export.withheld.organizations) { continue }
             let reader = DonorReader(of: record.organization, in: export.snapshot)
             let donor = try await reader.requiredDonor(record.id)
             let owner = reader.owners[export.user]?.record.id ?? export.user
@@ -61,6 +70,7 @@ extension DonorData {
 
     /// Erases a record of a user whose account is deleted, and the contacts that are proved to be that user's.
     func erase(_ record: DonorRecord, during erasure: ErasureContext) async throws {
+        if try await erasure.snapshot.isCorrected(record, in: erasure.withheld.organizations) { return }
         var addresses = erasure.confirmedAddresses
         // The erasure of an account's guest user has no addresses of its own.
         if record.kind == .guest, !record.isEmailCorrected, let email = record.details.email {

@@ -73,7 +73,7 @@ package struct DonorData: Sendable {
             donor: donor,
             others: others,
             endingGifts: ending.map { EndingGift(money: $1, interval: $0.interval, guestName: nil) },
-            isRedirected: donor.records.contains { reader.correctedAddress(of: $0.id) != nil }
+            isRedirected: donor.records.contains { reader.correction(of: $0.id) != nil }
         )
     }
 

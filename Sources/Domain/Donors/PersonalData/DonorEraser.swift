@@ -32,7 +32,7 @@ struct DonorEraser: Sendable {
         let reader = DonorReader(of: organization, in: try await context.database.snapshot())
         try await reader.load(records.map(\.id))
         for record in records {
-            let correctedAt = reader.correctedAddress(of: record.id).map { _ in reader.snapshot.timestamp.instant }
+            let correctedAt = reader.correction(of: record.id).map { _ in reader.snapshot.timestamp.instant }
             for eraser in context.mentionErasers where !record.isNameless {
                 try await eraser.eraseMentions(of: record, in: context.database)
             }

@@ -5,6 +5,7 @@ import DomainEvents
 package import DomainNotifications
 import DomainPayments
 import DomainRecurringGifts
+import DomainTickets
 package import KVStore
 
 // When staff correct a donor's email address, the emails about that donor's gifts to their organization go to the new
@@ -14,14 +15,31 @@ package import KVStore
 // A correction does not apply to an anonymous gift. It applies to a gift for several organizations only if all of them
 // have entered the same address, because none may redirect another's emails.
 //
-// A correction outlasts the donor's erasure by staff. Its address is then empty, and the emails go to nobody. For a
-// guest, that also holds after a new gift, until staff enter an address.
+// The emails about the tickets and promises of earlier orders follow too. A later order keeps its buyer's address,
+// because it may need the link in its email.
+//
+// A correction outlasts the donor's erasure by staff. Its address is then empty, and the emails about earlier gifts go
+// to nobody.
+
+/// An address that staff have entered in place of a user's own.
+struct AddressCorrection {
+    /// Empty after the donor's erasure.
+    let address: String
+    /// The time of the correction or of the erasure. Nil for a correction from before feature level 9.
+    let madeAt: Instant?
+
+    func isLater(than time: Instant) -> Bool { madeAt.map { time <= $0 } ?? false }
+}
 
 extension DonorRecord {
     private var hasCorrection: Bool { isEmailCorrected || emailCorrectedAt != nil }
 
     /// Returns whether staff have entered an address that replaces a user's own.
-    func correctsAddress(of user: User) -> Bool {
+    ///
+    /// - Parameter payer: The user or, if the user is an account, possibly one of its guest users.
+    func correctsAddress(of user: User, payingAs payer: UserID) -> Bool {
+        // The account may be a stranger's, so its addresses do not end the correction.
+        if user.organizationsWithholding(giftsOf: payer).contains(organization) { return hasCorrection }
         guard hasCorrection, isErased || details.email.map({ FoldedAddress($0) != user.address }) != false else {
             return false
         }
@@ -30,96 +48,113 @@ extension DonorRecord {
     }
 
     /// Whether a correction may apply to this record or, for a guest's first record, to one of their others.
-    fileprivate var mayBeCorrected: Bool { hasCorrection || root != id || guestNames.count > 1 }
+    var mayBeCorrected: Bool { hasCorrection || root != id || guestNames.count > 1 }
 }
 
 extension DonorReader {
-    /// Returns the address that replaces that of a loaded record's user. Staff correct the root of a merged donor.
-    func correctedAddress(of id: DonorID) -> String? {
-        guard let record = records[id], let user = record.user.flatMap({ owners[$0]?.record }) else { return nil }
-        let corrected = [records[record.root], record].compactMap(\.self).first { $0.correctsAddress(of: user) }
-        return corrected.map { $0.details.email ?? "" }
+    /// Returns the correction of a loaded record's address. Staff correct the root of a merged donor.
+    func correction(of id: DonorID) -> AddressCorrection? {
+        guard let record = records[id], let payer = record.user, let user = owners[payer]?.record else { return nil }
+        let corrected = [records[record.root], record].compactMap(\.self)
+            .first { $0.correctsAddress(of: user, payingAs: payer) }
+        return corrected.map { AddressCorrection(address: $0.details.email ?? "", madeAt: $0.emailCorrectedAt) }
+    }
+
+    /// Returns nil if no correction can apply to a user. Otherwise the reader has loaded the user's first record.
+    fileprivate static func reading(
+        correctionsOf user: UserID,
+        by organization: OrganizationID,
+        _ snapshot: Snapshot
+    ) async throws -> DonorReader? {
+        let first = DonorID(user: user)
+        // Every email about a gift or a ticket comes here, and for nearly all of them this one record decides.
+        let stored = try await snapshot.record(DonorRecord.self, at: DonorKeys.record(first, of: organization))
+        guard stored?.record.mayBeCorrected == true else { return nil }
+        let reader = DonorReader(of: organization, in: snapshot)
+        try await reader.load([first])
+        return reader
+    }
+
+    /// - Parameter name: The name that a guest has typed.
+    fileprivate func correction(of user: UserID, named name: String?) async throws -> AddressCorrection? {
+        if let id = payer(user, (name ?? "").foldedWords.donorHash) {
+            try await load([id])
+            return correction(of: id)
+        }
+        // The gifts of an erased guest have lost the name that selects their record.
+        guard name == User.guestName, let first = records[DonorID(user: user)] else { return nil }
+        let ids = first.guestNames.indices.map { DonorID(user: user, name: $0) }
+        try await load(ids)
+        // A new gift may have renewed the erased record, so any correction closes these gifts.
+        return ids.contains { correction(of: $0) != nil } ? AddressCorrection(address: "", madeAt: nil) : nil
     }
 }
 
 extension Snapshot {
-    /// Returns the address that gets the emails about a gift, a recurring gift, or the payment or refund of a gift, in
-    /// place of the user's own. Returns nil for any other subject.
-    package func correctedAddress(for subject: NoticeSubject, of user: UserID) async throws -> String? {
-        let purpose: Payment.Purpose?
+    /// Returns the address that gets the emails about a donation or a recurring gift in place of the user's own.
+    /// Returns nil for any other subject.
+    package func correctedAddress(forGift subject: NoticeSubject, of user: UserID) async throws -> String? {
         switch subject.type {
         case "donation":
-            guard let gift = try await donation(DonationID(subject.id), of: user)?.record, !gift.isAnonymous else {
+            guard let stored = try await donation(DonationID(subject.id), of: user), !stored.record.isAnonymous else {
                 return nil
             }
-            return try await correctedAddress(of: user, named: gift.guest?.name, givingTo: gift.legs.map(\.event))
+            let gift = stored.record
+            let made = gift.made ?? stored.version.instant
+            return try await correctedAddress(of: user, gift.guest, givingTo: gift.legs.map(\.event), at: made)
         case "recurring-gift":
-            guard let gift = try await recurringGift(RecurringGiftID(subject.id), of: user)?.record.gift,
-                !gift.isAnonymous
+            guard let series = try await recurringGift(RecurringGiftID(subject.id), of: user)?.record,
+                !series.gift.isAnonymous
             else { return nil }
-            return try await correctedAddress(
-                of: user,
-                named: gift.guest?.name,
-                givingTo: gift.allocations.map(\.event)
-            )
-        case "payment": purpose = try await payment(PaymentID(subject.id), of: user)?.record.purpose
-        case "refund": purpose = try await refund(RefundID(subject.id), of: user)?.record.purpose
+            let causes = series.gift.allocations.map(\.event)
+            return try await correctedAddress(of: user, series.gift.guest, givingTo: causes, at: series.made)
         default: return nil
         }
-        guard let purpose, purpose.kind == .donation else { return nil }
-        return try await correctedAddress(for: NoticeSubject("donation", purpose.id), of: user)
-    }
-
-    private func correctedAddress(of user: UserID, named name: String?, givingTo ids: [EventID]) async throws -> String?
-    {
-        var addresses: [String] = []
-        for organization in Set(try await events(ids).compactMap { $0?.organizationID }).sorted() {
-            guard let address = try await correctedAddress(of: user, named: name, by: organization) else { return nil }
-            addresses.append(address)
-        }
-        // One organization's erasure must not give a divided gift back to the former address.
-        if addresses.contains("") { return "" }
-        return Set(addresses.map { FoldedAddress($0).text }).count == 1 ? addresses[0] : nil
     }
 
     private func correctedAddress(
         of user: UserID,
-        named name: String?,
-        by organization: OrganizationID
+        _ guest: GuestMark?,
+        givingTo ids: [EventID],
+        at time: Instant
     ) async throws -> String? {
-        let first = DonorID(user: user)
-        // Every email about a gift comes here, and for nearly all of them this one record decides.
-        guard let stored = try await record(DonorRecord.self, at: DonorKeys.record(first, of: organization))?.record,
-            stored.mayBeCorrected
-        else { return nil }
-        let reader = DonorReader(of: organization, in: self)
-        try await reader.load([first])
-        if let id = reader.payer(user, (name ?? "").foldedWords.donorHash) {
-            try await reader.load([id])
-            return reader.correctedAddress(of: id)
+        var addresses: [String] = []
+        for organization in Set(try await events(ids).compactMap { $0?.organizationID }).sorted() {
+            guard let reader = try await DonorReader.reading(correctionsOf: user, by: organization, self),
+                let correction = try await reader.correction(of: user, named: guest?.name)
+            else { return nil }
+            // After an erasure, the address that comes with a new gift is the only one that the organization has.
+            if correction.address.isEmpty, let erasedAt = correction.madeAt, erasedAt < time { return nil }
+            addresses.append(correction.address)
         }
-        // The gifts of an erased guest have lost the name that selects their record.
-        guard name == User.guestName else { return nil }
-        let ids = stored.guestNames.indices.map { DonorID(user: user, name: $0) }
-        try await reader.load(ids)
-        // A new gift may have renewed the erased record, so any correction closes these gifts.
-        return ids.contains { reader.correctedAddress(of: $0) != nil } ? "" : nil
+        // One organization's erasure must not give a divided gift back to the former address.
+        if addresses.contains("") { return "" }
+        return Self.commonAddress(of: addresses)
     }
 
-    /// Returns the organizations that have corrected the address of one of a guest user's donor records. For an
-    /// account the result is empty, because a correction takes nothing away from it.
-    package func organizationsCorrecting(guest: UserID) async throws -> Set<OrganizationID> {
-        guard guest.isGuest else { return [] }
-        var found: Set<OrganizationID> = []
-        var cursor = ListCursor { try await self.donorRecords(of: guest, $0) }
-        while let page = try await cursor.nextPage() {
-            for record in page.items where record.mayBeCorrected {
-                let reader = DonorReader(of: record.organization, in: self)
-                try await reader.load([record.id])
-                if reader.correctedAddress(of: record.id) != nil { found.insert(record.organization) }
-            }
+    /// Returns the address that gets the emails about some of a user's orders for an event, if one replaces the user's
+    /// own for all of them.
+    fileprivate func correctedAddress(
+        of user: UserID,
+        at id: EventID,
+        where isIncluded: (Reservation) -> Bool = { _ in true }
+    ) async throws -> String? {
+        guard let organization = try await event(id)?.organizationID,
+            let reader = try await DonorReader.reading(correctionsOf: user, by: organization, self)
+        else { return nil }
+        var addresses: [String] = []
+        for try await order in ListCursor({ try await self.reservations(heldBy: user, $0) })
+        where order.event == id && isIncluded(order) {
+            guard let correction = try await reader.correction(of: user, named: order.guest?.name),
+                correction.isLater(than: order.made)
+            else { return nil }
+            addresses.append(correction.address)
         }
-        return found
+        return Self.commonAddress(of: addresses)
+    }
+
+    private static func commonAddress(of addresses: [String]) -> String? {
+        Set(addresses.map { FoldedAddress($0).text }).count == 1 ? addresses[0] : nil
     }
 }
 
@@ -130,14 +165,34 @@ extension DonorsCapability: AddressBook {
         tracking: MailTracking?,
         _ snapshot: Snapshot
     ) async throws -> String? {
-        // Only a statement from an organization's register has a `Donor.mailTracking`. The others may list anonymous gifts.
-        guard subject.type == "statement", let tracking else {
-            return try await snapshot.correctedAddress(for: subject, of: user)
+        let purpose: Payment.Purpose?
+        switch subject.type {
+        case "payment": purpose = try await snapshot.payment(PaymentID(subject.id), of: user)?.record.purpose
+        case "refund": purpose = try await snapshot.refund(RefundID(subject.id), of: user)?.record.purpose
+        case "event": return try await snapshot.correctedAddress(of: user, at: EventID(subject.id))
+        case "reservation":
+            guard let order = try await snapshot.reservation(ReservationID(subject.id), of: user) else { return nil }
+            return try await snapshot.correctedAddress(of: user, at: order.event) { $0.id == order.id }
+        case "ticket":
+            guard let ticket = try await snapshot.ticket(TicketID(subject.id), heldBy: user) else { return nil }
+            return try await snapshot.correctedAddress(of: user, at: ticket.event) { $0.id == ticket.reservation }
+        case "statement":
+            // Only a statement from an organization's register has a `Donor.mailTracking`. The others may list
+            // anonymous gifts.
+            guard let tracking else { return nil }
+            let id = DonorID(tracking.owner)
+            let reader = DonorReader(of: OrganizationID(tracking.part), in: snapshot)
+            try await reader.load([id])
+            return reader.correction(of: id)?.address
+        default: return try await snapshot.correctedAddress(forGift: subject, of: user)
         }
-        let id = DonorID(tracking.owner)
-        let reader = DonorReader(of: OrganizationID(tracking.part), in: snapshot)
-        try await reader.load([id])
-        return reader.correctedAddress(of: id)
+        guard let purpose else { return nil }
+        return try await correctedAddress(
+            for: NoticeSubject(purpose.kind.name, purpose.id),
+            to: user,
+            tracking: nil,
+            snapshot
+        )
     }
 
     package static func address(
@@ -150,20 +205,18 @@ extension DonorsCapability: AddressBook {
     }
 }
 
-extension DonorsCapability: AddressCorrector {
-    package static func hasCorrectedAddress(ofGuest guest: UserID, _ snapshot: Snapshot) async throws -> Bool {
-        try await !snapshot.organizationsCorrecting(guest: guest).isEmpty
-    }
-}
-
 extension DonorsCapability: MailPrefetcher {
-    /// Adds the donor records that decide where the emails about gifts go to the next round trip.
+    /// Adds the donor records that decide where the emails about gifts and orders go to the next round trip.
     package static func prefetch(for mails: [PendingMail], _ snapshot: Snapshot) async throws {
         let keys = mails.filter { $0.subject.type == "donation" }.map {
             DonationKeys.donation(DonationID($0.subject.id), of: $0.user)
         }
         let gifts = try await snapshot.optionalRecords(Donation.self, at: keys).compactMap(\.self)
-        let shares = gifts.filter { !$0.isAnonymous }.flatMap { gift in gift.legs.map { (gift.donor, $0.event) } }
+        let orders = try await snapshot.reservations(
+            withIDs: mails.filter { $0.subject.type == "reservation" }.map { (ReservationID($0.subject.id), $0.user) }
+        )
+        var shares = gifts.filter { !$0.isAnonymous }.flatMap { gift in gift.legs.map { (gift.donor, $0.event) } }
+        shares += orders.compactMap(\.self).map { ($0.holder, $0.event) }
         for case (let share, let event?) in zip(shares, try await snapshot.events(shares.map(\.1))) {
             snapshot.expect([DonorKeys.record(DonorID(user: share.0), of: event.organizationID)])
         }

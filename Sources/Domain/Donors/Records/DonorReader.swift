@@ -125,11 +125,12 @@ package final class DonorReader {
             return record
         }
         if record.isNameless || !payer.isGuest && !record.isNameCorrected { record.details.name = owner.name }
-        if record.isEmailCorrected, let user = owners[payer]?.record, !record.correctsAddress(of: user) {
+        if record.isEmailCorrected, let user = owners[payer]?.record, !record.correctsAddress(of: user, payingAs: payer)
+        {
             record.isEmailCorrected = false
             record.emailCorrectedAt = nil
         }
-        if !record.isEmailCorrected { record.details.email = owner.email }
+        if !record.isEmailCorrected { record.details.email = owner.email.isEmpty ? nil : owner.email }
         return record
     }
 

@@ -44,13 +44,14 @@ extension DeliveryService {
 
     private static func redirectionNote(in language: Language) -> String {
         language.choose(
-            en: "The charity has entered this address for you. To change or end a gift, please contact the charity.",
-            de: "Die Organisation hat diese Adresse für Sie eingetragen. Um eine Spende zu ändern oder zu beenden, "
-                + "wenden Sie sich bitte an die Organisation.",
-            es: "La organización ha registrado esta dirección para usted. Para cambiar o cancelar una donación, "
+            en: "The charity has entered this address for you. To pay, change or end anything, please contact the "
+                + "charity.",
+            de: "Die Organisation hat diese Adresse für Sie eingetragen. Um etwas zu bezahlen, zu ändern oder zu "
+                + "beenden, wenden Sie sich bitte an die Organisation.",
+            es: "La organización ha registrado esta dirección para usted. Para pagar, cambiar o cancelar algo, "
                 + "póngase en contacto con la organización.",
-            fr: "L'organisation a enregistré cette adresse pour vous. Pour modifier ou arrêter un don, veuillez "
-                + "contacter l'organisation."
+            fr: "L'organisation a enregistré cette adresse pour vous. Pour tout paiement, changement ou arrêt, "
+                + "veuillez contacter l'organisation."
         )
     }
 

@@ -30,9 +30,18 @@ extension DeliveryService {
     private func address(of mail: AddressMail, _ snapshot: Snapshot) async throws -> String? {
         switch mail.addressee {
         case nil: return mail.address
-        case .user(let id):
-            guard let user = try await snapshot.user(id) else { return nil }
-            return try await snapshot.currentAddress(of: user)
+        case .buyer(let id, let event):
+            let subject = NoticeSubject("event", event.rawValue)
+            if let corrected = try await templates.addressBook?.correctedAddress(
+                for: subject,
+                to: id,
+                tracking: nil,
+                snapshot
+            ) {
+                return corrected.isEmpty ? nil : corrected
+            }
+            return try await snapshot.currentAddress(ofUser: id)
+        case .user(let id): return try await snapshot.currentAddress(ofUser: id)
         case .record(let id, let organization):
             return try await templates.addressBook?.address(ofRecord: id, of: organization, snapshot)
         }
@@ -105,8 +114,7 @@ extension DeliveryService {
     private func isBounced(_ mailbox: MailboxID, _ delivery: Delivery, _ context: MailContext) async throws -> Bool {
         let now = services.now
         if try await context.snapshot.mailboxStatus(mailbox.address)?.isBounced(at: now) == true { return true }
-        var user = context.user
-        if case .user(let id)? = delivery.mail?.addressee { user = id }
+        let user = delivery.mail?.addressee?.user ?? context.user
         guard let user, try await context.snapshot.hasEarlierBounce(of: user, at: context.address, now: now) else {
             return false
         }
@@ -137,5 +145,12 @@ extension DeliveryService {
         case .spanish: "Dejar de recibir estos correos:"
         case .french: "Ne plus recevoir ces courriels :"
         }
+    }
+}
+
+extension Snapshot {
+    fileprivate func currentAddress(ofUser id: UserID) async throws -> String? {
+        guard let user = try await user(id) else { return nil }
+        return try await currentAddress(of: user)
     }
 }

@@ -37,8 +37,17 @@ package struct AddressMail: Record, Hashable {
     /// A person whose address can change while an email waits.
     package enum Addressee: Hashable, Sendable {
         case user(UserID)
+        /// A user as the buyer of tickets for an event, whose organizer may have corrected their address.
+        case buyer(UserID, at: EventID)
         /// A record in an organization's ``AddressBook``.
         case record(UInt64, of: OrganizationID)
+
+        var user: UserID? {
+            switch self {
+            case .user(let id), .buyer(let id, _): id
+            case .record: nil
+            }
+        }
     }
 
     /// - Parameters:
@@ -88,6 +97,8 @@ package struct AddressMail: Record, Hashable {
         let user = try reader.id(ifPresent: 24, as: UserID.self)
         if let record = try reader.number(ifPresent: 25) {
             addressee = .record(record, of: try reader.id(26))
+        } else if let user, let event = try reader.id(ifPresent: 27, as: EventID.self) {
+            addressee = .buyer(user, at: event)
         } else {
             addressee = user.map(Addressee.user)
         }
@@ -109,6 +120,9 @@ package struct AddressMail: Record, Hashable {
         switch addressee {
         case nil: break
         case .user(let user): writer.id(24, user)
+        case .buyer(let user, let event):
+            writer.id(24, user)
+            writer.id(27, event)
         case .record(let record, let organization):
             writer.number(25, record)
             writer.id(26, organization)

@@ -1,4 +1,5 @@
 import Domain
+import DomainHarness
 import HTTPTypes
 import KVStore
 import TestAssertions
@@ -134,8 +135,6 @@ import Testing
             try await expectEqual(scene.send(.get, "/v1/users/me/donations", signedIn).json["items"].array?.count, 3)
             let statements = try await scene.send(.get, "/v1/users/me/statements", signedIn).json["items"].array
             expectEqual(statements?.compactMap { $0["count"].int }.reduce(0, +), 3)
-            try await expectEqual(scene.send(.get, "/v1/guests/me/export", signedIn).code, "address-corrected")
-            try await expectEqual(scene.send(.delete, "/v1/guests/me", signedIn).code, "address-corrected")
 
             let receipts = try await Self.renew(scene)
             expectEqual([receipts.old.count, receipts.new.count], [3, 1])
@@ -184,15 +183,84 @@ import Testing
         }
     }
 
-    @Test func confirmingTheReplacedAddressDoesNotGainItsGifts() async throws {
+    /// Who holds the replaced address after the correction.
+    enum Holder: CaseIterable { case guest, account, accountThatHasMoved }
+
+    @Test(arguments: Holder.allCases)
+    func theReplacedAddressExportsAndErasesOnlyTheOtherGifts(holder: Holder) async throws {
+        try await GuestScene.run { scene in
+            let other = try await scene.client.user("otto")
+            let cause = try await scene.make("/v1/events", #"{"name": "A roof", "currency": "USD"}"#, other.accessToken)
+            let corrected = try await Self.giveMonthly(scene, #", "message": "For the well""#)
+            let untouched = [
+                try await Self.giveMonthly(scene, to: cause, as: "Vera Roofer", #", "message": "For the roof""#),
+                try await Self.giveMonthly(scene, as: "Vera Unseen", #", "anonymous": true"#),
+            ]
+            let donor = try await Self.donor(scene)
+            try await Self.correct(scene, to: Self.new)
+
+            var token = try await scene.token(of: scene.signInLink())
+            var own = "/v1/guests/me"
+            var password: String?
+            if holder != .guest {
+                let account = try await Self.signUp("mallory", scene)
+                if holder == .accountThatHasMoved { try await Self.move(account, to: "mallory@example.org", scene) }
+                token = account.accessToken
+                own = "/v1/users/me"
+                password = #"{"password": "password of mallory"}"#
+            }
+            try await expectEqual(Self.gifts(token, scene), Set(untouched))
+            try await expectEqual(scene.send(.get, "/v1/users/me/donations", token).json["items"].array?.count, 2)
+            try await expectEqual(scene.send(.delete, "/v1/recurring-gifts/" + corrected, token).status, 404)
+            let export = try await scene.send(.get, own + "/export", token).text
+            export.expect(has: untouched[0], untouched[1], "For the roof", "Vera Roofer", "Vera Unseen")
+            export.expect(lacks: corrected, "For the well", "Vera Verity", Self.new)
+
+            try await requireComparison(scene.send(.delete, own, token, password).status, <, 300)
+            try await scene.runJobs(after: .minutes(11))
+            try await expectEqual(scene.send(.get, "/v1/users/me/recurring-gifts", token).status, 401)
+            try await expectEqual(scene.tables(containing: "For the roof"), [])
+            try await scene.send(.get, "/v1/organizations/\(other.id)/donors", other.accessToken).text
+                .expect(lacks: "Roofer", Self.old)
+            try await scene.send(.get, donor + "/export", scene.organizer.accessToken).text
+                .expect(has: "Vera Verity", Self.new, "For the well")
+            let before = scene.world.charges(at: scene.now).count
+            let receipts = try await Self.renew(scene)
+            expectEqual([receipts.old.count, receipts.new.count, scene.world.charges(at: scene.now).count - before], [0, 1, 1])
+        }
+    }
+
+    @Test func anAccountThatConfirmsBothAddressesGainsTheCorrectedGifts() async throws {
+        try await GuestScene.run { scene in
+            let gift = try await Self.giveMonthly(scene)
+            try await Self.correct(scene, to: Self.new)
+            let vera = try await Self.signUp("vera", scene)
+            try await scene.patch("/v1/users/me", #"{"email": "\#(Self.new)"}"#, vera.accessToken)
+            try await expectEqual(Self.gifts(vera.accessToken, scene), [])
+            try await Self.confirm(Self.new, of: vera, scene)
+            try await expectEqual(Self.gifts(vera.accessToken, scene), [gift])
+        }
+    }
+
+    @Test func emailsAboutEarlierOrdersFollowACorrection() async throws {
         try await GuestScene.run { scene in
             _ = try await Self.giveMonthly(scene)
+            let order = try await scene.buySeat(scene.visit(), from: GuestScene.card)
+            let link = try await scene.link(to: String(order.dropFirst("/v1/reservations/".count)))
             try await Self.correct(scene, to: Self.new)
-            let stranger = try await Self.signUp("mallory", scene)
-            try await expectEqual(Self.gifts(stranger.accessToken, scene), [])
-            try await Self.move(stranger, to: "mallory@example.org", scene)
-            try await expectEqual(Self.gifts(stranger.accessToken, scene), [])
-            try await expectEqual(Self.renew(scene).new.count, 1)
+            try await expectEqual(scene.open(link).status, 201)
+            try await scene.runJobs(after: .seconds(1))
+            var sent = try await scene.mails().count
+            try await scene.buySeat(scene.visit(), from: GuestScene.card)
+            try await expectEqual(scene.mails().dropFirst(sent).map { $0.contains("token=") }, [true])
+
+            sent = try await scene.mails().count
+            let refund = try await scene.send(.post, order + "/refunds", scene.organizer.accessToken, "{}")
+            try requireComparison(refund.status, <, 300, "\(refund.text)")
+            try await expectEqual(scene.mails().count, sent)
+            let redirected = try await scene.mails(to: Self.new)
+            expect(!redirected.isEmpty)
+            for mail in redirected { mail.expect(lacks: "token=") }
         }
     }
 

@@ -168,12 +168,17 @@ import Testing
             try await expectEqual(world.client.send(.delete, uri, as: world.owner).status, 204)
             try await world.runJobs(after: .seconds(10))
             expectEqual(world.sentMails(after: sent).map(\.recipient), [])
-            try await expectEqual(formerMailbox.open("/guest/data/export.json").status, 409)
-            try await formerMailbox.open("/me/gifts").text.expect(lacks: "£12")
+            func expectNothingOfTheEarlierGifts() async throws {
+                try await formerMailbox.open("/guest/data/export.json").text
+                    .expect(has: "donorRecords", lacks: ":1200", ":44400", "new@example.org", "Toboso")
+                try await formerMailbox.open("/me/gifts").text.expect(lacks: "£12")
+            }
+            try await expectNothingOfTheEarlierGifts()
+            try await formerMailbox.open("/guest/data").text.expect(has: "has corrected this email address")
             try await scene.give(100)
             try await world.runJobs(after: .seconds(10))
-            try await expectEqual(formerMailbox.open("/guest/data/export.json").status, 409)
-            try await formerMailbox.open("/me/gifts").text.expect(lacks: "£12")
+            expectContains(world.sentMails(after: sent).map(\.recipient), scene.email)
+            try await expectNothingOfTheEarlierGifts()
         }
     }
 
