@@ -69,10 +69,16 @@ import Testing
         try await expectEqual(send(4, from: world.sam), .sent)
     }
 
-    @Test func subscribingAgainLiftsAComplaintOnlyForThatSender() async throws {
+    @Test(arguments: ["", "+raffles"]) func subscribingAgainLiftsAComplaintOnlyForThatSender(tag: String) async throws {
         let world = try await QuotaFixture(mailsPerDay: 10)
         func send(_ number: UInt64, from sender: UserID) async throws -> MailFate? {
-            try await world.queue(number, to: .address, .account(sender), notice: QuotaFixture.Raffles.templates[1])
+            try await world.queue(
+                number,
+                to: .address,
+                .account(sender),
+                notice: QuotaFixture.Raffles.templates[1],
+                tag: tag
+            )
             try await world.runJobs(after: .days(1))
             return try await world.status(number)?.fate
         }

@@ -60,7 +60,8 @@ struct QuotaFixture: DomainFixture {
         _ number: UInt64,
         to addressee: Addressee,
         _ cause: MailCause? = nil,
-        notice: Notice = Raffles.templates[0]
+        notice: Notice = Raffles.templates[0],
+        tag: String = ""
     ) async throws {
         let notifier = Notifier(settings: jobs.settings)
         let snapshot = try await database.snapshot()
@@ -72,7 +73,7 @@ struct QuotaFixture: DomainFixture {
         switch addressee {
         case .address:
             let mail = AddressMail(
-                to: addressee.email,
+                to: addressee.email.replacing("@", with: tag + "@"),
                 notice: notice,
                 subject: subject,
                 cause: cause,

@@ -81,7 +81,7 @@ extension DeliveryService {
         guard settings.hasMail else { return .refusedForNow(reason: "No mail server is configured.") }
         let mailbox = MailboxID(context.address, mailTokens)
         if !context.notice.ignoresBounces, try await isBounced(mailbox, delivery, context) { return .blockedAddress }
-        let optOut = SenderOptOut(delivery, context.notice, mailbox, mailTokens)
+        let optOut = SenderOptOut(delivery, context.notice, mailbox, mailTokens, at: services.database.level)
         if try await optOut?.isChosen(in: context.snapshot) == true { return .optedOut }
         guard let (text, content) = try await compose(context, links: links, attempt: run.attempt) else {
             return .obsolete

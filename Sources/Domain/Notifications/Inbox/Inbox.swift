@@ -261,13 +261,14 @@ public struct Inbox: Sendable {
 
     /// What the token of an unsubscribe link names.
     private enum Subscription {
-        case mailbox(UInt64, scope: UInt64)
+        /// `tagged` is the fingerprint of the exact address, if that has a `+tag`.
+        case mailbox(UInt64, scope: UInt64, tagged: UInt64?)
         case user(UserID, Topic)
     }
 
     private func subscription(_ token: String) throws(DomainError) -> Subscription {
-        if let numbers = tokens.verify(MailboxStatus.optOutPurpose, token), numbers.count == 2 {
-            return .mailbox(numbers[0], scope: numbers[1])
+        if let numbers = tokens.verify(MailboxStatus.optOutPurpose, token), numbers.count >= 2 {
+            return .mailbox(numbers[0], scope: numbers[1], tagged: numbers.dropFirst(2).first)
         }
         guard let (user, topic) = LinkTokens(settings.linkKeys, secrets).subscription(token) else {
             throw DomainError.notFound
@@ -282,7 +283,7 @@ public struct Inbox: Sendable {
         let subscription = try subscription(token)
         _ = try await services.database.transact { txn in
             switch subscription {
-            case .mailbox(let fingerprint, let scope): try await txn.changeMailbox(fingerprint) { $0.stop(scope) }
+            case .mailbox(let fingerprint, let scope, _): try await txn.changeMailbox(fingerprint) { $0.stop(scope) }
             case .user(let user, let topic): try await txn.unsubscribe(user, from: topic)
             }
         }
@@ -295,7 +296,10 @@ public struct Inbox: Sendable {
         let subscription = try subscription(token)
         _ = try await services.database.transact { txn in
             switch subscription {
-            case .mailbox(let fingerprint, let scope): try await txn.changeMailbox(fingerprint) { $0.allow(scope) }
+            case .mailbox(let mailbox, let scope, let tagged):
+                for fingerprint in [mailbox, tagged].compactMap(\.self) {
+                    try await txn.changeMailbox(fingerprint) { $0.allow(scope) }
+                }
             case .user(let user, let topic): try await txn.subscribe(user, to: topic)
             }
         }

@@ -19,7 +19,7 @@ struct SenderOptOut {
     let token: String?
 
     /// Returns nil if the recipient cannot opt out of the email's sender.
-    init?(_ delivery: Delivery, _ notice: Notice, _ mailbox: MailboxID, _ tokens: MailTokens) {
+    init?(_ delivery: Delivery, _ notice: Notice, _ mailbox: MailboxID, _ tokens: MailTokens, at level: FeatureLevel) {
         guard delivery.mail?.isOptional ?? (delivery.sender != nil) else { return nil }
         if let organization = delivery.mail?.sender {
             scope = organization.optOutScope
@@ -35,7 +35,9 @@ struct SenderOptOut {
         }
         self.mailbox = mailbox
         topic = delivery.mail == nil ? nil : notice.topic
-        token = tokens.sign(MailboxStatus.optOutPurpose, [mailbox.mailbox, scope])
+        // A complaint is stored for the address with its tag. A node of level 8 refuses a link that names that too.
+        let tagged = mailbox.address != mailbox.mailbox && level >= .addressDeliveries ? [mailbox.address] : []
+        token = tokens.sign(MailboxStatus.optOutPurpose, [mailbox.mailbox, scope] + tagged)
     }
 
     func isChosen(in snapshot: Snapshot) async throws -> Bool {
