@@ -5,7 +5,7 @@ import DomainEvents
 package import DomainPayments
 
 /// A donation that repeats until the donor, or the organization that receives it, ends it. An organization ends only
-/// its own shares. The others continue, unless they are too small for a card payment.
+/// its own shares. The others continue, or wait for the donor if they are too small for a card payment.
 ///
 ///     processing ── first donation paid ──▶ active ◀──▶ paused
 ///         └── first donation declined ──▶ declined                  any status ──▶ ended
@@ -124,8 +124,8 @@ public struct RecurringGift: Record, Hashable {
         case donor = 1
         /// Payment failed several times in a row, or a ``StopCause`` applies.
         case notPaid = 2
-        /// Its events are closed or cancelled, except for shares that are too small for a card payment. Below feature
-        /// level 9, one event that was closed or over was enough.
+        /// Its events are closed or cancelled, or their organizations have ended their shares, except for shares that
+        /// are too small for a card payment. Below feature level 9, one event that was closed or over was enough.
         case eventClosed = 3
         /// Its organizations have paused all its shares.
         case organizer = 4

@@ -7,6 +7,7 @@ import KVStore
 extension RecurringGifts {
     func changeAmounts(_ change: Change, of gift: inout RecurringGift, in txn: Transaction) throws {
         guard let allocations = try change.newAllocations(for: gift.gift.allocations.map(\.event)) else { return }
+        if allocations != gift.gift.allocations { gift.isTooSmall = false }
         try setAllocations(allocations, of: &gift, at: change.amountPointer, in: txn)
     }
 
@@ -31,7 +32,6 @@ extension RecurringGifts {
         // The donor names the amount to charge, so a covered fee is part of it.
         if wanted.options.coveredFee > 0 { wanted.options.coveredFee = donations.cardFee.part(of: wanted.total.amount) }
         try gift.revise(in: txn) { $0.gift = wanted }
-        gift.isTooSmall = false
     }
 }
 

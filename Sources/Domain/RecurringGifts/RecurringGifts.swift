@@ -204,7 +204,10 @@ public struct RecurringGifts: Sendable {
             try gift.pause(.donor, at: now, in: txn)
         } else if change.isActive == true {
             if !gift.withheld.isEmpty { try gift.revise(in: txn) { $0.withheld = [] } }
-            if gift.status == .paused { try await resume(&gift, in: txn) }
+            if gift.status == .paused {
+                guard try await installment(of: gift, in: txn).gift != nil else { throw DomainError.noOpenShare }
+                try await resume(&gift, in: txn)
+            }
         }
         guard let next = change.next else { return }
         gift.failures = 0
@@ -213,9 +216,8 @@ public struct RecurringGifts: Sendable {
         try gift.wait(for: next, in: txn)
     }
 
-    /// Resumes a paused gift, if something can be charged.
+    /// Resumes a paused gift, unless its card must not be charged.
     func resume(_ gift: inout RecurringGift, in txn: Transaction) async throws {
-        guard try await installment(of: gift, in: txn).gift != nil else { throw DomainError.noOpenShare }
         guard gift.stopCause != .cardUnusable else { throw DomainError.newCardNeeded }
         if try await txn.hasOpenDispute(gift) { throw DomainError.disputeOpen }
         try gift.resume(at: await txn.now(), in: txn)

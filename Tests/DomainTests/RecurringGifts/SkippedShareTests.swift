@@ -10,8 +10,10 @@ import Testing
 @testable import DomainPayments
 @testable import DomainRecurringGifts
 
-/// A weekly gift by card of $11 to a fund and $6 to an appeal, and the states that earlier releases left it in.
+/// A weekly gift by card of $11 to a fund and $6 to another organization's appeal, and the states that earlier releases
+/// left it in.
 @Suite struct SkippedShareTests {
+    private static let otherOrganizer = UserID(77)
     private let platform: PaymentFixture
     private let fund: EventID
     private let appeal: EventID
@@ -20,7 +22,7 @@ import Testing
     init() async throws {
         platform = try await PaymentFixture.make()
         fund = try await platform.event()
-        appeal = try await platform.event()
+        appeal = try await platform.event(of: Self.otherOrganizer)
         var gift = platform.gift(1_100, to: fund)
         gift.allocations.append(.init(event: appeal, amount: 600))
         let draft = RecurringGiftDraft(gift, .weekly, from: .init(source: "tok_ok"))
@@ -38,7 +40,7 @@ import Testing
     }
 
     private func closeAppeal() async throws {
-        _ = try await platform.node.events.bring(appeal, to: .closed, by: TestDomain.organizer, once: nil) {
+        _ = try await platform.node.events.bring(appeal, to: .closed, by: Self.otherOrganizer, once: nil) {
             PaymentFixture.answer($0.id)
         }
     }
@@ -91,6 +93,53 @@ import Testing
         try await platform.change(id, change)
         try await passWeeks(1)
         expectEqual(platform.charges, [1_700, 1_300])
+    }
+
+    // MARK: Changes by the other organization
+
+    private func change(_ change: RecurringGifts.Change, by staff: UserID = otherOrganizer) async throws {
+        _ = try await platform.services.database.transact { txn in
+            try await platform.gifts.change(id, of: TestDomain.donor, for: .personal(staff), change, by: staff, in: txn)
+        }
+    }
+
+    @Test(arguments: [(8, "lapsed event-closed"), (9, "lapsed below-minimum")] as [(FeatureLevel, String)])
+    func endingOneShareLeavesASmallRestToTheDonor(level: FeatureLevel, mark: String) async throws {
+        platform.model.level = level
+        platform.world.limits = AmountLimits(minimum: 1_200)
+        _ = try await platform.services.database.transact { txn in
+            try await platform.gifts.end(id, of: TestDomain.donor, for: .personal(Self.otherOrganizer), in: txn)
+        }
+        try await expectEqual(state(), mark)
+        try await passWeeks(2)
+        try await expectEqual(notices().sorted(), ["recurring-gift-ended", "recurring-gift-stopped"])
+        var raise = RecurringGifts.Change(isActive: true)
+        await expectThrows(DomainError.noOpenShare) { try await platform.change(id, raise) }
+        raise.amount = 1_300
+        try await platform.change(id, raise)
+        try await passWeeks(1)
+        expectEqual(platform.charges, [1_700, 1_300])
+    }
+
+    @Test func pausingOneShareMarksASmallRestAtOnce() async throws {
+        platform.world.limits = AmountLimits(minimum: 1_200)
+        try await change(.init(isActive: false))
+        try await expectEqual(state(), "lapsed below-minimum")
+        var lower = RecurringGifts.Change()
+        lower.amount = 500
+        try await change(lower)
+        try await expectEqual(state(), "lapsed below-minimum")
+        try await passWeeks(1)
+        try await expectEqual(notices().count { $0 == "recurring-gift-reduced" }, 1)
+
+        // Neither share is enough alone, so the first to resume must not be refused.
+        try await change(.init(isActive: false), by: TestDomain.organizer)
+        try await change(.init(isActive: true), by: TestDomain.organizer)
+        try await expectEqual(state(), "lapsed below-minimum")
+        try await change(.init(isActive: true))
+        try await expectEqual(state(), "active -")
+        try await passWeeks(1)
+        expectEqual(platform.charges, [1_700, 1_600])
     }
 
     // MARK: Earlier releases

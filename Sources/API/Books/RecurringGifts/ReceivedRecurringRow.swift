@@ -50,10 +50,10 @@ extension RecurringGiftState {
         case .donor: "The donor paused it."
         case .organizer: "Your organization paused it."
         case .eventClosed where status == .paused: "The cause is closed."
-        case .eventClosed: "It was paused when a cause stopped accepting gifts. Only the donor can resume it."
+        case .eventClosed: "It was paused when one of its shares stopped. Only the donor can resume it."
         case .eventOver: "The event is over. Set a later end to continue, or close the event."
         case .eventHidden: "The cause is hidden. The gift continues when it is shown again."
-        case .belowMinimum: "Another share is skipped, and the rest is too small for a card payment."
+        case .belowMinimum: "Without another share, it is too small for a card payment. The donor was asked to raise it."
         case .donorBlocked: "The donor’s account is blocked."
         }
     }

@@ -71,7 +71,7 @@ struct RecurringGiftListRoutes: SimpleRouteGroup {
             Route(
                 .delete(path),
                 "Stops the organization's shares for good.",
-                details: "Idempotent. Other organizations' shares continue, unless they are too small for a card.",
+                details: "Idempotent. Other organizations' shares continue, or lapse if they are too small for a card.",
                 for: .users(foreign: 404),
                 reply: .nothing
             ) { call in

@@ -140,7 +140,7 @@ extension RecurringGift {
         case _ where isDisputed: tr("One of the gifts is disputed. Nothing is charged until your bank has decided.")
         case _ where stopCause == .cardUnusable: tr("Your bank does not allow us to charge this card without you.")
         case (.paused, .eventClosed?):
-            tr("It was paused when a cause stopped accepting gifts. You will not be charged until you resume.")
+            tr("It was paused when one of its shares stopped. You will not be charged until you resume.")
         case (.paused, .notPaid?) where stopCause == .disputed:
             tr("One of the gifts was disputed. You will not be charged until you resume.")
         case (.paused, .notPaid?):

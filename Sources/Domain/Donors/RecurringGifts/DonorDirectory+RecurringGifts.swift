@@ -124,8 +124,7 @@ extension DonorDirectory {
         }
     }
 
-    /// Ends the organization's shares, and notifies the donor. The whole gift ends if the other shares are too small
-    /// for a card payment. Idempotent.
+    /// Ends the organization's shares, and notifies the donor. Idempotent.
     package func stopRecurringGift(
         _ transaction: TransferID,
         of organization: OrganizationID,

@@ -30,27 +30,25 @@ extension Notices {
         variant: "too-small",
         [
             .english: .init(
-                "Your recurring gift of {amount} has stopped",
-                "A cause that it supports no longer accepts gifts, and the rest is too small for a card "
-                    + "payment. You will not be charged again, unless you raise the amount and resume "
-                    + "it.\n\n{causes}"
+                "Your recurring gift of {amount} is paused",
+                "One of its shares has ended, and the rest is too small for a card payment. You will not be "
+                    + "charged again, unless you raise the amount and resume the gift.\n\n{causes}"
             ),
             .german: .init(
-                "Ihre regelmäßige Spende von {amount} ist beendet",
-                "Eine ihrer Veranstaltungen nimmt keine Spenden mehr an, und der Rest ist für eine "
-                    + "Kartenzahlung zu klein. Es wird nichts mehr abgebucht, es sei denn, Sie erhöhen den Betrag "
-                    + "und setzen die Spende fort.\n\n{causes}"
+                "Ihre regelmäßige Spende von {amount} ruht",
+                "Einer ihrer Anteile ist beendet, und der Rest ist für eine Kartenzahlung zu klein. Es wird "
+                    + "nichts mehr abgebucht, es sei denn, Sie erhöhen den Betrag und setzen die Spende "
+                    + "fort.\n\n{causes}"
             ),
             .spanish: .init(
-                "Su donación periódica de {amount} ha terminado",
-                "Uno de sus eventos ya no acepta donaciones, y el resto es demasiado poco para un pago con "
-                    + "tarjeta. No se cobrará nada más, salvo que aumente el importe y la reanude.\n\n{causes}"
+                "Su donación periódica de {amount} está en pausa",
+                "Una de sus partes ha terminado, y el resto es demasiado poco para un pago con tarjeta. No se "
+                    + "cobrará nada más, salvo que aumente el importe y reanude la donación.\n\n{causes}"
             ),
             .french: .init(
-                "Votre don régulier de {amount} s'est arrêté",
-                "L'un de ses événements n'accepte plus de dons, et le reste est trop faible pour un paiement "
-                    + "par carte. Plus rien ne sera débité, sauf si vous augmentez le montant et reprenez le "
-                    + "don.\n\n{causes}"
+                "Votre don régulier de {amount} est suspendu",
+                "L'une de ses parts a pris fin, et le reste est trop faible pour un paiement par carte. Plus "
+                    + "rien ne sera débité, sauf si vous augmentez le montant et reprenez le don.\n\n{causes}"
             ),
         ]
     )

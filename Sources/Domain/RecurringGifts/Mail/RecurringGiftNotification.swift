@@ -14,7 +14,7 @@ struct RecurringGiftNotification: Job {
         case failed = 1
         /// Repeated payment failures have paused the recurring gift.
         case paused = 2
-        /// Its events have closed, so it is paused.
+        /// Its shares have ended or their events have closed, so it is paused.
         case eventClosed = 3
         /// A yearly donation is due in a week.
         case upcoming = 4

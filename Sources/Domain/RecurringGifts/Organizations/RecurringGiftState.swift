@@ -27,7 +27,7 @@ package struct RecurringGiftState: Hashable, Sendable {
         case eventClosed = "event-closed"
         case eventOver = "event-over"
         case eventHidden = "event-hidden"
-        /// Other shares are skipped, and the rest is too small for a card payment.
+        /// Other shares are skipped or have ended, and the rest is too small for a card payment.
         case belowMinimum = "below-minimum"
         case donorBlocked = "donor-blocked"
 
@@ -68,7 +68,7 @@ extension RecurringGift {
         if withheld.contains(event.id) { return paused(.organizer) }
         if event.isHidden { return lapsed(.eventHidden) }
         if event.details.isOver(at: now) { return lapsed(.eventOver) }
-        if isTooSmall, !isWhole || !withheld.isEmpty { return lapsed(.belowMinimum) }
+        if isTooSmall, status == .paused || !isWhole || !withheld.isEmpty { return lapsed(.belowMinimum) }
         if status == .paused { return lapsed(.eventClosed) }
         if isBlocked { return paused(.donorBlocked) }
         return failures > 0 ? .init(status: .retrying, reason: .notPaid) : .init(status: .active, reason: nil)

@@ -6,8 +6,11 @@ package import KVStore
 
 /// What an organization can do with its own shares of a recurring gift, even an anonymous one. The donor is notified of
 /// each change. The caller checks the permission.
+///
+/// An organization never ends another's shares. If its change leaves too little for a card payment, the other shares
+/// lapse in the same commit, and the donor is told how to continue them.
 extension RecurringGifts {
-    /// Ends an organization's shares. The other shares go on, unless they are too small for a card payment.
+    /// Ends an organization's shares, and the gift if it has no others.
     ///
     /// - Returns: False if the organization had no running share.
     package func end(
@@ -19,15 +22,13 @@ extension RecurringGifts {
         guard let (old, own) = try await shares(of: organization, in: id, of: donor, txn) else { return false }
         var gift = old
         let rest = part(of: old.gift, for: Set(old.gift.allocations.map(\.event)).subtracting(own))
-        var errors = ValidationErrorCollector()
-        if old.isFromCard { donations.payments?.check(rest.total, amount: "", currency: "", &errors) }
-        if rest.allocations.isEmpty || (try? errors.finish()) == nil {
+        if rest.allocations.isEmpty {
             try await end(&gift, in: txn)
         } else {
             try gift.revise(in: txn) { $0.gift = rest }
             gift.skipped.removeAll(where: own.contains)
             gift.withheld.removeAll(where: own.contains)
-            try gift.pauseIfFullyWithheld(at: services.now, in: txn)
+            try await followShares(of: &gift, in: txn)
         }
         try await txn.update(gift, replacing: old)
         try notify(.endedByOrganization, of: gift, from: organization, by: nil, in: txn)
@@ -60,16 +61,32 @@ extension RecurringGifts {
         if change.isActive == false, !isWithheld {
             guard gift.status == .active else { throw illegal }
             try gift.revise(in: txn) { $0.withheld += own }
-            try gift.pauseIfFullyWithheld(at: services.now, in: txn)
             try notify(.pausedByOrganization, of: gift, from: organization, by: user, in: txn)
         } else if change.isActive == true, isWithheld || gift.status == .paused {
             guard isWithheld, gift.mayBeResumedByOrganization else { throw illegal }
             try gift.revise(in: txn) { $0.withheld.removeAll(where: own.contains) }
-            if gift.status == .paused { try await resume(&gift, in: txn) }
+            if gift.status == .paused {
+                // Shares that are too small together can only return one after the other.
+                let installment = try await installment(of: gift, in: txn)
+                guard installment.gift != nil || installment.isTooSmall else { throw DomainError.noOpenShare }
+                try await resume(&gift, in: txn)
+            }
             try notify(.resumedByOrganization, of: gift, from: organization, by: user, in: txn)
         }
-        if gift != old { try await txn.update(gift, replacing: old) }
-        return gift != old
+        guard gift != old else { return false }
+        try await followShares(of: &gift, in: txn)
+        try await txn.update(gift, replacing: old)
+        return true
+    }
+
+    /// Applies what an organization's change means for the gift as a whole, without waiting for its next date.
+    private func followShares(of gift: inout RecurringGift, in txn: Transaction) async throws {
+        guard gift.status == .active else { return }
+        if gift.gift.allocations.map(\.event).allSatisfy(gift.withheld.contains) {
+            try gift.pause(.organizer, at: services.now, in: txn)
+        } else {
+            try await gift.follow(installment(of: gift, in: txn), at: services.now, in: txn)
+        }
     }
 
     /// Returns the recurring gift that a payment belongs to, given the gateway's id of the payment.
@@ -128,9 +145,4 @@ extension RecurringGifts {
 extension RecurringGift {
     /// Whether nothing but pauses by organizations keeps the gift from being charged.
     var mayBeResumedByOrganization: Bool { status == .active || pauseReason == .organizer && stopCause == nil }
-
-    /// Pauses the whole gift if its organizations have paused every share.
-    fileprivate mutating func pauseIfFullyWithheld(at now: Instant, in txn: Transaction) throws(TransactionError) {
-        if gift.allocations.allSatisfy({ withheld.contains($0.event) }) { try pause(.organizer, at: now, in: txn) }
-    }
 }
