@@ -1,7 +1,9 @@
 import Domain
 import FoundationEssentials
 import HTTPTypes
+import Hummingbird
 import HummingbirdTesting
+import NIOConcurrencyHelpers
 import NIOCore
 import PaymentSandbox
 import TestAssertions
@@ -58,6 +60,23 @@ import Testing
                 )
             }
         }
+    }
+
+    @Test func aSavedCardIsChargedOnlyAfterItsCustomerHasLostTheirAddress() async throws {
+        let addresses = NIOLockedValueBox<[String?]>([])
+        let router = Router()
+        router.post("/v1/customers/cus_1") { request, _ -> Response in
+            let address = try await StripeForm(body: request)["email"]
+            addresses.withLockedValue { $0.append(address) }
+            throw StripeError(status: .forbidden, code: "", message: "No.")
+        }
+        var charge = CardCharge(payment: PaymentID(8), money: Money(2_500, "USD"), source: "pm_1")
+        charge.keptCard = KeptCard(method: "pm_1", customer: "cus_1")
+        try await SandboxServer.serve(router) { [charge] gateway, _ in
+            let response = await gateway.createIntent(charge, attempt: 1, timeout: Self.timeout)
+            expectEqual(response.error?.kind, .keyRefused)
+        }
+        expectEqual(addresses.withLockedValue { $0 }, [""])
     }
 
     @Test func aDeclinedCardLeavesTheSessionOpenAndAGoodOnePaysOnce() async throws {

@@ -3,8 +3,8 @@ import DomainCalendar
 public import DomainCore
 public import DomainDonations
 import DomainEvents
-public import DomainNotifications
-import DomainPayments
+package import DomainNotifications
+package import DomainPayments
 public import KVStore
 
 /// Creates, changes and ends recurring gifts, paid from the donor's wallet or card. The renewal jobs are in
@@ -15,16 +15,24 @@ public struct RecurringGifts: Sendable {
 
     let services: Services
     let donations: Donations
+    let reconciliation: Reconciliation
     let notifier: Notifier
 
     /// Creates the service.
     ///
     /// - Parameters:
     ///   - donations: Makes the individual donations.
+    ///   - reconciliation: Finds the lost charges that the customer of a gift's card does not show.
     ///   - notifications: The settings for notifying donors.
-    public init(_ services: Services, donations: Donations, notifications: NotificationSettings) {
+    package init(
+        _ services: Services,
+        donations: Donations,
+        reconciliation: Reconciliation,
+        notifications: NotificationSettings
+    ) {
         self.services = services
         self.donations = donations
+        self.reconciliation = reconciliation
         notifier = Notifier(settings: notifications)
     }
 

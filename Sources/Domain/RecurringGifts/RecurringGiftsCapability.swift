@@ -28,6 +28,7 @@ package enum RecurringGiftsCapability: NotificationProvider {
         let gifts = RecurringGifts(
             registry.services,
             donations: registry[Donations.self],
+            reconciliation: registry[Reconciliation.self],
             notifications: registry[NotificationSettings.self]
         )
         registry.add(gifts, jobHandlers: gifts.handlers)

@@ -33,6 +33,13 @@ extension StripeGateway {
             request.add("payment_method", charge.source)
         }
         request.add("customer", charge.keptCard?.customer)
+        // An account can have Stripe send receipts to the customer's address, which may be a former one.
+        if let card = charge.keptCard,
+            case .failure(let error) = await deleteAddress(ofCustomer: card.customer, timeout: timeout),
+            !error.isMissingObject
+        {
+            return .failure(error)
+        }
         if charge.keepsCard {
             // Stripe saves cards on customers. This customer has only this card and no personal data.
             let customer = StripeRequest(path: "/v1/customers", key: Self.key(attempt, charge.ledger) + "-customer")
@@ -92,6 +99,13 @@ extension StripeGateway {
         )
         return await call(request, for: StripeList<StripeIntent>.self, timeout)
             .map { $0.data.filter { $0.customer == id }.map(\.intent) }.mapError(\.error)
+    }
+
+    /// `POST /v1/customers/{id}`
+    package func deleteAddress(ofCustomer id: String, timeout: Duration) async -> GatewayResponse<Void> {
+        guard Self.isID(id) else { return .failure(Self.invalidID) }
+        let request = StripeRequest(path: "/v1/customers/\(id)", fields: [("email", "")])
+        return await call(request, for: StripeObjectID.self, timeout).map { _ in () }.mapError(\.error)
     }
 
     /// `POST /v1/payment_methods/{id}/detach`

@@ -39,7 +39,18 @@ struct RecurringFixture: DomainFixture {
     ) {
         self.cards = cards
         let settings = NotificationSettings()
-        gifts = RecurringGifts(cards.services, donations: cards.donations, notifications: settings)
+        let reconciliation = Reconciliation(
+            cards.services,
+            payments: cards.payments,
+            refunds: cards.refunds,
+            disputes: cards.disputes
+        )
+        gifts = RecurringGifts(
+            cards.services,
+            donations: cards.donations,
+            reconciliation: reconciliation,
+            notifications: settings
+        )
         notifications = Notifications(
             cards.services,
             settings,

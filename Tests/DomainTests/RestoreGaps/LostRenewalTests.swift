@@ -181,6 +181,41 @@ import Testing
         expectEqual(new.charges.count { $0 == 700 }, 3)
     }
 
+    /// The lost repair has created a new customer, of whom the image knows nothing.
+    @Test(arguments: [true, false])
+    func aLostRepairIsFoundAlthoughItsCustomerIsUnknown(hasFailedInImage: Bool) async throws {
+        let url = "https://gala.example.org/"
+        func repair(in platform: PaymentFixture) async throws -> IdempotentResult {
+            try await platform.gifts.repair(gift, returnURL: url, once: platform.key()) { PaymentFixture.answer($0.id) }
+        }
+        let card = try require(try await old.gifts.gift(gift, for: TestDomain.donor).record.card)
+        old.world.perform(.deleteCustomer(card.customer), at: old.now)
+        var image = try await old.backUp()
+        try await old.runJobs(after: .days(7))
+        try await old.runJobs(after: .seconds(60))
+        if hasFailedInImage { image = try await old.backUp() }
+        _ = try await repair(in: old)
+        try await old.payOnPages()
+        try requireComparison(old.charges, ==, [1_000, 1_000])
+
+        let new = old.boot(image)
+        if hasFailedInImage {
+            try await expectEqual(repair(in: new).refusal, "nothing-due")
+        } else {
+            _ = try await new.gifts.changeCard(gift, returnURL: url, by: TestDomain.donor, once: nil) {
+                PaymentFixture.answer($0.id)
+            }
+            let page = try require(try await new.gifts.gift(gift, for: TestDomain.donor).record.cardChange?.url)
+            try require(new.world.pay(session: page, with: .ok, at: new.now))
+            _ = try await new.gifts.gift(gift, for: TestDomain.donor)
+        }
+        try await new.runJobs(after: .days(2), steps: 2)
+        expectEqual(new.charges, [1_000, 1_000])
+        try await new.runJobs(after: .days(5))
+        expectEqual(new.charges, [1_000, 1_000, 1_000])
+        try await expectEqual(new.reconcile(), [])
+    }
+
     @Test func aGiftThatBeganInTheGapGoesOn() async throws {
         let backup = try await old.backUp()
         try await old.giveWeekly(700, to: event)

@@ -19,7 +19,7 @@ BAD_CARD = "4000 0000 0000 0002"
 CHECKOUT = {"type": "checkout", "returnUrl": "https://gala.example/back"}
 # The nodes read these lists only for renewals and after a restore.
 UNUSED_BY_NODES = ("GET /v1/payment_intents", "GET /v1/checkout/sessions", "GET /v1/disputes")
-ONLY_PROBED = {"GET /v1/charges/{id}", "POST /v1/customers/{id}", "GET /v1/setup_intents/{id}"}
+ONLY_PROBED = {"GET /v1/charges/{id}", "GET /v1/setup_intents/{id}"}
 
 Exchange = collections.namedtuple("Exchange", "method target headers request status response")
 

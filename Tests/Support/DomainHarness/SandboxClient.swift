@@ -196,6 +196,10 @@ package struct SandboxClient: PaymentGateway {
         }
     }
 
+    package func deleteAddress(ofCustomer id: String, timeout: Duration) async -> GatewayResponse<Void> {
+        await read(timeout) { book, _ in book.customers.contains(id) ? () : nil }
+    }
+
     package func payerAddress(ofIntent id: String, timeout: Duration) async -> GatewayResponse<String?> {
         await read(timeout) { book, now in book.allSessions(at: now).filter { $0.intent == id } }
             .map { $0.first?.parameters.customerEmail }

@@ -121,9 +121,11 @@ extension Payments {
             }
         }
         var response = await create(request)
-        if case .failure(let error) = response, error.code == "resource_missing", request.customer != nil {
+        if case .failure(let error) = response, error.isMissingObject, request.customer != nil {
             // Staff can delete a customer in the gateway's dashboard. The card is then saved for a new customer.
+            // The page asks for the address, as it does for the old one: a guest's may have changed since their gift.
             request.customer = nil
+            request.customerEmail = nil
             response = await create(request)
         }
         if case .failure(let error) = response, error.code == "email_invalid" {

@@ -60,6 +60,10 @@ package protocol PaymentGateway: Sendable {
     /// lag behind new intents.
     func intents(ofCustomer id: String, timeout: Duration) async -> GatewayResponse<[PaymentIntent]>
 
+    /// Deletes a customer's email address, so that the gateway neither shows it nor writes to it. The error
+    /// ``GatewayError/isMissingObject`` means that the customer was deleted.
+    func deleteAddress(ofCustomer id: String, timeout: Duration) async -> GatewayResponse<Void>
+
     // MARK: Hosted checkout
 
     /// Returns the email address with which an intent's session was opened or paid, or nil if the intent has no

@@ -66,6 +66,19 @@ extension Payments {
         return ChargeReport(nil, declined: .cancelled)
     }
 
+    /// Prepares the customer of a card for the gateway's page, which would not let the payer change a former address.
+    ///
+    /// - Returns: False if the customer was deleted.
+    /// - Throws: ``GatewayUnavailable``.
+    package func prepareCustomer(of card: KeptCard) async throws -> Bool {
+        let gateway = try await matchingGateway()
+        switch await observed(gateway.deleteAddress(ofCustomer: card.customer, timeout: answerTime)) {
+        case .success: return true
+        case .failure(let error) where error.isMissingObject: return false
+        case .failure(let error): throw GatewayUnavailable(reason: error.message)
+        }
+    }
+
     package func reportSkippedRenewal(of gift: some Identifier, on date: Instant) async {
         await incidents.raise(.renewalSkipped, "The latest is that of recurring gift \(gift) on \(date).")
     }
@@ -80,6 +93,9 @@ extension Payment {
 }
 
 extension GatewayError {
+    /// Whether the request has named an object that the gateway does not have.
+    package var isMissingObject: Bool { code == "resource_missing" }
+
     /// Whether a list request has failed for good: a compatible server may lack the route or its filter.
     var meansNoList: Bool { kind == .unsupported || kind == .rejected || kind == .notFound }
 }

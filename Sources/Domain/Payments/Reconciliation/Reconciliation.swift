@@ -152,6 +152,25 @@ package final class Reconciliation: Sendable {
         return isClaimed ? try await run(comparisonLifetime: Self.idleComparisonInterval, .recent) : nil
     }
 
+    /// Books the gateway's new transactions now, for a caller who must know of every charge. It compares no balances.
+    ///
+    /// - Throws: ``GatewayUnavailable``, also if transactions remain after the time for a response; or
+    ///   ``TransactionError``. The next call continues the work.
+    package func catchUp() async throws {
+        let gateway = try await payments.matchingGateway()
+        // A ledger without a payment books nothing: see `reportUnlessPaid`.
+        guard try await payments.ledger.storedMode() != nil else { return }
+        let deadline = services.now.advanced(by: payments.answerTime)
+        do {
+            try await retryWaiting(until: deadline)
+            if try await readToEnd(gateway, until: deadline) { return }
+        } catch let error as GatewayError {
+            await payments.record(error)
+            throw GatewayUnavailable(reason: error.message)
+        }
+        throw GatewayUnavailable(reason: "The gateway's latest transactions are still being read.")
+    }
+
     /// Makes the next run due now.
     package func runSoon() async throws {
         try await updateRun { run, _ in run.dueAt = nil }

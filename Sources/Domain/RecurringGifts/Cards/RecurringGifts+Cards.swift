@@ -60,6 +60,7 @@ extension RecurringGifts {
         )
         try faults.finish()
         let screening = try await payments.admit(gift.gift.donor, as: gift.gift.guest)
+        try await prepareCardPage(for: gift)
         // The callback of a decline names no session, and a gift is stored under its donor.
         let reference = "\(gift.id)/\(gift.gift.donor)"
         var request = CheckoutRequest(.setup(reference: reference, gift.gift.currency), successURL: returnURL)
@@ -71,6 +72,16 @@ extension RecurringGifts {
             throw DomainError.invalid("/source/returnUrl", "invalid", error.message)
         case .failure: throw GatewayUnavailable("The payment gateway cannot open its card page now.")
         }
+    }
+
+    /// Prepares for a page that saves a card for the gift.
+    ///
+    /// A lost charge is usually found among those of the card's customer. If the gift has no customer, the page creates
+    /// one, and so may a page that the store has lost. Only the account's own list has the charges of that customer.
+    func prepareCardPage(for gift: RecurringGift) async throws {
+        guard let payments = donations.payments else { return }
+        if let card = gift.card, try await payments.prepareCustomer(of: card) { return }
+        try await reconciliation.catchUp()
     }
 
     /// Handles a callback about a session. Sessions that change no card are ignored.

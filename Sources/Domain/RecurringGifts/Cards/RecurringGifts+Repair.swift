@@ -28,7 +28,8 @@ extension RecurringGifts {
         if try await snapshot.get(key.place.bytes) == nil {
             let found = try await find(id, donor, snapshot).record
             guard services.database.level >= .managedRecurringGifts else { throw DomainError.upgradeNotFinished }
-            // The store may have lost a retry that was paid. Rebuilding it leaves nothing due.
+            // The store may have lost a retry or a repair that was paid. Rebuilding it leaves nothing due.
+            if found.isFromCard, found.isRunning { try await prepareCardPage(for: found) }
             unexplained = try await unexplainedCharges(of: found) ?? []
             snapshot = try await services.database.snapshot()
         }

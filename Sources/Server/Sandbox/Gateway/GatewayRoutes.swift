@@ -42,6 +42,12 @@ struct GatewayRoutes: Sendable {
             _ = try await form(request, ["name", "email", "description", "metadata", "expand"])
             return try await perform(.makeCustomer, request)
         }
+        router.post("/v1/customers/{id}") { request, context in
+            _ = try await form(request, ["email"])
+            return try await retrieve(request, context) { id, book, now in
+                book.customers.contains(id) ? renderer.customer(id, created: now) : nil
+            }
+        }
         router.delete("/v1/customers/{id}") { request, context in
             _ = try await form(request, [])
             return try await perform(.deleteCustomer(try context.parameters.require("id")), request)
@@ -74,12 +80,6 @@ struct GatewayRoutes: Sendable {
 
     /// Routes that nodes use only to find out the key's permissions.
     private func addProbedRoutes(to router: Router<BasicRequestContext>) {
-        router.post("/v1/customers/{id}") { request, context in
-            _ = try await form(request, [])
-            return try await retrieve(request, context) { id, book, now in
-                book.customers.contains(id) ? renderer.customer(id, created: now) : nil
-            }
-        }
         router.get("/v1/charges/{id}") { request, context in
             try await retrieve(request, context) { id, book, now in
                 let transaction = book.intent(String(id.dropFirst("ch_".count)), at: now)?.transaction
