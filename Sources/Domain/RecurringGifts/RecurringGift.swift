@@ -64,6 +64,8 @@ public struct RecurringGift: Record, Hashable {
     var skipped: [EventID] = []
     /// Whether the donor knows that the shares which are not skipped are too small for a card payment.
     var isTooSmall = false
+    /// Whether the latest date has passed without a donation, because the donor was blocked.
+    var wasDonorBlocked = false
     /// The events whose organizations have paused their shares.
     package internal(set) var withheld: [EventID] = []
     /// The URL at which the donor must pay or confirm a payment. Copied from the payment; not stored in this record.
@@ -240,6 +242,7 @@ public struct RecurringGift: Record, Hashable {
         isTooSmall = try reader.flag(ifPresent: 52) ?? false
         withheld = try reader.numbers(53).map { EventID($0) }
         if try reader.flag(ifPresent: 54) == true { undecided?.isRepair = true }
+        wasDonorBlocked = try reader.flag(ifPresent: 55) ?? false
     }
 
     public func write(to writer: inout RecordWriter) {
@@ -274,6 +277,7 @@ public struct RecurringGift: Record, Hashable {
         writer.flag(52, isTooSmall ? true : nil)
         writer.numbers(53, withheld.map(\.rawValue))
         writer.flag(54, undecided?.isRepair == true ? true : nil)
+        writer.flag(55, wasDonorBlocked ? true : nil)
     }
 
     /// The stored form of an allocation.

@@ -20,7 +20,8 @@ extension RecurringGiftsCapability: DependentProvider {
         let consequence =
             switch change.kind {
             case .becoming:
-                "Their shares for this cause stop for good, and their donors are told. Shares for other causes continue."
+                "Their shares for this cause stop for good, and their donors are told. Shares for other causes "
+                    + "continue, unless they are too small for a card."
             case .hiding: "Their shares for this cause are skipped while it is hidden."
             case .copy: "They stay with this cause, and give nothing to the copy."
             }

@@ -105,6 +105,64 @@ import Testing
         }
     }
 
+    /// The list must not show an admin which anonymous gift is that of the user whom they have just blocked.
+    @Test(arguments: [
+        (false, ["donor-blocked", "donor-blocked", "active", "active"]),
+        (true, ["active", "date-skipped", "date-skipped", "active"]),
+    ])
+    func staffSeeThatABlockedDonorsGiftIsNotCharged(isAnonymous: Bool, states: [String]) async throws {
+        try await SiteScene.run { site async throws in
+            let more = #", "interval": "monthly", "anonymous": \#(isAnonymous)"#
+            let made = try await site.give(to: "/v1/recurring-gifts", source: #"{"type": "wallet"}"#, more: more)
+            expectEqual(made.status, 201)
+            func state() async throws -> String? {
+                let list = try await site.client.send(
+                    .get,
+                    "/v1/organizations/\(site.olga.id)/recurring-gifts",
+                    as: site.olga
+                )
+                let gift = try require(list.json["items"].array?.first, "\(list.text)")
+                return gift["reason"].string ?? gift["status"].string
+            }
+            var seen: [String?] = []
+            for step in ["block", "unblock"] {
+                try await expectComparison(site.admin("/v1/users/\(site.dora.id)/\(step)"), <, 300)
+                seen.append(try await state())
+                site.server.backend.advance(by: .seconds(32 * 86_400))
+                try await site.runJobs()
+                seen.append(try await state())
+            }
+            expectEqual(seen, states)
+        }
+    }
+
+    @Test func thePagesThatCloseOrHideAnEventNameItsRecurringGifts() async throws {
+        try await SiteScene.run { site async throws in
+            for more in [#", "interval": "monthly""#, #", "interval": "yearly", "anonymous": true"#] {
+                let made = try await site.give(to: "/v1/recurring-gifts", source: #"{"type": "wallet"}"#, more: more)
+                expectEqual(made.status, 201)
+            }
+            let organizer = try await site.browser(site.olga)
+            let closing = "/organize/\(site.event)/end"
+            let list = "/organizations/\(site.olga.id)/recurring-gifts?event=\(site.event)"
+            let page = try await organizer.open(closing)
+            page.text.expect(has: "If you close it", ": 2, $65.00 in all.", "stop for good")
+            expectContains(page.html, list)
+            try await organizer.open(list).text.expect(has: "Anonymous Active")
+
+            let admin = try await site.browser("admin", "secret")
+            let moderation = try await admin.open("/console/moderation/events/\(site.event)")
+            moderation.text.expect(has: ": 2, $65.00 in all.", "are skipped while it is hidden.")
+            expectNotContains(moderation.html, list)
+            _ = try await admin.send(moderation.form(), ["step": "hide"])
+            try await organizer.open(list).text.expect(has: "The cause is hidden.", lacks: "Anonymous Active")
+            try await organizer.open(closing).text.expect(has: "Recurring gifts", ": 2, ")
+
+            _ = try await organizer.send(page.form(), ["step": "close"])
+            try await organizer.open(list).text.expect(has: "The cause is closed.", lacks: "The cause is hidden.")
+        }
+    }
+
     @Test func onlyApprovedOrganizersAreListedAndOthersSeeTheReason() async throws {
         try await SiteScene.run(listing: "approved") { site async throws in
             let visitor = Browser(site.client.client)

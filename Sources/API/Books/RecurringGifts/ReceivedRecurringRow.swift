@@ -55,6 +55,7 @@ extension RecurringGiftState {
         case .eventHidden: "The cause is hidden. The gift continues when it is shown again."
         case .belowMinimum: "Without another share, it is too small for a card payment. The donor was asked to raise it."
         case .donorBlocked: "The donor’s account is blocked."
+        case .dateSkipped: "The site did not charge its last date. It continues by itself once the site allows that."
         }
     }
 }

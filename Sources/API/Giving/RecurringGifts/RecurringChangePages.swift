@@ -73,7 +73,7 @@ struct RecurringChangePages: SimplePageGroup {
             shares: shares,
             isFromCard: gift.isFromCard,
             hasCheckout: platform.payments.hasGateway,
-            isDue: gift.dueDate(after: last, at: platform.services.now) != nil,
+            isDue: gifts.repairableDate(of: gift, after: last) != nil,
             own: "/me/recurring/\(gift.id)",
             coversFee: gift.gift.options.coveredFee > 0,
             back: back

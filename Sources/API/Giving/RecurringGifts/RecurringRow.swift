@@ -42,6 +42,8 @@ struct RecurringRow: Sendable {
     let skipped: String?
     let latest: Latest
     let repair: Repair?
+    /// Whether card payments have failed, and a new card would resume the gift although there is no ``repair``.
+    let needsCard: Bool
     /// Whether the donor has begun a payment that they can finish on the page of ``latest``.
     let isPaying: Bool
     /// Whether an organization has paused its shares of a gift that is still active.
@@ -83,12 +85,14 @@ struct RecurringRow: Sendable {
         skipped = installment.gift.flatMap { gift.skippedText(charging: $0, events) }
         latest = Latest(last, now: now)
         let mayCharge = !isDisputed && !gift.awaitsDonorsPayment
-        if mayCharge, let payable = installment.gift, let date = gift.dueDate(after: last.record, at: now) {
+        let unpaid = platform.recurringGifts.repairableDate(of: gift, after: last.record)
+        if mayCharge, let payable = installment.gift, let date = unpaid {
             let next = Moment(gift.nextDate(afterPaying: date), now: now)
             repair = Repair(amount: MoneyText.short(payable.total), next: next)
         } else {
             repair = nil
         }
+        needsCard = mayCharge && gift.isFromCard && gift.hasLapsed && installment.gift != nil && repair == nil
         isPaying = gift.awaitsDonorsPayment && gift.status != .processing
         // Resuming would skip the date that a repair pays, so a lapsed gift offers only the repair.
         let mayResume = mayCharge && repair == nil && gift.stopCause != .cardUnusable

@@ -62,8 +62,7 @@ package struct DonorDirectory: Sendable {
         try await DonorReader(of: organization, in: context.snapshot(for: user, of: organization)).duplicates(page)
     }
 
-    /// Ends the organization's shares of a donor's recurring gift, and notifies the donor. The whole gift ends if the
-    /// other shares are too small for a card payment. Idempotent.
+    /// Ends the organization's shares of a donor's recurring gift, and notifies the donor. Idempotent.
     package func stop(
         _ id: RecurringGiftID,
         from donor: DonorID,

@@ -63,6 +63,13 @@ extension RecurringGifts {
             answer(try await txn.recurringGift(awaiting: donation))
         }
     }
+
+    /// Returns the date that a repair would pay now, or nil if none is due or an upgrade is not finished.
+    ///
+    /// - Parameter last: The donation ``RecurringGift/lastDonation``.
+    package func repairableDate(of gift: RecurringGift, after last: Donation) -> Instant? {
+        services.database.level >= .managedRecurringGifts ? gift.dueDate(after: last, at: services.now) : nil
+    }
 }
 
 extension RecordView {
@@ -79,7 +86,7 @@ extension RecurringGift {
     /// latest.
     ///
     /// - Parameter last: The donation ``lastDonation``.
-    package func dueDate(after last: Donation, at now: Instant) -> Instant? {
+    fileprivate func dueDate(after last: Donation, at now: Instant) -> Instant? {
         guard isFromCard, hasLapsed || status == .active && failures > 0 else { return nil }
         if date <= now { return dates(until: now).last }
         return last.status == .declined ? last.date : nil

@@ -68,12 +68,11 @@ extension Snapshot {
         let now = timestamp.instant
         let ids = Set(running.flatMap { $0.gift.allocations.map(\.event) }).sorted()
         let events = Dictionary(uniqueKeysWithValues: zip(ids, try await requiredEvents(ids)))
-        // An admin who blocks a user must not learn which anonymous gift is theirs.
-        let blocked = try await blocked(among: running.filter { !$0.gift.isAnonymous }.map(\.gift.donor))
+        let blocked = try await blocked(among: running.map(\.gift.donor))
         return running.compactMap { recurring in
             let gift = recurring.gift
             let isWhole = gift.allocations.allSatisfy { events[$0.event]?.acceptsRecurringGifts(at: now) == true }
-            let isBlocked = !gift.isAnonymous && blocked.contains(gift.donor)
+            let isBlocked = blocked.contains(gift.donor)
             let shares = gift.allocations.compactMap { allocation -> ReceivedRecurringGift.Share? in
                 guard let event = events[allocation.event], isOwn(event) else { return nil }
                 let state = recurring.state(ofShareFor: event, isWhole: isWhole, isBlocked: isBlocked, at: now)

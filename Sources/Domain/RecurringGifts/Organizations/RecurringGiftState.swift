@@ -11,7 +11,7 @@ package struct RecurringGiftState: Hashable, Sendable {
         case retrying
         /// It has stopped although nobody chose to stop it, so it needs attention.
         case lapsed
-        /// A person has paused it, or has closed its event.
+        /// A person has paused it, closed its event or blocked its donor.
         case paused
 
         package var name: String { rawValue }
@@ -30,6 +30,9 @@ package struct RecurringGiftState: Hashable, Sendable {
         /// Other shares are skipped or have ended, and the rest is too small for a card payment.
         case belowMinimum = "below-minimum"
         case donorBlocked = "donor-blocked"
+        /// Replaces ``donorBlocked`` for an anonymous gift. It changes only on the gift's dates, whose payments staff see
+        /// anyway. Otherwise an admin could find a user's anonymous gifts by blocking them for a moment.
+        case dateSkipped = "date-skipped"
 
         package var name: String { rawValue }
     }
@@ -47,7 +50,7 @@ extension RecurringGift {
     ///
     /// - Parameters:
     ///   - isWhole: Whether all the gift's events accept gifts now.
-    ///   - isBlocked: Whether the donor is blocked.
+    ///   - isBlocked: Whether the donor is blocked now.
     func state(
         ofShareFor event: DomainEvents.Event,
         isWhole: Bool,
@@ -70,7 +73,8 @@ extension RecurringGift {
         if event.details.isOver(at: now) { return lapsed(.eventOver) }
         if isTooSmall, status == .paused || !isWhole || !withheld.isEmpty { return lapsed(.belowMinimum) }
         if status == .paused { return lapsed(.eventClosed) }
-        if isBlocked { return paused(.donorBlocked) }
+        if gift.isAnonymous, wasDonorBlocked { return paused(.dateSkipped) }
+        if !gift.isAnonymous, isBlocked { return paused(.donorBlocked) }
         return failures > 0 ? .init(status: .retrying, reason: .notPaid) : .init(status: .active, reason: nil)
     }
 }

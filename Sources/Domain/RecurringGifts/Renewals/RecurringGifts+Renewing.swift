@@ -34,7 +34,7 @@ extension RecurringGifts {
             var gift = old
             let now = try await txn.now()
             let dates = gift.dates(until: now)
-            try gift.follow(installment, at: now, in: txn)
+            try gift.reachDate(with: installment, at: now, in: txn)
             if let gap {
                 try gift.announce(gap, at: now, in: txn)
             } else if try await txn.counter(wallet) < donation.total.amount {
@@ -68,7 +68,7 @@ extension RecurringGifts {
             var skipped: Instant?
             let now = try await txn.now()
             let dates = gift.dates(until: now)
-            try gift.follow(installment, at: now, in: txn)
+            try gift.reachDate(with: installment, at: now, in: txn)
             if gift.undecided != nil {
                 try gift.wait(for: gift.date, until: now.advanced(by: Self.postponement), in: txn)
             } else if try await txn.hasOpenDispute(gift) {
@@ -140,13 +140,25 @@ extension RecurringGifts {
             try gift.wait(for: gift.date, until: now.advanced(by: Self.postponement), in: txn)
         } else {
             try gift.wait(for: gift.dates(until: now).next, in: txn)
-            if let installment { try gift.follow(installment, at: now, in: txn) }
+            try gift.reachDate(with: installment, at: now, in: txn)
         }
         try await txn.update(gift, replacing: old)
     }
 }
 
 extension RecurringGift {
+    /// Records what a date has found out about the donor and the events.
+    ///
+    /// - Parameter installment: Nil if the donor is blocked.
+    fileprivate mutating func reachDate(
+        with installment: Installment?,
+        at now: Instant,
+        in txn: Transaction
+    ) throws(TransactionError) {
+        if txn.level >= .managedRecurringGifts { wasDonorBlocked = installment == nil }
+        if let installment { try follow(installment, at: now, in: txn) }
+    }
+
     /// Links a donation to this recurring gift and to `date`.
     ///
     /// - Returns: The donation to write.

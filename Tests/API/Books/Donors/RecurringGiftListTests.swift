@@ -1,6 +1,8 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import KVStore
+import ModelStore
 import PaymentSandbox
 import TestAssertions
 import Testing
@@ -108,6 +110,23 @@ import Testing
             try await expectEqual(olga.send(paused.form()).status, hasDonorPaused ? 409 : 200)
             try await scene.passWeek()
             expectEqual(scene.world.charges(at: scene.now).count, hasDonorPaused ? 1 : 2)
+        }
+    }
+
+    @Test func aLapsedGiftAsksForANewCardUntilAnUpgradeIsFinished() async throws {
+        try await GuestScene.run { scene in
+            let card = #"{"type": "card", "token": "tok_authentication_required"}"#
+            let gift = scene.gift(2_500, card, more: Self.weekly)
+            let id = try await scene.make("/v1/recurring-gifts", gift, scene.visit())
+            try await scene.passWeek()
+            let vera = Browser(scene.client.client)
+            let link = try require(try await scene.links("/guest/open", inMailsWith: "recurring-gift-needs-card").first)
+            _ = try await vera.open("/guest/open?token=\(link)")
+            scene.server.backend.level = 8
+            for path in ["/me/recurring/\(id)", "/me/recurring/\(id)/change"] {
+                try await vera.open(path).text.expect(has: "Enter a new card", lacks: "Pay the missed")
+            }
+            scene.server.backend.level = .newest
         }
     }
 
