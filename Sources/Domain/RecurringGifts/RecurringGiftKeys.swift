@@ -10,7 +10,7 @@ package enum RecurringGiftKeys {
         gifts(of: donor).appendingNewestFirst(id)
     }
 
-    static func gifts(to event: EventID) -> DomainKey {
+    package static func gifts(to event: EventID) -> DomainKey {
         DomainKey(.recurringGiftsOfEvents, in: Bucket(of: event)).appending(event)
     }
 

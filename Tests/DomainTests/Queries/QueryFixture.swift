@@ -285,7 +285,7 @@ struct QueryFixture: DomainFixture {
                 card: step % 5 == 1 ? .ok : nil,
                 isAnonymous: step % 6 == 2,
                 message: messages[step % 5],
-                isYearly: step == 0 || step == 2
+                isYearly: [0, 2, 5].contains(step)
             )
             if step % 3 == 1 { try await refund(donation, [(parts[0].0, 33)], reason: step < 6 ? "Twice" : nil) }
             model.advance(by: .seconds(step < 4 ? 11 * 3_600 : 31 * 3_600))

@@ -110,8 +110,7 @@ import Testing
                 "\(text)"
             )
             expectEqual(batches.map(\.percent), batches.map(\.percent).sorted(), "\(text)")
-            // The recurring gifts of an organization are read together, so that table has no cursor inside it.
-            if text != QueryTable.recurringGifts.selectAll { expectComparison(batches.count, >, 3, "\(text)") }
+            expectComparison(batches.count, >, 3, "\(text)")
             expectEqual(batches.filter { $0.isLast || $0.percent == 100 }.count, 1, "\(text)")
             var seen: Set<QueryCursor> = []
             for (index, batch) in batches.enumerated() where seen.insert(batch.cursor).inserted {

@@ -53,7 +53,8 @@ extension RecurringGiftState {
         case .eventClosed: "It was paused when one of its shares stopped. Only the donor can resume it."
         case .eventOver: "The event is over. Set a later end to continue, or close the event."
         case .eventHidden: "The cause is hidden. The gift continues when it is shown again."
-        case .belowMinimum: "Without another share, it is too small for a card payment. The donor was asked to raise it."
+        case .belowMinimum:
+            "Without another share, it is too small for a card payment. The donor was asked to raise it."
         case .donorBlocked: "The donor’s account is blocked."
         case .dateSkipped: "The site did not charge its last date. It continues by itself once the site allows that."
         }

@@ -152,7 +152,7 @@ package final class Reconciliation: Sendable {
         return isClaimed ? try await run(comparisonLifetime: Self.idleComparisonInterval, .recent) : nil
     }
 
-    /// Books the gateway's new transactions now, for a caller who must know of every charge. It compares no balances.
+    /// Books the gateway's new transactions now, so that the store has every charge. It compares no balances.
     ///
     /// - Throws: ``GatewayUnavailable``, also if transactions remain after the time for a response; or
     ///   ``TransactionError``. The next call continues the work.

@@ -1,6 +1,7 @@
 package import DomainCore
 
-/// The point up to which a run has returned its rows. It is valid only with the same query, scope and snapshot.
+/// The point up to which a run has returned its rows. It is valid only with the same query, scope and snapshot. Staff
+/// must not see it, because it may hold the id of an anonymous recurring gift.
 package struct QueryCursor: Record, Hashable {
     /// The number of rows returned.
     package internal(set) var rows = 0

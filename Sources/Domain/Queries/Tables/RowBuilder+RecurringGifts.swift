@@ -1,14 +1,14 @@
 import DomainCore
 import DomainDonors
+import DomainEvents
 import DomainRecurringGifts
 import KVStore
 
 extension RowBuilder {
-    func recurringGifts(
-        _ gifts: [ReceivedRecurringGift],
-        of organization: OrganizationID
-    ) async throws -> [[QueryValue]] {
-        try await snapshot.listed(gifts, of: organization).flatMap { listed in
+    func recurringGifts(_ entries: [EntryPage.Entry], of event: EventSummary) async throws -> [[QueryValue]] {
+        let gifts = try await snapshot.recurringGifts(indexedBy: entries)
+        let shares = try await snapshot.shares(of: gifts) { $0.id == event.id }
+        return try await snapshot.listed(shares, of: event.organization).flatMap { listed in
             listed.gift.shares.map { share in row { Self.value(of: $0, in: share, of: listed) } }
         }
     }

@@ -6,6 +6,7 @@ import DomainEvents
 import DomainLedger
 import DomainMeetings
 import DomainPayments
+import DomainRecurringGifts
 import DomainTickets
 import KVStore
 
@@ -72,11 +73,6 @@ struct TableReader: Sendable {
         }
         guard let sections, !isAtEnd else { return [] }
         let section = sections[position.section]
-        if case .recurringGifts(let gifts) = section {
-            let rows = try await builder.recurringGifts(gifts, of: organization)
-            position = TablePosition(section: position.section + 1)
-            return rows
-        }
         var scan = scan ?? startScan(of: section)
         let entries = try await scan.next(in: snapshot)
         let rows = entries.isEmpty ? [] : try await rows(from: entries, of: section)
@@ -102,13 +98,13 @@ struct TableReader: Sendable {
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
         case .offlineSales: return reversed([OfflineSale.keys(of: organization)])
         case .offlineGifts, .refundsOfOfflineGifts: return forward(GiftScan.offlineGifts(of: organization))
-        case .recurringGifts: preconditionFailure("a section of recurring gifts is not scanned")
         case .orders: return reversed([OrderKeys.orders(of: organization)])
         case .event(let event):
             let gifts = event.homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
             return switch table {
             case .tickets, .allSales: forward(TicketKeys.tickets(of: event.id))
             case .refunds, .allRefunds: reversed([RefundKeys.refunds(of: event.id)])
+            case .recurringGifts: forward(RecurringGiftKeys.gifts(to: event.id))
             case .movements: reversed(gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
             default: reversed(gifts)
             }
@@ -121,12 +117,12 @@ struct TableReader: Sendable {
     ) async throws -> [[QueryValue]] {
         switch (section, table) {
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
-        case (.recurringGifts, _): preconditionFailure("a section of recurring gifts has no entries")
         case (.orders(let events), _): try await builder.orders(entries, events: events)
         case (.event(let event), .tickets), (.event(let event), .allSales):
             try await builder.tickets(entries, of: event, in: table, zone)
         case (.event(let event), .refunds), (.event(let event), .allRefunds):
             try await builder.refunds(entries, of: event)
+        case (.event(let event), .recurringGifts): try await builder.recurringGifts(entries, of: event)
         case (.event(let event), .movements): try await builder.movements(entries, of: event)
         case (.event(let event), _): try await builder.gifts(entries, of: event, in: table, giftScan())
         case (.offlineSales(let events), .allSales):

@@ -2,7 +2,6 @@ import DomainCore
 import DomainEvents
 import DomainMeetings
 import DomainPayments
-import DomainRecurringGifts
 import KVStore
 
 /// What the rows of an event have in common, and what is needed to find them.
@@ -37,15 +36,13 @@ enum TableSection: Sendable {
     case offlineGifts(count: Int)
     case refundsOfOfflineGifts(events: [EventID: String])
     case offlineSales(events: [EventID: String])
-    /// The rows are in memory, because a position in their index would be the id of a gift that may be anonymous.
-    case recurringGifts([ReceivedRecurringGift])
 
     /// The number of entries, or 0 if it is unknown.
     var expectedEntries: Int {
         switch self {
         case .event(let event): event.gifts
         case .offlineGifts(let count): count
-        case .meeting, .orders, .refundsOfOfflineGifts, .offlineSales, .recurringGifts: 0
+        case .meeting, .orders, .refundsOfOfflineGifts, .offlineSales: 0
         }
     }
 
@@ -68,12 +65,7 @@ enum TableSection: Sendable {
         switch table {
         case .answers: return try await meetings(of: organization, events, in: snapshot)
         case .orders: return [.orders(events: names)]
-        case .recurringGifts:
-            let gifts = Array(try await snapshot.recurringGifts(to: ids).reversed())
-            return stride(from: 0, to: gifts.count, by: PageRequest.usualLimit).map {
-                .recurringGifts(Array(gifts[$0...].prefix(PageRequest.usualLimit)))
-            }
-        case .refunds: break
+        case .refunds, .recurringGifts: break
         case .allRefunds:
             return events.map { .event($0) } + [.refundsOfOfflineGifts(events: names), .offlineSales(events: names)]
         case .allSales:

@@ -47,15 +47,18 @@ extension Snapshot {
         var seen: Set<RecurringGiftID> = []
         var gifts: [RecurringGift] = []
         try await ListCursor { try await entries(under: lists, $0) }.forEachPage { items in
-            let listed: [RecurringGiftIndexEntry] = try items.map { try ScannedEntry($0).record() }
-            let keys = listed.filter { seen.insert($0.gift).inserted }.map {
-                RecurringGiftKeys.gift($0.gift, of: $0.donor)
-            }
-            let found: [Stored<RecurringGift>] = try await records(at: keys)
-            gifts += found.map(\.record)
+            gifts += try await recurringGifts(indexedBy: items).filter { seen.insert($0.id).inserted }
         }
         let own = Set(events)
         return try await shares(of: gifts.sorted { ($1.made, $1.id) < ($0.made, $0.id) }) { own.contains($0.id) }
+    }
+
+    /// Returns the gifts that some entries of ``RecurringGiftKeys/gifts(to:)`` refer to, in order.
+    package func recurringGifts(indexedBy entries: [EntryPage.Entry]) async throws -> [RecurringGift] {
+        let listed: [RecurringGiftIndexEntry] = try entries.map { try ScannedEntry($0).record() }
+        let keys = listed.map { RecurringGiftKeys.gift($0.gift, of: $0.donor) }
+        let found: [Stored<RecurringGift>] = try await records(at: keys)
+        return found.map(\.record)
     }
 
     /// Returns the shares of gifts for the selected events, in order. It omits gifts that have none or are not running.

@@ -8,7 +8,7 @@ package import KVStore
 /// each change. The caller checks the permission.
 ///
 /// An organization never ends another's shares. If its change leaves too little for a card payment, the other shares
-/// lapse in the same commit, and the donor is told how to continue them.
+/// lapse in the same commit, and the donor is notified.
 extension RecurringGifts {
     /// Ends an organization's shares, and the gift if it has no others.
     ///
@@ -79,7 +79,7 @@ extension RecurringGifts {
         return true
     }
 
-    /// Applies what an organization's change means for the gift as a whole, without waiting for its next date.
+    /// Pauses or marks the whole gift after an organization's change, without waiting for its next date.
     private func followShares(of gift: inout RecurringGift, in txn: Transaction) async throws {
         guard gift.status == .active else { return }
         if gift.gift.allocations.map(\.event).allSatisfy(gift.withheld.contains) {

@@ -147,7 +147,7 @@ extension RecurringGifts {
 }
 
 extension RecurringGift {
-    /// Records what a date has found out about the donor and the events.
+    /// Records whether the donor is blocked on this date, and which shares are skipped.
     ///
     /// - Parameter installment: Nil if the donor is blocked.
     fileprivate mutating func reachDate(

@@ -29,7 +29,8 @@ extension RecurringGifts {
     package func installment(of recurring: RecurringGift, among events: [Event], at now: Instant) -> Installment {
         let whole = recurring.gift
         func isTooSmall(_ part: Gift) -> Bool {
-            recurring.isFromCard && !part.allocations.isEmpty && donations.payments?.gateway?.fault(in: part.total) != nil
+            recurring.isFromCard && !part.allocations.isEmpty
+                && donations.payments?.gateway?.fault(in: part.total) != nil
         }
         let accepting = Set(events.filter { $0.acceptsRecurringGifts(at: now) }.map(\.id))
         let payable = part(of: whole, for: accepting.subtracting(recurring.withheld))
