@@ -15,7 +15,7 @@ import Testing
             "changes of address", "mails to changed addresses",
             "changes of recurring gifts", "gifts in slices", "repairs of recurring gifts", "replaced cards",
             "deleted customers", "closed causes", "reopened causes", "changes by staff", "disputed recurring gifts",
-            "stopped recurring gifts",
+            "stopped recurring gifts", "shares stopped by staff", "shares that staff left too small",
         ]
         let seeds = stride(from: 401 as UInt64, to: 800, by: 2)
         runner.run(seeds: seeds, atLeast: TestTier.choose(short: 6, long: 30), seconds: 6, covering: required)

@@ -17,6 +17,8 @@ package import Simulation
 ///
 /// One seed in four is a *rush*: enough payers that homes share the commits of their fees, and mail that yields.
 package final class PaymentWorkload: SplittingWorkload {
+    /// The least that a card can pay.
+    static let cardMinimum: Int64 = 15
     private static let organizer = UserID(99)
     private static let bound = Duration.seconds(400)
 
@@ -59,6 +61,7 @@ package final class PaymentWorkload: SplittingWorkload {
     package init(seed: UInt64) {
         var generator = SeededGenerator(seed: seed &* 37 &+ 5)
         sandbox = SandboxWorld(name: "s\(seed)x")
+        sandbox.limits = AmountLimits(minimum: Self.cardMinimum)
         isRush = seed % 8 == 7
         users = (1...(isRush ? 14 : 2) + generator.next() % 3).map { UserID($0) }
         splitHomes = SplitHomes(of: users, seed: seed)
@@ -179,13 +182,17 @@ package final class PaymentWorkload: SplittingWorkload {
                 amount: cluster.draw(2) == 0 ? nil : Int64(1 + cluster.draw(60))
             )
         // The gateway's fee is 1 %, so it applies from 100 upwards.
-        case 0..<5: return .take(Money(Int64(1 + cluster.draw(190)), PaymentNode.currency), card: card)
+        case 0..<5: return .take(Money(Self.amount(upTo: 190, cluster), PaymentNode.currency), card: card)
         default:
             let parts = causes.prefix(1 + cluster.draw(causes.count)).map { event in
-                Gift.Allocation(event: event, amount: Int64(1 + cluster.draw(130)))
+                Gift.Allocation(event: event, amount: Self.amount(upTo: 130, cluster))
             }
             return .give(Gift(donor: user, allocations: parts, currency: PaymentNode.currency), card: card)
         }
+    }
+
+    private static func amount(upTo maximum: Int, _ cluster: SimulatedCluster<PaymentNode>) -> Int64 {
+        max(cardMinimum, Int64(1 + cluster.draw(maximum)))
     }
 
     /// The payer's acknowledged donations.

@@ -8,7 +8,8 @@ import Simulation
 /// Donors whose gifts recur every few seconds from wallets and cards, and are concurrently paused, resumed, rescheduled
 /// and ended. ``RecurringMishaps`` adds what happens to their cards and causes.
 ///
-/// The audit checks that no date was charged twice or early, and that no gift has stopped unnoticed.
+/// The audit checks that no date was charged twice or early, that no cause has got more than its share, and that no
+/// gift has stopped unnoticed.
 final class RecurringDonors: PaymentClients {
     let counterName = "recurring gifts"
 
@@ -56,9 +57,11 @@ final class RecurringDonors: PaymentClients {
         _ causes: [EventID],
         _ cluster: SimulatedCluster<PaymentNode>
     ) -> RecurringGiftDraft {
-        let parts = causes.dropFirst(cluster.draw(2)).prefix(1 + cluster.draw(causes.count)).map { event in
+        var parts = causes.dropFirst(cluster.draw(2)).prefix(1 + cluster.draw(causes.count)).map { event in
             Gift.Allocation(event: event, amount: Int64(1 + cluster.draw(20)))
         }
+        // A card can pay the whole, but often not a part of it.
+        parts[0].amount += max(0, PaymentWorkload.cardMinimum - parts.reduce(0) { $0 + $1.amount })
         let cards = [
             nil, nil, "tok_ok", "tok_ok", "tok_late", "tok_timeout", "tok_twice", "tok_chargeCustomerFail",
             "tok_do_not_try_again", "tok_authentication_required", "tok_dispute_won", "tok_dispute_lost",
@@ -176,7 +179,9 @@ final class RecurringDonors: PaymentClients {
     func audit(_ users: [UserID], _ node: PaymentNode) async throws -> String? {
         for user in users {
             var dates: Set<String> = []
-            for found in try await MoneyNode.everything({ try await node.donations.history(of: user, $0) }) {
+            let history = try await MoneyNode.everything { try await node.donations.history(of: user, $0) }
+            if let violation = Self.excessiveShare(in: history.map(\.record)) { return violation }
+            for found in history {
                 let donation = found.record
                 guard let gift = donation.recurringGift, let date = donation.date else { continue }
                 let made = donation.made ?? found.version.instant
@@ -186,6 +191,20 @@ final class RecurringDonors: PaymentClients {
             }
         }
         return try await mishaps.missingNotification(node)
+    }
+
+    /// Nobody raises a gift here, so no later donation may give a cause more than the first did.
+    private static func excessiveShare(in history: [Donation]) -> String? {
+        var firstLegs: [RecurringGiftID: [Donation.Leg]] = [:]
+        for donation in history.sorted(by: { $0.date ?? .latest < $1.date ?? .latest }) {
+            guard let gift = donation.recurringGift else { continue }
+            let shares = firstLegs[gift] ?? donation.legs
+            firstLegs[gift] = shares
+            for leg in donation.legs where leg.amount > shares.first(where: { $0.event == leg.event })?.amount ?? 0 {
+                return "gift \(gift) has given event \(leg.event) \(leg.amount), which is more than its share"
+            }
+        }
+        return nil
     }
 
     /// The number of donations from recurring gifts, including renewals.

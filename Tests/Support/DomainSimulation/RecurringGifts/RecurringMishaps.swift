@@ -7,7 +7,8 @@ import Raft
 import Simulation
 
 /// What happens to the gifts of ``RecurringDonors``: donors pay failed dates and replace cards, the gateway's customers
-/// are deleted, staff pause and resume shares, and each donor's own *appeal* is hidden, shown and closed.
+/// are deleted, ``RecurringStaff`` change shares, and each donor's own *appeal* is hidden, shown and closed. The
+/// appeals belong to another organization than the other causes.
 ///
 /// Between these, it reads the staff's list. A gift that has stopped by itself must be marked there, and its donor must
 /// have a notification by the end. No gift may be active during a dispute.
@@ -71,23 +72,29 @@ final class RecurringMishaps: Sendable {
             try await cluster.sleep(.milliseconds(Int64(50 + cluster.draw(600))))
             number += 1
             let key = RequestKey(caller: user, route: "POST mishaps", key: "\(number)", fingerprint: [])
-            let choice = cluster.draw(14)
+            let choice = cluster.draw(17)
             let draw = cluster.draw(1_000)
             let outcome = try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
-                await CallOutcome { () -> String in
+                await CallOutcome { () -> Result<String?, CampaignFailure> in
                     do {
-                        return try await Self.act(choice, draw, once: key, appeal, node) ?? ""
+                        return .success(try await Self.act(choice, draw, once: key, appeal, node))
+                    } catch let violation as CampaignFailure {
+                        return .failure(violation)
                     } catch is DomainError {
-                        return ""
+                        return .success(nil)
                     } catch is GatewayUnavailable {
-                        return ""
+                        return .success(nil)
                     }
                 }
             }
             if let text = outcome?.unexpected {
                 cluster.fail("a mishap of a recurring gift failed unexpectedly: \(text)")
             }
-            if let counter = outcome?.found, !counter.isEmpty { cluster.count(counter) }
+            switch outcome?.found {
+            case .success(let counter?): cluster.count(counter)
+            case .failure(let violation): cluster.fail("\(violation)")
+            case .success(nil), nil: break
+            }
             await observe(cluster)
         }
     }
@@ -125,13 +132,7 @@ final class RecurringMishaps: Sendable {
         case 10:
             _ = try await node.events.bring(appeal, to: .closed, by: organizer, once: nil) { response($0.id) }
             return "closed causes"
-        default:
-            let change = RecurringGifts.Change(isActive: !gift.withheld.isEmpty)
-            let isChanged = try await node.database.transact { txn in
-                try await node.recurringGifts
-                    .change(gift.id, of: key.caller, for: .personal(organizer), change, by: organizer, in: txn)
-            }.value
-            return isChanged ? "changes by staff" : nil
+        default: return try await RecurringStaff(node: node).changeShares(of: gifts, draw)
         }
     }
 
@@ -179,6 +180,7 @@ final class RecurringMishaps: Sendable {
         }
         if !record.withheld.isEmpty { expect("changed") }
         if record.uncharged.count > record.withheld.count { expect("reduced", "stopped") }
+        if gift.shares.contains(where: { $0.state.reason == .belowMinimum }) { expect("reduced", "stopped") }
         switch record.pauseReason {
         case nil, .donor, .organizer: return
         case .notPaid: expect("paused", "needs-card", "disputed")
