@@ -160,6 +160,7 @@ extension Accounts {
         user.updatedAt = try await txn.now()
         let holder = try await txn.record(UsernameEntry.self, at: AddressIndex.holder(of: user.address))
         if user.isEmailConfirmed, let holder, holder.record.user != id { user.emailStatus = .unconfirmed }
+        if user.isEmailConfirmed, !isStillConfirmed { try await withholdCorrectedGifts(from: &user, txn) }
         var former = before
         former.rewind(to: entry.id)
         try await saveProfile(of: &user, replacing: old, txn)

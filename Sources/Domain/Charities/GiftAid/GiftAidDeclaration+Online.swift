@@ -44,8 +44,7 @@ extension GiftAidDeclaration {
             try await snapshot.requiredEvent(leg.event).organizationID == charity.id,
             let donor = try await snapshot.payerRecord(of: .online(stored, leg), in: charity.id)
         else { return nil }
-        let account = try await snapshot.account(donation.donor)
-        let isVerified = donation.guest?.isConfirmed ?? account?.isEmailConfirmed ?? false
+        let isVerified = try await snapshot.isPayerConfirmed(of: .online(stored, leg), in: charity.id)
         // Limit an unverified guest's declaration to this gift. Anyone can type a guest's name and email address, and
         // must not be able to declare for that guest's other gifts.
         let scope = donation.donor.isGuest && !isVerified ? .gift : choice.scope

@@ -68,7 +68,7 @@ extension DonorData {
         return (rows, page.next)
     }
 
-    /// Erases a record of a user whose account is deleted, and the contacts that are proved to be that user's.
+    /// Erases a record of a user whose erasure is running, and the contacts that are proved to be that user's.
     func erase(_ record: DonorRecord, during erasure: ErasureContext) async throws {
         if try await erasure.snapshot.isCorrected(record, in: erasure.withheld.organizations) { return }
         var addresses = erasure.confirmedAddresses
@@ -86,7 +86,8 @@ extension DonorReader {
     ///
     /// A merge alone proves nothing, because an account can enter the name and the email address of any contact. So a
     /// contact counts if it has one of the user's confirmed addresses. It also counts if it has a similar name, and the
-    /// donor's statements, which list the contact's gifts, go to such an address.
+    /// donor's statements, which list the contact's gifts, go to such an address. If staff have corrected the address of
+    /// a donor who is not an account, only the new address counts.
     fileprivate func contacts(
         mergedWith record: DonorRecord,
         provedBy addresses: [FoldedAddress]
@@ -95,6 +96,7 @@ extension DonorReader {
         // The stored records still have the details of a user whose erasure has begun.
         let all = donor(record.id)?.records.compactMap { stored[$0.id] } ?? []
         func isProved(_ email: String?) -> Bool { email.map { addresses.contains(FoldedAddress($0)) } ?? false }
+        if let root = all.first, root.kind != .user, root.hasCorrection, !isProved(root.details.email) { return [] }
         let getsStatements = isProved(all.compactMap(\.details.email).first)
         let name = PersonName(record.details.name)
         return all.filter { $0.kind == .contact }.filter { contact in

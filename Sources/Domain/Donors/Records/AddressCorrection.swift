@@ -32,7 +32,8 @@ struct AddressCorrection {
 }
 
 extension DonorRecord {
-    private var hasCorrection: Bool { isEmailCorrected || emailCorrectedAt != nil }
+    /// Whether staff have ever replaced the email address. They may have restored it since.
+    var hasCorrection: Bool { isEmailCorrected || emailCorrectedAt != nil }
 
     /// Returns whether staff have entered an address that replaces a user's own.
     ///
@@ -60,6 +61,15 @@ extension DonorReader {
         return corrected.map { AddressCorrection(address: $0.details.email ?? "", madeAt: $0.emailCorrectedAt) }
     }
 
+    /// Returns whether the payer of a share has proved the email address of a loaded record. A guest's address proves
+    /// nothing once staff have replaced it.
+    func isConfirmed(_ share: DonorShare, for id: DonorID) -> Bool {
+        guard let guest = share.donation.guest else {
+            return owners[share.donation.donor]?.record.isEmailConfirmed ?? false
+        }
+        return guest.isConfirmed && correction(of: id) == nil
+    }
+
     /// Returns nil if no correction can apply to a user. Otherwise the reader has loaded the user's first record.
     fileprivate static func reading(
         correctionsOf user: UserID,
@@ -77,16 +87,18 @@ extension DonorReader {
 
     /// - Parameter name: The name that a guest has typed.
     fileprivate func correction(of user: UserID, named name: String?) async throws -> AddressCorrection? {
-        if let id = payer(user, (name ?? "").foldedWords.donorHash) {
-            try await load([id])
-            return correction(of: id)
+        let own = payer(user, (name ?? "").foldedWords.donorHash)
+        // The gifts of an erased guest have a placeholder for the name that selected their record. Anybody can type
+        // that placeholder or renew the erased record, so the correction of any other record closes these gifts.
+        if name == User.guestName, let first = records[DonorID(user: user)] {
+            let others = first.guestNames.indices.map { DonorID(user: user, name: $0) }.filter { $0 != own }
+            try await load(others)
+            let times = others.filter { correction(of: $0) != nil }.compactMap { records[$0]?.emailCorrectedAt }
+            if let latest = times.max() { return AddressCorrection(address: "", madeAt: latest) }
         }
-        // The gifts of an erased guest have lost the name that selects their record.
-        guard name == User.guestName, let first = records[DonorID(user: user)] else { return nil }
-        let ids = first.guestNames.indices.map { DonorID(user: user, name: $0) }
-        try await load(ids)
-        // A new gift may have renewed the erased record, so any correction closes these gifts.
-        return ids.contains { correction(of: $0) != nil } ? AddressCorrection(address: "", madeAt: nil) : nil
+        guard let own else { return nil }
+        try await load([own])
+        return correction(of: own)
     }
 }
 

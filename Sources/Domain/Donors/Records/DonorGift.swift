@@ -66,7 +66,7 @@ extension DonorRecord {
     mutating func learn(_ share: DonorShare, isEmailConfirmed: Bool) {
         let donation = share.donation
         let time = share.givenAt
-        guard donation.guest.map({ $0.isConfirmed || $0.visit == visit }) ?? true else { return }
+        guard donation.guest.map({ isEmailConfirmed || $0.visit == visit }) ?? true else { return }
         let mayReplace = donation.recurringGift == nil
         func isNew(since known: Instant?) -> Bool { known.map { mayReplace && time > $0 } ?? true }
         if donation.options.allowsContact, isNew(since: consentAt) {

@@ -222,8 +222,9 @@ package final class DonorReader {
         }
         let guest = share.donation.guest
         let id = record(of: user, named: guest?.name ?? "", visit: guest?.visit, at: share.givenAt)
-        if let owner = owners[user]?.record {
-            records[id]?.learn(share, isEmailConfirmed: guest?.isConfirmed ?? owner.isEmailConfirmed)
+        if owners[user] != nil {
+            let isEmailConfirmed = isConfirmed(share, for: id)
+            records[id]?.learn(share, isEmailConfirmed: isEmailConfirmed)
         }
         return id
     }

@@ -29,6 +29,14 @@ extension Snapshot {
         return try await DonorReader(of: organization, in: self).payers(of: [share])[0]
     }
 
+    /// Returns whether the payer of an online gift has proved the email address of their record.
+    package func isPayerConfirmed(of gift: DonorGift, in organization: OrganizationID) async throws -> Bool {
+        guard let share = gift.share else { return false }
+        let reader = DonorReader(of: organization, in: self)
+        let id = try await reader.payers(of: [share])[0]
+        return reader.isConfirmed(share, for: id)
+    }
+
     /// Returns each gift's donor for a list of gifts. The donor of an online gift allows contact only if that gift came
     /// with a consent.
     package func listedDonors(of gifts: [DonorGift], in organization: OrganizationID) async throws -> [ListedDonor?] {
