@@ -19,7 +19,7 @@ RULES = {
         # An organization's profile is public.
         r"(?<!identity)(?<!identity\?)(?<!issuer)(?<!issuer\?)(?<!Self)(?<![ (])"
         r"\.profile\b(?!\(|\.timeZone|\.address\b)"
-        r"|^\.profile\b|\b(user|account)(\([^()]*\))?\??\.address\b|confirmedAddress(es)?\(of"
+        r"|^\.profile\b|\b(user|account)(\([^()]*\))?\??\.address\b|confirmedAddress(es)?\(of|\.remainingAddress\b"
         r"|displayNames?\(of: \[?(\.personal|OrganizationID)|snapshot\.reader\((?!.*\)\.language)"
         r"|SupportNames\(|\bnames\.(agent|requester)\("
         r"|(positions|Positions\.self\])\.(position\(of: |nearest\(|observe\()",

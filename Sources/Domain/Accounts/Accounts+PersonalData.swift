@@ -21,7 +21,6 @@ extension AccountsCapability: PersonalDataProvider {
             ["createdAt": .init(reset.createdAt)]
         },
         .export("block", at: UserBlock.key) { (block: UserBlock) in ["since": .init(block.since)] },
-        .begin { user, _ in { try await $0.removeBlock(of: user) } },
         .begin(forgetSignUp),
         // The erasure's first commit has not deleted this row if the release of feature level 3 ran it.
         .each("agents", under: AgentIndex.key(of:)) { (entry: Stored<UsernameEntry>, context) in
@@ -94,7 +93,7 @@ extension Accounts {
     /// The placeholder for an erased user.
     package static let erasedName = "Deleted account"
 
-    /// Deletes a user's record, credentials and sessions, and releases their user name.
+    /// Deletes a user's record, credentials, sessions and block, and releases their user name.
     ///
     /// - Parameter passwordHash: The hash that the user must still have, or nil for any.
     /// - Returns: The erasure to store, and the revocation of the user's tokens.
@@ -111,6 +110,7 @@ extension Accounts {
         let revocation = try await endSessions(of: id, credentials, txn)
         try await txn.remove(user)
         txn.delete(.credentials(id))
+        try await txn.removeBlock(of: id)
         if user.roles.handlesCases {
             txn.delete(AgentIndex.key(of: id))
             try await txn.handOverWork(of: id, in: nil)

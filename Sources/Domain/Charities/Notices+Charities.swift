@@ -1,12 +1,6 @@
 import DomainCore
 import DomainNotifications
 
-extension NoticeArgument {
-    /// An argument that is not shown. It identifies the organization, so that the email's content can be read when the
-    /// email is sent.
-    init(organization id: OrganizationID) { self.init("organizationId", .text(id.description)) }
-}
-
 extension Notices {
     static let teamInvitation = Notice(
         137,

@@ -38,8 +38,10 @@ extension DonationsCapability: PersonalDataProvider {
         .step("donation-webhooks") { context in
             let user = context.user
             let snapshot = context.snapshot
+            let withheld = context.withheld
             return try await context.rewriteWebhookBodies(of: .donationReceived) { bytes in
                 guard let body = DonationWebhookBody(bytes), body.donor ?? user == user,
+                    !withheld.contains(body.transfer),
                     try await snapshot.transfer(body.transfer)?.record.payer == user
                 else { return nil }
                 return body.withoutMessage

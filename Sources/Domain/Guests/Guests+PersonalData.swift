@@ -23,7 +23,7 @@ extension GuestsCapability: PersonalDataProvider {
         },
         eraseNames("guest-donations", under: DonationKeys.history(of:)) { (stored: Stored<Donation>, context) in
             var gift = stored.record
-            // After a partial erasure, the name still selects the gift's donor record. It goes with that record.
+            // In a partial erasure, the name must still select the gift's donor record. `DonorEraser` removes both.
             let hasRecord = !gift.isAnonymous && gift.status == .succeeded
             if context.withheld.contains(gift) || context.erasure.isPartial && hasRecord { return }
             guard gift.guest.take() != nil else { return }

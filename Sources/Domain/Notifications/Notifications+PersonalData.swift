@@ -23,6 +23,8 @@ extension NotificationsCapability: PersonalDataProvider {
         .export("notifications", exportNotifications),
         // A delivery must not outlive its notification, and its errors may quote the address.
         .each("notifications", under: NotificationKeys.inbox(of:)) { (stored: Stored<Notification>, context) in
+            // Its email may still be waiting for the corrected address.
+            if context.withheld.records.contains(stored.record.subject.id) { return }
             for address in stored.record.deliveries {
                 context.delete(NotificationKeys.delivery(address.delivery))
                 if address.channel == .email { context.delete(WaitingMail.key(address.delivery)) }
@@ -91,13 +93,19 @@ extension NotificationsCapability: PersonalDataProvider {
             try await snapshot.records(under: NotificationKeys.inbox(of: user), context.page)
         let chosen = try await snapshot.record(NoticePreferences.self, at: NotificationKeys.preferences(of: user))
         let marks = try await snapshot.record(ReadMarks.self, at: NotificationKeys.readMarks(of: user))?.record
-        let keys = page.items.flatMap(\.record.deliveries).map { NotificationKeys.delivery($0.delivery) }
+        let withheld = context.withheld.organizations.map { NoticeArgument(organization: $0) }
+        let open = page.items.map(\.record).filter { !$0.facts.contains(where: withheld.contains) }
+        let keys = open.flatMap(\.deliveries).map { NotificationKeys.delivery($0.delivery) }
         var deliveries: [DeliveryID: ExportValue] = [:]
         for case (let key, let entry?) in zip(keys, try await snapshot.entries(at: keys)) {
             let delivery = try Stored<Delivery>(entry, at: key.bytes).record
+            // A mail server's error may quote the corrected address.
+            let attempts = delivery.tries.map { attempt -> ExportValue in
+                ["at": .init(attempt.at), "error": .init(context.withheld.isEmpty ? attempt.error : nil)]
+            }
             deliveries[delivery.id] = [
                 "channel": .text(delivery.channel.name), "status": .text(delivery.status.name),
-                "attempts": .list(delivery.tries.map { ["at": .init($0.at), "error": .init($0.error)] }),
+                "attempts": .list(attempts),
             ]
         }
 
@@ -105,7 +113,7 @@ extension NotificationsCapability: PersonalDataProvider {
         let language = chosen?.record.language ?? .english
         let lookups = snapshot.remembering()
         var rows: [ExportValue] = []
-        for notification in page.items.map(\.record) {
+        for notification in open {
             let notice = templates[notification.notice]
             var text: NoticeText?
             if let notice { text = try await templates.text(of: notification, notice, in: language, lookups) }

@@ -11,7 +11,8 @@ import KVStore
 /// includes their *guest users*, which hold what was done under their confirmed addresses without an account. An
 /// admin's export omits those, the user's anonymous donations and the rows that would reveal them.
 ///
-/// Users neither export nor erase a guest user's `WithheldData`. An admin does.
+/// If a charity has corrected a guest user's address, the holder of that address can neither export nor erase the gifts
+/// to that charity (`WithheldData`). An admin who names the guest user can.
 ///
 /// An erasure is too large for one transaction. Its progress is stored in an `Erasure`:
 ///
@@ -159,7 +160,7 @@ package struct PersonalData: Sendable {
             for guest in guests {
                 for plan in beginnings { changes.append(try await plan(guest, snapshot)) }
             }
-            // Whoever erases an account, its guest users' withheld gifts are not the account's.
+            // An admin who erases an account also leaves its guest users' withheld gifts, which may be a stranger's.
             withheld = try await withheldData(of: requester == user ? [user] + guests : guests, from: user, snapshot)
         }
         return try await services.database.transact { txn -> Revocation? in
@@ -187,10 +188,20 @@ package struct PersonalData: Sendable {
             }
             var (erasure, revocation) = try await remove(user, passwordHash: passwordHash)
             erasure.addresses = addresses.map(\.text)
+            if user.isGuest { try await replacePartialErasure(with: &erasure, in: txn) }
             try start(erasure, in: txn)
             for guest in guests { try start(await remove(guest, passwordHash: nil).0, in: txn) }
             return revocation
         }.value
+    }
+
+    /// Deletes a guest user's earlier partial erasure. The new erasure takes over its addresses, and ends its job.
+    private func replacePartialErasure(with erasure: inout Erasure, in txn: Transaction) async throws {
+        let key = Erasure.partialKey(of: erasure.user)
+        guard let partial = try await txn.record(Erasure.self, at: key)?.record else { return }
+        txn.delete(key)
+        erasure.addresses += partial.addresses
+        erasure.restart(at: erasure.requestedAt)
     }
 
     private func start(_ erasure: Erasure, in txn: Transaction) throws(TransactionError) {

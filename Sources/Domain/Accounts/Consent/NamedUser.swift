@@ -41,7 +41,8 @@ extension UserID {
 package struct DisclosedUser: Hashable, Sendable {
     package let id: UserID
     package let consent: Consent
-    /// The name and ``email`` are nil if the user has not accepted, is erased or is an operator.
+    /// The name and ``email`` are nil if the user has not accepted, is erased or is an operator. The address is also nil
+    /// after a partial erasure.
     package let name: String?
     package let email: String?
 
@@ -49,7 +50,7 @@ package struct DisclosedUser: Hashable, Sendable {
         id = named.id
         consent = named.consent
         name = account?.profile.name
-        email = account?.profile.email
+        email = account?.remainingAddress
     }
 
     /// The name, or an English placeholder.

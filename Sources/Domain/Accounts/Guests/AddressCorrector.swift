@@ -74,7 +74,8 @@ extension Accounts {
         try await addressCorrector?.withheldData(of: guest, from: reader, snapshot) ?? WithheldData()
     }
 
-    /// Removes the address of a guest user who stays for the sake of withheld gifts. That ends their links and emails.
+    /// Begins a partial erasure: removes a guest user's address, which ends their links and the emails to that address.
+    /// The user record stays, because the withheld gifts need it.
     ///
     /// - Returns: The erasure of their other data.
     package static func removeAddress(

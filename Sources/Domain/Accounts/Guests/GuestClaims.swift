@@ -38,7 +38,10 @@ extension RecordView {
 
 extension User {
     /// False for a guest user whom an account has claimed, or whose address an erasure has removed.
-    package var hasOwnAddress: Bool { claimedBy == nil && !profile.email.isEmpty }
+    package var hasOwnAddress: Bool { claimedBy == nil && remainingAddress != nil }
+
+    /// The address in the profile, or nil if a partial erasure has removed it.
+    package var remainingAddress: String? { profile.email.isEmpty ? nil : profile.email }
 }
 
 extension Accounts {

@@ -7,8 +7,8 @@ import KVStore
 extension DeliveryService {
     // MARK: The current address
 
-    /// Returns where the email of a notification goes, or nil if the account that has claimed its guest is erased, or
-    /// the address that staff had entered.
+    /// Returns where the email of a notification goes. Returns nil if an erasure has removed that address: a guest's
+    /// own, that of the account that has claimed the guest, or the one that staff had entered.
     func address(
         of user: User,
         _ notification: Notification,

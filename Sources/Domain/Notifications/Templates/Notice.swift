@@ -264,3 +264,9 @@ public struct NoticeArgument: Record, Hashable {
         }
     }
 }
+
+extension NoticeArgument {
+    /// An argument that is not shown. It identifies the organization, so that the email's content can be read when the
+    /// email is sent.
+    package init(organization id: OrganizationID) { self.init("organizationId", .text(id.description)) }
+}

@@ -35,7 +35,7 @@ package struct RefundLiabilities: Sendable {
                 var found: [RefundLiability] = []
                 for account in listed.items.map(\.record) {
                     guard let payer = account.debtor.user else { throw .unreadable("an event is listed as a payer") }
-                    let email = try await snapshot.user(payer)?.profile.email
+                    let email = try await snapshot.user(payer)?.remainingAddress
                     let owed = try await OwedRefunds(to: payer, account.currency, in: snapshot)
                     found.append(
                         RefundLiability(

@@ -2,12 +2,15 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import KVStore
+import ModelStore
+import NIOConcurrencyHelpers
 import TestAssertions
 import Testing
 
 @testable import API
 @testable import APISiteServices
 @testable import APITestSupport
+@testable import DomainCore
 
 /// Vera gives monthly as a guest, and then her address changes.
 @Suite struct ChangedAddressTests {
@@ -226,7 +229,10 @@ import Testing
                 .expect(has: "Vera Verity", Self.new, "For the well")
             let before = scene.world.charges(at: scene.now).count
             let receipts = try await Self.renew(scene)
-            expectEqual([receipts.old.count, receipts.new.count, scene.world.charges(at: scene.now).count - before], [0, 1, 1])
+            expectEqual(
+                [receipts.old.count, receipts.new.count, scene.world.charges(at: scene.now).count - before],
+                [0, 1, 1]
+            )
         }
     }
 
@@ -276,6 +282,180 @@ import Testing
             donor.text.expect(has: Self.new)
             try await expectEqual(Self.renew(scene).new.count, 1)
             try await expectEqual(scene.mails(to: "typo@example.org").count, 0)
+        }
+    }
+
+    @Test func aGiftUnderThePlaceholderNameDoesNotReopenErasedGifts() async throws {
+        try await GuestScene.run { scene in
+            _ = try await Self.giveMonthly(scene)
+            let link = try require(try await scene.links("/guest/open").first)
+            try await Self.correct(scene, to: Self.new)
+            try await expectEqual(scene.send(.delete, Self.donor(scene), scene.organizer.accessToken).status, 204)
+            try await scene.runJobs(after: .seconds(1))
+            let own = try await Self.giveMonthly(scene, as: "Guest")
+            try await scene.runJobs()
+            try await expectEqual(scene.open(link).status, 410)
+            try await expectEqual(Self.gifts(scene.token(of: scene.signInLink()), scene), [own])
+        }
+    }
+
+    @Test func aGiftFromTheReplacedAddressChangesNeitherTheHomeAddressNorGiftAid() async throws {
+        try await GiftAidScene.run { charity, world in
+            let scene = try await DonorDataScene(.guest, charity)
+            let uri = world.uri + "/donors/\(scene.donor)"
+            _ = try await world.client.send(.patch, uri, as: world.owner, body: #"{"email": "\#(Self.new)"}"#)
+            try await world.runJobs(after: .seconds(1))
+
+            let mark = GuestMark(visit: 7, name: DonorDataScene.name, isConfirmed: true)
+            let signedIn = GuestPass(try require(UserID(scene.user)), .visit, mark, from: charity.services.now)
+            let token = world.server.tokens.guests.token(for: signedIn)
+            let headers: HTTPFields = [.authorization: "Bearer " + token, .idempotencyKey: "gift"]
+            let declaration = charity.declaring("all", "Mallory").replacing("2 Hill", with: "3 Moor")
+            let gift = GiftAidScene.cardGift(100, to: charity.event, declaration)
+            try await expectEqual(world.client.send(.post, "/v1/donations", headers, body: gift).status, 201)
+            try await world.runJobs(after: .seconds(1))
+
+            try await world.get(uri + "/profile").text.expect(has: "2 Hill", lacks: "3 Moor")
+            let newest = try require(
+                try await world.get(world.uri + "/gift-aid/declarations").json["items"].array?.first
+            )
+            expectEqual(newest["details"]["firstName"].string, "Mallory")
+            expectEqual(newest["from"].string, nil)
+        }
+    }
+
+    @Test func anAccountWithTheReplacedAddressGainsNoMergedContact() async throws {
+        try await GuestScene.run { scene in
+            let staff = scene.organizer.accessToken
+            _ = try await Self.giveMonthly(scene)
+            let donor = try await Self.donor(scene)
+            let cheque = """
+                {"eventId": "\(scene.event)", "amount": 500, "date": "2020-05-01", "method": "cheque", \
+                "donor": {"name": "V. Verity", "email": "\(Self.old)", "address": "9 Toboso Lane"}}
+                """
+            _ = try await scene.make("/v1/organizations/\(scene.organizer.id)/offline-gifts", cheque, staff)
+            let contact = try require(try await Self.donor(scene, named: "V. Verity").split(separator: "/").last)
+            try await expectEqual(
+                scene.send(.post, donor + "/merge", staff, #"{"donorId": "\#(contact)"}"#).status,
+                200
+            )
+            try await Self.correct(scene, to: Self.new)
+
+            let token = try await Self.signUp("mallory", scene).accessToken
+            try await scene.patch("/v1/users/me", #"{"name": "V. Verity"}"#, token)
+            _ = try await scene.make("/v1/donations", scene.gift(), token)
+            try await scene.runJobs()
+            try await expectEqual(scene.send(.get, donor + "/profile", staff).json["records"].array?.count, 3)
+            try await scene.send(.get, "/v1/users/me/export", token).text.expect(has: "donorRecords", lacks: "Toboso")
+            _ = try await scene.send(.delete, "/v1/users/me", token, #"{"password": "password of mallory"}"#)
+            try await scene.runJobs(after: .minutes(11))
+            try await scene.send(.get, donor + "/export", staff).text.expect(has: "Toboso")
+        }
+    }
+
+    @Test func anAccountThatRestoresTheReplacedAddressGainsNoCorrectedGift() async throws {
+        try await GuestScene.run { scene in
+            let mallory = try await Self.signUp("mallory", scene)
+            try await Self.move(mallory, to: "mallory@example.org", scene)
+            _ = try await Self.giveMonthly(scene)
+            try await Self.correct(scene, to: Self.new)
+            let mail = try require(try await scene.mails().last { $0.contains("Gala-Notice: email-changed") })
+            let link = try require(mail.firstMatch(of: #/\/restore-email\?token=[\w-]+/#))
+            let browser = try await scene.browser(mallory)
+            try await browser.send(browser.open(String(link.0)).form("/restore-email")).text.expect(has: "is restored")
+            try await scene.runJobs(after: .seconds(2))
+            try await scene.browser(mallory).open("/me/gifts").text.expect(has: "Your gifts", lacks: "A well")
+        }
+    }
+
+    @Test func theExportHasNoStatementOfThatCharityAndNoErrorWithTheNewAddress() async throws {
+        try await GuestScene.run { scene in
+            let staff = scene.organizer.accessToken
+            _ = try await scene.make("/v1/donations", scene.gift(), scene.visit())
+            let order = try await scene.buySeat(scene.visit(), from: GuestScene.card)
+
+            // Only an approved organization can email statements.
+            let id = try await scene.make("/v1/organizations", #"{"name": "River Homes"}"#, staff)
+            let charity = "/v1/organizations/" + id
+            try await requireComparison(scene.client.send(.post, charity + "/approve").status, <, 300)
+            let roofs = #"{"name": "Roofs", "currency": "USD", "organizationId": "\#(id)"}"#
+            let cause = try await scene.make("/v1/events", roofs, staff)
+            _ = try await scene.make(
+                "/v1/donations",
+                scene.gift(4_321).replacing(scene.event, with: cause),
+                scene.visit()
+            )
+            try await scene.runJobs()
+            let year = #"{"year": \#(scene.server.backend.estimatedNow.instant.description.prefix(4))}"#
+            try await requireComparison(scene.send(.post, charity + "/statement-mailings", staff, year).status, ==, 202)
+            for _ in 0..<2 { try await scene.runJobs(after: .seconds(2)) }
+            let token = try await scene.token(of: scene.signInLink())
+            try await scene.send(.get, "/v1/guests/me/export", token).text.expect(has: "yearly-statement")
+
+            let donor = try await Self.donor(scene)
+            for record in [donor, donor.replacing(scene.organizer.id, with: id)] {
+                try await scene.patch(record, #"{"email": "\#(Self.new)"}"#, staff)
+            }
+            scene.outside.mailResult.withLockedValue { $0 = .refusedForGood(reason: "550 <\(Self.new)> is full") }
+            _ = try await scene.make(order + "/refunds", "{}", staff)
+            try await scene.runJobs()
+            try await scene.send(.get, "/v1/guests/me/export", token).text
+                .expect(has: "tickets-refunded", lacks: "yearly-statement", "43.21", Self.new)
+        }
+    }
+
+    // MARK: After a partial erasure
+
+    /// Corrects the address, lets its holder erase their data, and returns the id of the guest user, who stays.
+    @discardableResult private static func erasePartially(_ scene: GuestScene, token: String) async throws -> String {
+        let guest = try await scene.send(.get, "/v1/guests/me/export", token).json["userId"].string
+        try await correct(scene, to: new)
+        try await requireComparison(scene.send(.delete, "/v1/guests/me", token).status, <, 300)
+        return try require(guest)
+    }
+
+    @Test func aWaitingReceiptReachesTheNewAddressAndAnOwedRefundNamesItsPayment() async throws {
+        try await GuestScene.run { scene in
+            let card = #"{"type": "card", "token": "tok_refund_fails"}"#
+            let first = try await scene.make("/v1/donations", scene.gift(4_000, card), scene.visit())
+            let token = try await scene.token(of: scene.signInLink())
+            scene.outside.mailResult.withLockedValue { $0 = .refusedForNow(reason: "451 Try again later") }
+            _ = try await scene.make("/v1/donations", scene.gift(), scene.visit())
+            try await Self.erasePartially(scene, token: token)
+            scene.outside.mailResult.withLockedValue { $0 = .done }
+            try await scene.runJobs(after: .minutes(11))
+            try await expectEqual(scene.mails(to: Self.new).count { $0.contains("Gala-Notice: donation-receipt") }, 1)
+
+            try await scene.refund(scene.donation(first))
+            let owed = try await scene.client.send(.get, "/v1/guest-liabilities").json["items"].array?.first
+            try require(owed?["note"].string).expect(has: "pi_")
+        }
+    }
+
+    @Test func anAdminsErasureReplacesAPartialOne() async throws {
+        try await GuestScene.run { scene in
+            _ = try await Self.giveMonthly(scene, #", "message": "For the well""#)
+            let guest = try await Self.erasePartially(scene, token: scene.token(of: scene.signInLink()))
+            try await requireComparison(scene.client.send(.delete, "/v1/users/" + guest).status, <, 300)
+            try await scene.runJobs(after: .minutes(11))
+            for text in ["For the well", Self.old, Self.new] {
+                try await expectEqual(scene.tables(containing: text), [])
+            }
+            let snapshot = try await scene.server.platform.services.database.snapshot()
+            try await expectEqual(snapshot.get(Erasure.partialKey(of: require(UserID(guest))).bytes), nil)
+        }
+    }
+
+    @Test func aBlockOutlastsAPartialErasure() async throws {
+        try await GuestScene.run { scene in
+            _ = try await Self.giveMonthly(scene)
+            let guest = try require(try await Self.donor(scene).split(separator: "/").last)
+            try await Self.correct(scene, to: Self.new)
+            let token = try await Self.signUp("mallory", scene).accessToken
+            try await requireComparison(scene.client.send(.post, "/v1/users/\(guest)/block").status, <, 300)
+            let erased = try await scene.send(.delete, "/v1/users/me", token, #"{"password": "password of mallory"}"#)
+            try requireComparison(erased.status, <, 300)
+            try await expectEqual(Self.renew(scene).new, [])
         }
     }
 

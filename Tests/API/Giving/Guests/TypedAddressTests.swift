@@ -258,14 +258,6 @@ extension GuestScene {
         try await donation(make("/v1/donations", gift(5_000, #"{"type": "card", "token": "\#(card)"}"#), visit()))
     }
 
-    fileprivate func refund(_ gift: Donation) async throws {
-        _ = try await make("/v1/transactions/\(gift.legs[0].transfer)/refunds", "{}", organizer.accessToken)
-        server.backend.advance(by: .seconds(10))
-        for event in world.with({ $0.dueEvents(at: now) }) {
-            if case .refund(let refund) = event.object { try await server.platform.refunds.heard(ofRefund: refund.id) }
-        }
-    }
-
     fileprivate func chargeBack(_ gift: Donation) async throws -> String {
         let payment = try await server.platform.payments.payment(require(gift.payment), for: gift.donor)
         let dispute = try require(world.dispute(payment.intent ?? "", amount: 5_000, at: now))

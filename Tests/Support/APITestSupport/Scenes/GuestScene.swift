@@ -161,6 +161,15 @@ struct GuestScene: ServerScene, Sendable {
         return try require(try await server.platform.services.database.snapshot().donation(id)).record
     }
 
+    /// Refunds a donation's first share, and delivers the gateway's later reports about that refund.
+    func refund(_ gift: Donation) async throws {
+        _ = try await make("/v1/transactions/\(gift.legs[0].transfer)/refunds", "{}", organizer.accessToken)
+        server.backend.advance(by: .seconds(10))
+        for event in world.with({ $0.dueEvents(at: now) }) {
+            if case .refund(let refund) = event.object { try await server.platform.refunds.heard(ofRefund: refund.id) }
+        }
+    }
+
     // MARK: Mail
 
     /// Runs the jobs, and returns the mails to an address, oldest first.
