@@ -4,7 +4,7 @@ package import KVStore
 /// Finds all donors who may be a given person: those with the person's email address or with a similar name.
 package struct DonorFinder {
     /// An email address that more records share, such as a placeholder, identifies nobody.
-    private static let maxSharersOfAddress = 32
+    private static let maxSharersOfAddress = DonorBook.maxRecordsPerDonor
     /// A record with a longer name may have too many terms to be listed under its words.
     private static let maxShortNameBytes = 32
 
