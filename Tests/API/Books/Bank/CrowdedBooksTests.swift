@@ -43,6 +43,16 @@ import Testing
         }
     }
 
+    @Test func giftsOfTheSameAmountDoNotHideADepositFromABookedLine() async throws {
+        try await TreasurerScene.run { scene in
+            let upload = try await scene.confirmStatement(scene.previewStatement(["2031-03-09,Tom Shaw,,100.00,,"]))
+            for _ in 1...10 { try await scene.recordTransfer(10_000, from: "Ada Alder", on: "2031-03-09") }
+            _ = try await scene.deposit([scene.cheque(10_000)])
+            let decision = try await scene.json(.get, upload + "/decisions")["items"][0]
+            expectEqual(decision["alternatives"][0]["kind"].string, "deposit")
+        }
+    }
+
     @Test func anOldPaidOrderCostsOnlyOneReadOfItsPaymentAndItsInvoice() async throws {
         try await TreasurerScene.run { scene in
             let event = "/v1/events/\(scene.event)"
