@@ -62,7 +62,7 @@ import Testing
         }
     }
 
-    @Test func aSavedCardIsChargedOnlyAfterItsCustomerHasLostTheirAddress() async throws {
+    @Test func aRenewalDeletesItsCustomersAddressAndGoesOnIfThatIsRefused() async throws {
         let addresses = NIOLockedValueBox<[String?]>([])
         let router = Router()
         router.post("/v1/customers/cus_1") { request, _ -> Response in
@@ -70,11 +70,14 @@ import Testing
             addresses.withLockedValue { $0.append(address) }
             throw StripeError(status: .forbidden, code: "", message: "No.")
         }
+        router.post("/v1/payment_intents") { _, _ in
+            #"{"id": "pi_1", "amount": 2500, "currency": "usd", "status": "requires_confirmation"}"#
+        }
         var charge = CardCharge(payment: PaymentID(8), money: Money(2_500, "USD"), source: "pm_1")
         charge.keptCard = KeptCard(method: "pm_1", customer: "cus_1")
         try await SandboxServer.serve(router) { [charge] gateway, _ in
             let response = await gateway.createIntent(charge, attempt: 1, timeout: Self.timeout)
-            expectEqual(response.error?.kind, .keyRefused)
+            try expectEqual(response.get().id, "pi_1")
         }
         expectEqual(addresses.withLockedValue { $0 }, [""])
     }

@@ -62,7 +62,7 @@ public struct RecurringGift: Record, Hashable {
     /// The events whose shares the donor knows to be skipped. It decides only whether to notify the donor, because each
     /// date asks the events again.
     var skipped: [EventID] = []
-    /// Whether the donor knows that the shares which are not skipped are too small for a card payment.
+    /// Whether the shares that are not skipped are too small for a card payment. If the gift is active, its donor knows.
     var isTooSmall = false
     /// Whether the latest date has passed without a donation, because the donor was blocked.
     var wasDonorBlocked = false

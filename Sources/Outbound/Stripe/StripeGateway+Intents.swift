@@ -34,12 +34,8 @@ extension StripeGateway {
         }
         request.add("customer", charge.keptCard?.customer)
         // An account can have Stripe send receipts to the customer's address, which may be a former one.
-        if let card = charge.keptCard,
-            case .failure(let error) = await deleteAddress(ofCustomer: card.customer, timeout: timeout),
-            !error.isMissingObject
-        {
-            return .failure(error)
-        }
+        // A failure must not decide the charge. The next renewal deletes the address again.
+        if let card = charge.keptCard { _ = await deleteAddress(ofCustomer: card.customer, timeout: timeout / 4) }
         if charge.keepsCard {
             // Stripe saves cards on customers. This customer has only this card and no personal data.
             let customer = StripeRequest(path: "/v1/customers", key: Self.key(attempt, charge.ledger) + "-customer")

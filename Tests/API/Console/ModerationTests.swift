@@ -108,7 +108,7 @@ import Testing
     /// The list must not show an admin which anonymous gift is that of the user whom they have just blocked.
     @Test(arguments: [
         (false, ["donor-blocked", "donor-blocked", "active", "active"]),
-        (true, ["active", "date-skipped", "date-skipped", "active"]),
+        (true, ["active", "donor", "donor", "active"]),
     ])
     func staffSeeThatABlockedDonorsGiftIsNotCharged(isAnonymous: Bool, states: [String]) async throws {
         try await SiteScene.run { site async throws in

@@ -95,6 +95,12 @@ import Testing
         expectEqual(platform.charges, [1_700, 1_300])
     }
 
+    @Test func anAmountThatTheGatewayRefusesForAnotherReasonIsRetried() async throws {
+        platform.world.limits = AmountLimits(maximum: 1_000)
+        try await passWeeks(1)
+        try await expectEqual(state(), "retrying not-paid")
+    }
+
     // MARK: Changes by the other organization
 
     private func change(_ change: RecurringGifts.Change, by staff: UserID = otherOrganizer) async throws {
@@ -119,6 +125,20 @@ import Testing
         try await platform.change(id, raise)
         try await passWeeks(1)
         expectEqual(platform.charges, [1_700, 1_300])
+    }
+
+    @Test func aNewCardDoesNotResumeARestThatIsTooSmall() async throws {
+        platform.world.limits = AmountLimits(minimum: 1_200)
+        let now = platform.services.now
+        try await rewrite { gift, txn in try gift.stop(.cardUnusable, at: now, in: txn) }
+        _ = try await platform.services.database.transact { txn in
+            try await platform.gifts.end(id, of: TestDomain.donor, for: .personal(Self.otherOrganizer), in: txn)
+        }
+        _ = try await platform.services.database.transact { txn in
+            var gift = try require(try await txn.recurringGift(id, of: TestDomain.donor)).record
+            try await gift.replaceCard(with: KeptCard(method: "pm_2", customer: "cus_2"), 1, at: now, in: txn)
+            expectEqual(gift.status, .paused)
+        }
     }
 
     @Test func pausingOneShareMarksASmallRestAtOnce() async throws {

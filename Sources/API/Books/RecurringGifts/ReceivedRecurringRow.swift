@@ -47,7 +47,7 @@ extension RecurringGiftState {
         case .notPaid: "Several payments failed. The donor was asked to pay."
         case .cardUnusable: "The bank refused the card. The donor was asked to pay."
         case .disputed: "The donor disputed a payment. Only they can resume it."
-        case .donor: "The donor paused it."
+        case .donor: "It is paused on the donor’s side."
         case .organizer: "Your organization paused it."
         case .eventClosed where status == .paused: "The cause is closed."
         case .eventClosed: "It was paused when one of its shares stopped. Only the donor can resume it."
@@ -56,7 +56,6 @@ extension RecurringGiftState {
         case .belowMinimum:
             "Without another share, it is too small for a card payment. The donor was asked to raise it."
         case .donorBlocked: "The donor’s account is blocked."
-        case .dateSkipped: "The site did not charge its last date. It continues by itself once the site allows that."
         }
     }
 }

@@ -68,13 +68,13 @@ extension Payments {
 
     /// Prepares the customer of a card for the gateway's page, which would not let the payer change a former address.
     ///
-    /// - Returns: False if the customer was deleted.
+    /// - Returns: False if the gateway refuses, so the customer may have been deleted.
     /// - Throws: ``GatewayUnavailable``.
     package func prepareCustomer(of card: KeptCard) async throws -> Bool {
         let gateway = try await matchingGateway()
         switch await observed(gateway.deleteAddress(ofCustomer: card.customer, timeout: answerTime)) {
         case .success: return true
-        case .failure(let error) where error.isMissingObject: return false
+        case .failure(let error) where error.isMissingObject || DeclineCause(error) != nil: return false
         case .failure(let error): throw GatewayUnavailable(reason: error.message)
         }
     }

@@ -76,8 +76,8 @@ extension RecurringGifts {
 
     /// Prepares for a page that saves a card for the gift.
     ///
-    /// A lost charge is usually found among those of the card's customer. If the gift has no customer, the page creates
-    /// one, and so may a page that the store has lost. Only the account's own list has the charges of that customer.
+    /// A lost charge is usually found among those of the card's customer. Without that customer, a page that the store has
+    /// lost may have created a new one, whose charges only the account's own list shows.
     func prepareCardPage(for gift: RecurringGift) async throws {
         guard let payments = donations.payments else { return }
         if let card = gift.card, try await payments.prepareCustomer(of: card) { return }
@@ -196,7 +196,7 @@ extension RecurringGift {
     /// How long an old card is kept for a payment in progress. No confirmation is sent later than that.
     private static let cardGracePeriod = Duration.hours(1)
 
-    /// Uses a new card from now on, and resumes the gift if it has lapsed.
+    /// Uses a new card from now on, and resumes the gift if it has lapsed and the card can pay it.
     ///
     /// - Parameter number: A unique number for the job that deletes the old card.
     mutating func replaceCard(
@@ -214,7 +214,7 @@ extension RecurringGift {
             $0.isFromCard = true
         }
         if stopCause == .cardUnusable { stopCause = try await txn.hasOpenDispute(self) ? .disputed : nil }
-        if hasLapsed { try resume(at: now, in: txn) }
+        if hasLapsed, !isTooSmall { try resume(at: now, in: txn) }
     }
 
     fileprivate func awaitsCard(from session: String) -> Bool {

@@ -30,9 +30,6 @@ package struct RecurringGiftState: Hashable, Sendable {
         /// Other shares are skipped or have ended, and the rest is too small for a card payment.
         case belowMinimum = "below-minimum"
         case donorBlocked = "donor-blocked"
-        /// Replaces ``donorBlocked`` for an anonymous gift. It changes only on the gift's dates, whose payments staff see
-        /// anyway. Otherwise an admin could find a user's anonymous gifts by blocking them for a moment.
-        case dateSkipped = "date-skipped"
 
         package var name: String { rawValue }
     }
@@ -73,7 +70,9 @@ extension RecurringGift {
         if event.details.isOver(at: now) { return lapsed(.eventOver) }
         if isTooSmall, status == .paused || !isWhole || !withheld.isEmpty { return lapsed(.belowMinimum) }
         if status == .paused { return lapsed(.eventClosed) }
-        if gift.isAnonymous, wasDonorBlocked { return paused(.dateSkipped) }
+        // An anonymous gift has a reason that others have too, and only from a skipped date. Otherwise staff could match
+        // it with its donor's named gifts, and an admin could find it by blocking a user for a moment.
+        if gift.isAnonymous, wasDonorBlocked { return paused(.donor) }
         if !gift.isAnonymous, isBlocked { return paused(.donorBlocked) }
         return failures > 0 ? .init(status: .retrying, reason: .notPaid) : .init(status: .active, reason: nil)
     }

@@ -81,11 +81,13 @@ extension RecurringGifts {
 
     /// Pauses or marks the whole gift after an organization's change, without waiting for its next date.
     private func followShares(of gift: inout RecurringGift, in txn: Transaction) async throws {
-        guard gift.status == .active else { return }
-        if gift.gift.allocations.map(\.event).allSatisfy(gift.withheld.contains) {
+        let installment = try await installment(of: gift, in: txn)
+        if gift.status == .paused {
+            if installment.isFinal, txn.level >= .managedRecurringGifts { gift.isTooSmall = installment.isTooSmall }
+        } else if gift.gift.allocations.map(\.event).allSatisfy(gift.withheld.contains) {
             try gift.pause(.organizer, at: services.now, in: txn)
         } else {
-            try await gift.follow(installment(of: gift, in: txn), at: services.now, in: txn)
+            try gift.follow(installment, at: services.now, in: txn)
         }
     }
 

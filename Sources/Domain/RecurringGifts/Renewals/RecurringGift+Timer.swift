@@ -93,7 +93,7 @@ extension RecurringGift {
         at now: Instant,
         in txn: Transaction
     ) throws(TransactionError) {
-        // Below the level, only the confirmations of a donor's own changes get here. They are omitted.
+        // Below the level, confirmations are omitted, and skipped shares are announced on a later date.
         if content.isSinceLevel9, txn.level < .managedRecurringGifts { return }
         try txn.schedule(RecurringGiftNotification(self, content, time), at: home, due: now)
     }

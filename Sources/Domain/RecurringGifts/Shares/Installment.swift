@@ -29,8 +29,11 @@ extension RecurringGifts {
     package func installment(of recurring: RecurringGift, among events: [Event], at now: Instant) -> Installment {
         let whole = recurring.gift
         func isTooSmall(_ part: Gift) -> Bool {
-            recurring.isFromCard && !part.allocations.isEmpty
-                && donations.payments?.gateway?.fault(in: part.total) != nil
+            guard recurring.isFromCard, !part.allocations.isEmpty, let gateway = donations.payments?.gateway,
+                gateway.fault(in: part.total) != nil
+            else { return false }
+            // Any other objection, such as a currency that is switched off, is a failed payment.
+            return part.total.amount < gateway.limits(for: whole.currency).minimum
         }
         let accepting = Set(events.filter { $0.acceptsRecurringGifts(at: now) }.map(\.id))
         let payable = part(of: whole, for: accepting.subtracting(recurring.withheld))
