@@ -14,6 +14,8 @@ final class RecurringDonors: PaymentClients {
     let counterName = "recurring gifts"
 
     private static let maxGifts = 3
+    /// Gives after the faults: see ``giveLate(_:)``.
+    private static let lateDonor = UserID(6_000)
     private static let bound = Duration.seconds(300)
     /// The allowed clock skew between nodes.
     private static let tolerance = Duration.seconds(1)
@@ -24,13 +26,15 @@ final class RecurringDonors: PaymentClients {
     }
 
     private let requests = NIOLockedValueBox<[String: Request]>([:])
+    private let sharedCauses = NIOLockedValueBox<[EventID]>([])
     private let mishaps = RecurringMishaps()
 
     func run(as user: UserID, causes: [EventID], _ cluster: SimulatedCluster<PaymentNode>) async throws {
+        sharedCauses.withLockedValue { $0 = causes }
         guard let appeal = try await mishaps.openAppeal(for: user, beside: causes, cluster) else { return }
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.give(as: user, to: [appeal] + causes, cluster) }
-            group.addTask { try await self.mishaps.run(for: user, appeal: appeal, cluster) }
+            group.addTask { try await self.mishaps.run(for: user, appeal: appeal, minActions: 10, cluster) }
             try await group.waitForAll()
         }
     }
@@ -141,10 +145,37 @@ final class RecurringDonors: PaymentClients {
         if callOutcome?.found == true { cluster.count("changes of recurring gifts") }
     }
 
+    /// Under faults, few gifts live long enough to be repaired, disputed or divided. One more donor therefore makes a
+    /// gift for each of these afterwards, and meets the same mishaps.
+    private func giveLate(_ cluster: SimulatedCluster<PaymentNode>) async throws {
+        let donor = Self.lateDonor
+        let causes = sharedCauses.withLockedValue { $0 }
+        guard let appeal = try await mishaps.openAppeal(for: donor, beside: causes, cluster) else { return }
+        let enough = PaymentWorkload.cardMinimum
+        let gifts: [(card: String, events: [EventID], share: Int64, seconds: Int)] = [
+            ("tok_authentication_required", [causes[0]], enough, 3), ("tok_dispute_won", [causes[0]], enough, 2),
+            ("tok_ok", [appeal, causes[1]], enough, 1), ("tok_ok", [appeal, causes[1]], enough - 1, 2),
+        ]
+        for (number, wanted) in gifts.enumerated() {
+            let key = "\(donor)-recurring-\(number)"
+            let parts = wanted.events.map { Gift.Allocation(event: $0, amount: wanted.share) }
+            let gift = Gift(donor: donor, allocations: parts, currency: PaymentNode.currency)
+            let draft = RecurringGiftDraft(
+                gift,
+                GiftInterval(seconds: wanted.seconds),
+                from: .init(source: wanted.card)
+            )
+            requests.withLockedValue { $0[key] = Request(draft: draft) }
+            _ = await make(key, cluster)
+        }
+        try await mishaps.run(for: donor, appeal: appeal, minActions: 20, cluster)
+    }
+
     // MARK: Closing
 
     /// Resolves all unknown outcomes, then ends all gifts.
     func finish(_ users: [UserID], _ cluster: SimulatedCluster<PaymentNode>) async throws {
+        try await giveLate(cluster)
         let began = cluster.elapsed
         func pause(_ what: String) async throws -> Bool {
             guard cluster.elapsed - began < Self.bound else {
@@ -158,7 +189,7 @@ final class RecurringDonors: PaymentClients {
             while await !make(key, cluster) { guard try await pause("request \(key)") else { return } }
         }
         while await !mishaps.observe(cluster) { guard try await pause("the last check of the gifts") else { return } }
-        for user in users {
+        for user in users + [Self.lateDonor] {
             while await !end(user, cluster) { guard try await pause("the gifts of \(user)") else { return } }
         }
     }
@@ -177,7 +208,7 @@ final class RecurringDonors: PaymentClients {
 
     /// Checks all donations, and returns the first violation.
     func audit(_ users: [UserID], _ node: PaymentNode) async throws -> String? {
-        for user in users {
+        for user in users + [Self.lateDonor] {
             var dates: Set<String> = []
             let history = try await MoneyNode.everything { try await node.donations.history(of: user, $0) }
             if let violation = Self.excessiveShare(in: history.map(\.record)) { return violation }

@@ -14,8 +14,8 @@ import Simulation
 /// have a notification by the end. No gift may be active during a dispute.
 final class RecurringMishaps: Sendable {
     private static let organizer = UserID(98)
-    /// Gifts need some seconds to fail, so a short fault phase is followed by the rest of these actions.
-    private static let minActions = 10
+    /// How often an appeal is requested after the fault phase.
+    private static let maxLateAttempts = 10
     private static let returnURL = "https://gala.example.org/"
 
     private struct Expected: Hashable {
@@ -28,13 +28,15 @@ final class RecurringMishaps: Sendable {
     private let causes = NIOLockedValueBox<Set<EventID>>([])
     private let expected = NIOLockedValueBox<[Expected]>([])
 
-    /// Creates a donor's account and appeal. Returns nil if the fault phase ends first.
+    /// Creates a donor's account and appeal. Returns nil if that keeps failing after the fault phase.
     func openAppeal(
         for user: UserID,
         beside others: [EventID],
         _ cluster: SimulatedCluster<PaymentNode>
     ) async throws -> EventID? {
-        while cluster.isFaultPhase {
+        var lateAttempts = 0
+        while lateAttempts < Self.maxLateAttempts {
+            if !cluster.isFaultPhase { lateAttempts += 1 }
             let made = try? await cluster.call(cluster.anyNode, timeout: .seconds(3)) { node in
                 await CallOutcome { () -> RequestResult in
                     try await MoneyNode.createUser(user, in: node.database)
@@ -66,10 +68,13 @@ final class RecurringMishaps: Sendable {
 
     // MARK: Actions
 
-    func run(for user: UserID, appeal: EventID, _ cluster: SimulatedCluster<PaymentNode>) async throws {
+    /// - Parameter minActions: Gifts need some seconds to fail, so the rest of these follow a short fault phase.
+    func run(for user: UserID, appeal: EventID, minActions: Int, _ cluster: SimulatedCluster<PaymentNode>) async throws
+    {
         var number = 0
-        while cluster.isFaultPhase || number < Self.minActions {
+        while cluster.isFaultPhase || number < minActions {
             try await cluster.sleep(.milliseconds(Int64(50 + cluster.draw(600))))
+            if !cluster.isFaultPhase { await deliverCallbacks(cluster) }
             number += 1
             let key = RequestKey(caller: user, route: "POST mishaps", key: "\(number)", fingerprint: [])
             let choice = cluster.draw(17)
@@ -96,6 +101,16 @@ final class RecurringMishaps: Sendable {
             case .success(nil), nil: break
             }
             await observe(cluster)
+        }
+    }
+
+    /// The workload delivers callbacks only during the faults and at its end, and a dispute needs one.
+    private func deliverCallbacks(_ cluster: SimulatedCluster<PaymentNode>) async {
+        try? await cluster.call(cluster.anyNode, timeout: .seconds(10)) { node in
+            for event in node.sandbox.with({ $0.dueEvents(at: node.sandboxTime) }) {
+                guard (try? await node.take(event)) != nil else { continue }
+                node.sandbox.perform(.delivered(event: event.id), at: node.sandboxTime)
+            }
         }
     }
 
