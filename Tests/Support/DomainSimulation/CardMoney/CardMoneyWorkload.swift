@@ -138,10 +138,18 @@ package final class CardMoneyWorkload: SplittingWorkload {
         _ sales: [CardMoneySale]
     ) async throws {
         let cluster = client.cluster
+        var events = sales.map(\.event)
+        if others == nil {
+            outside.finish()
+            try await trouble?.finish()
+            let amount = Int64(100 * mix.scale)
+            let payout = DisputedPayout(donor: users[0], amount: amount, staff: staff, sandbox: sandbox, client: client)
+            if let event = try await payout.run() { events.append(event) }
+        }
         let audit = CardMoneyAudit(
             sandbox: sandbox,
             users: users,
-            events: sales.map(\.event),
+            events: events,
             staff: staff,
             mix: mix,
             checksBlame: others == nil

@@ -40,15 +40,17 @@ struct EventStaff: Sendable {
 
     /// Pays out all gifts that are payable, before reconciliation can learn of their fees.
     @Sendable func payOutAtOnce(_ name: String) async throws {
-        guard let event = client.pick(sales)?.event,
-            let outlook = try await client.attempt(
-                "the outlook of \(event)",
-                { try await $0.payouts.outlook(of: event) }
-            )
-        else { return }
+        if let event = client.pick(sales)?.event { try await payOutGifts(of: event, name) {} }
+    }
+
+    /// Pays out an event's payable gifts, and runs `meanwhile` between each approval and its payment.
+    func payOutGifts(of event: EventID, _ name: String, meanwhile: () async throws -> Void) async throws {
+        let outlook = try await client.attempt("the outlook of \(event)") { try await $0.payouts.outlook(of: event) }
+        guard let outlook else { return }
         try await requestPayout(from: .gifts, of: event, available: outlook.payableGifts, name)
         for payout in try await openPayouts() where payout.event == event && payout.purse == .gifts {
             try await decide(.approve, payout, overrides: true)
+            try await meanwhile()
             try await decide(.pay, payout, overrides: true)
         }
     }
