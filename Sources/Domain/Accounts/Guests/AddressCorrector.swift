@@ -68,12 +68,6 @@ extension Accounts {
         user.withheldGifts = withheld
     }
 
-    /// Returns the data of a guest user that is withheld from themselves or from their account.
-    package func withheldData(of guest: UserID, from reader: UserID, _ snapshot: Snapshot) async throws -> WithheldData
-    {
-        try await addressCorrector?.withheldData(of: guest, from: reader, snapshot) ?? WithheldData()
-    }
-
     /// Begins a partial erasure: removes a guest user's address, which ends their links and the emails to that address.
     /// The user record stays, because the withheld gifts need it.
     ///
