@@ -123,3 +123,17 @@ def test_staff_find_and_stop_an_anonymous_monthly_gift(scene):
     ]
     seen += [mail.as_string() for mail in scene.cluster.sandbox.mails("tess-anonymous@example.org")]
     assert not any("unseen" in text.lower() for text in seen), "staff were shown the donor's name or address"
+
+
+def test_closing_a_cause_and_erasing_a_donor_first_show_the_monthly_gift(scene):
+    treasurer, organization, cause = charity(scene, "tess-closing")
+    give_monthly(scene, cause, "Clara Close", "clara@example.org", GOOD)
+    donors = f"/organizations/{organization}/donors"
+    donor = wait_for(lambda: treasurer.get("/v1" + donors)["items"], "the donor is listed")[0]["donor"]["id"]
+    with scene.visitor(treasurer, width=PHONE) as tess:
+        tess.go(f"/organize/{cause}/end")
+        tess.sees("Recurring gifts", "$480", "stop for good")
+        scene.inspect(tess, "event-end-recurring")
+        tess.go(f"{donors}/{donor}/erase")
+        tess.sees("Clara Close", "$40", "The donor is told by email")
+        scene.inspect(tess, "erase-donor")
