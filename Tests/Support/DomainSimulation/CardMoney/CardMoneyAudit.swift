@@ -77,7 +77,9 @@ struct CardMoneyAudit: Sendable {
             if checksBlame { try await checkBlame(books, node) }
             let debts = try await checkDebts(books, node)
             let payouts = try await checkPayouts(books, node)
-            let parts = mix == .plain ? [] : try await PartsAudit(books: books, sandbox: sandbox, node: node).run()
+            let approvals = staff.approvals.withLockedValue { $0 }
+            let partsAudit = PartsAudit(books: books, sandbox: sandbox, node: node, approvals: approvals)
+            let parts = mix == .plain ? [] : try await partsAudit.run()
             let refunds = books.charges.flatMap { charge in sandbox.with { $0.refunds(of: charge.intent.id, at: 0) } }
             return .passed(
                 parts + payouts + [

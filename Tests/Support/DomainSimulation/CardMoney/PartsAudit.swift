@@ -9,6 +9,8 @@ struct PartsAudit {
     let books: CardMoneyAudit.Books
     let sandbox: SandboxWorld
     let node: PaymentNode
+    /// See ``EventStaff/approvals``.
+    let approvals: [PayoutID: Stored<Payout>]
 
     /// The money of one payment in one account.
     private struct Part {
@@ -123,7 +125,8 @@ struct PartsAudit {
         return fitting.map(\.version).min()
     }
 
-    /// A payout leaves behind the money that arrived before its request, and whose fee was still unknown.
+    /// A payout leaves behind the money that arrived before its request, and whose fee was still unknown. An approved
+    /// payout is paid even if a chargeback or a refund has taken that money since, so such debits do not count.
     ///
     /// - Returns: The number of payout transfers for which there was such money.
     private func checkPayouts(_ waits: [Wait]) throws -> Int {
@@ -134,7 +137,13 @@ struct PartsAudit {
                 $0.credit.record.credit.event == event && $0.credit.version.instant < begun && stored.version < $0.until
             }
             let amount = waiting.reduce(0) { $0 + $1.credit.record.money.amount }
-            let left = books.balance(of: [.cause(event), .eventSales(event)], at: stored.version)
+            let approved = approvals[PayoutID(payout.reference)]?.version ?? stored.version
+            let takenSince = books.transfers.filter {
+                $0.record.debit.event == event && $0.record.kind != .payout && approved < $0.version
+                    && $0.version <= stored.version
+            }
+            let balance = books.balance(of: [.cause(event), .eventSales(event)], at: stored.version)
+            let left = takenSince.reduce(balance) { $0 + $1.record.money.amount }
             try require(left >= amount, "payout \(payout.reference) left \(left), while \(amount) waited for fees")
             return amount > 0
         }
