@@ -125,6 +125,21 @@ import Testing
         try await expectEqual(new.reconcile(), [])
     }
 
+    @Test func aWalletWaitsForReconciliationIfItsDateFellIntoAShortGap() async throws {
+        let cause = try await old.event()
+        try await old.topUp(1_400)
+        let draft = RecurringGiftDraft(old.gift(700, to: cause), .weekly)
+        _ = try await old.gifts.make(draft, once: old.key(TestDomain.donor)) { PaymentFixture.answer($0.id) }
+        try await old.runJobs(after: .seconds(7 * Self.day - 60))
+        let new = try await old.restore(old.backUp(), after: 120)
+        try await new.releaseEffects()
+        try await new.runJobs(after: .days(1))
+        expectEqual(notices, 1)
+        try await expectEqual(new.raised(by: cause), 700)
+        try await new.runJobs(after: .days(3))
+        try await expectEqual(new.raised(by: cause), 1_400)
+    }
+
     @Test func aLostChargeBringsBackItsDateAndItsLowerAmount() async throws {
         let backup = try await old.backUp()
         var change = RecurringGifts.Change(next: old.services.now.advanced(by: .seconds(60)))

@@ -29,9 +29,15 @@ extension RecurringGift {
         return charge.created.map { $0.advanced(by: Self.clockMargin) >= date } ?? true
     }
 
-    /// Returns the long gap of which the donor must be notified before the next donation, if any.
+    /// Returns the gap of which the donor must be notified before the next donation, if any.
+    ///
+    /// A short gap counts if a wallet was to pay in it. The donor may have changed to a card that has paid, and only
+    /// reconciliation finds that charge.
     func unannouncedGap(among gaps: DataGaps) -> DataGap? {
-        gaps.recent.first { $0.until > announcedGap ?? made && $0.until.duration(since: $0.since) >= Self.longGap }
+        gaps.recent.first { gap in
+            guard gap.until > announcedGap ?? made else { return false }
+            return gap.until.duration(since: gap.since) >= Self.longGap || !isFromCard && nextTry <= gap.until
+        }
     }
 
     /// Notifies the donor that changes may be lost, and postpones the donation that is due.
