@@ -77,6 +77,8 @@ extension WriteScene {
         do {
             if step.verb == "gets" {
                 try await openStatedLinks(of: step, links)
+            } else if step.verb == "opens" {
+                try await openMailedLink(of: step, links)
             } else {
                 try await scene.perform(step, for: .organization)
                 try await scene.openNewLinks(since: start, after: step, links)
@@ -106,6 +108,17 @@ extension WriteScene {
             words.count == 2, let id = UInt64(words[1])
         else { throw Refusal(text: "It needs a user with a session, and a subject.") }
         try await links.open(step.target, about: NoticeSubject(words[0], id), in: browser, after: step)
+    }
+
+    /// Performs `opens ADDRESS KIND`.
+    private func openMailedLink(of step: WriteStep, _ links: OpenedLinks) async throws {
+        guard let mail = try await site.mails(to: step.target, step.body).last,
+            let link = mail.text.firstMatch(of: #/https?://[^/\s]+(/\S+)/#)
+        else { throw Refusal(text: "No such email has a link.") }
+        let page = try await Browser(client.client).open(String(link.1))
+        expectEqual(page.status, 200, "\(step.origin): \(step.body) leads to \(page.address)")
+        expect(!page.address.hasPrefix("/sign-in"), "\(step.origin): \(step.body) asks to sign in")
+        links.kinds.withLockedValue { _ = $0.insert(step.body) }
     }
 
     /// Returns a browser with the user's session. Returns nil for a guest, who has no inbox, and after a step has ended
