@@ -144,7 +144,3 @@ extension MailDocument {
     /// See ``Receipts/statements(in:)``.
     package static let statement = "statement"
 }
-
-extension MailContext {
-    var organization: OrganizationID? { text("organizationId").flatMap { OrganizationID($0) } }
-}

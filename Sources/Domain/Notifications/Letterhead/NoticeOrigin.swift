@@ -49,7 +49,7 @@ struct NoticeSender: Sendable {
 }
 
 extension TemplateCatalog {
-    /// - Parameter known: The organization if no capability names one for the subject.
+    /// - Parameter known: The organization that the email's content names. It replaces that of the subject.
     func sender(
         of subject: NoticeSubject,
         for user: UserID?,
@@ -59,7 +59,7 @@ extension TemplateCatalog {
         guard let user else { return try await NoticeSender(known, snapshot) }
         for provider in origins {
             switch try await provider.origin(of: subject, for: user, snapshot) {
-            case .organization(let id, let zone): return try await NoticeSender(id, timeZone: zone, snapshot)
+            case .organization(let id, let zone): return try await NoticeSender(known ?? id, timeZone: zone, snapshot)
             case .sameAs(let other): return try await sender(of: other, for: user, or: known, snapshot)
             case nil: continue
             }

@@ -20,6 +20,9 @@ package struct MailContext: Sendable {
     /// For checking the recipient's site roles.
     package let siteAccess: SiteRoleUse
 
+    /// The organization that ``NoticeArgument/init(organization:)`` names.
+    package var organization: OrganizationID? { text("organizationId").flatMap { OrganizationID($0) } }
+
     /// Returns the value of a text argument.
     package func text(_ name: String) -> String? {
         guard case .text(let text)? = facts.first(where: { $0.name == name })?.value else { return nil }

@@ -132,6 +132,7 @@ extension RecurringGifts {
             }
             if let id = job.organization {
                 facts.append(NoticeArgument("sender", .text(try await run.snapshot.displayName(of: id) ?? "")))
+                facts.append(NoticeArgument(organization: id))
             }
             if job.content == .dataLost { facts.append(NoticeArgument("next", .instant(recurring.nextTry))) }
             if let variant { facts.append(.variant(variant)) }

@@ -5,11 +5,13 @@ extension RecurringGiftsCapability {
     /// Adds to an email about a recurring gift the link with which the donor can act on it.
     package static func mailContent(for mail: MailContext) async throws -> MailContent? {
         var content = MailContent()
+        // The organization that has ended its shares is no longer among the gift's.
+        content.organization = mail.organization
         // A guest cannot sign in, and gets a signed link to the gift in every email.
         if mail.user?.isGuest == false, let label = linkLabel(for: mail.notice, in: mail.language) {
             content.paragraphs.append("\(label)\n\(mail.settings.siteURL)/me/recurring/\(mail.subject.id)")
         }
-        if mail.notice.rawValue == Notices.recurringGiftStopped.rawValue {
+        if mail.notice.rawValue == Notices.recurringGiftStopped.rawValue, mail.text("variant") == nil {
             let label = mail.language.choose(
                 en: "Choose another cause:",
                 de: "Eine andere Spendenaktion wählen:",
