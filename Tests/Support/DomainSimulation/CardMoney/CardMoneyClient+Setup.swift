@@ -4,12 +4,15 @@ import Simulation
 
 extension CardMoneyClient {
     /// Creates the account `user<id>`, with the address `user<id>@example.org`.
-    func signUp(_ user: UserID, _ roles: Roles, secrets: SimulatedOutbound) async throws {
+    ///
+    /// - Parameter mayBeDuplicated: False for a user who may be erased. The id is fixed, so a late duplicate of the
+    ///   request would create the erased user again.
+    func signUp(_ user: UserID, _ roles: Roles, secrets: SimulatedOutbound, mayBeDuplicated: Bool = true) async throws {
         guard let name = Username("user\(user)") else { return cluster.fail("user \(user) has no valid name") }
         let profile = Profile(name: "User \(user)", email: "user\(user)@example.org", dateOfBirth: nil, location: nil)
         let request = Accounts.SignUp(username: name, passwordHash: "none", profile: profile, roles: roles)
         while true {
-            let exists = try await attempt("the sign-up of \(user)") { node in
+            let exists = try await attempt("the sign-up of \(user)", mayBeDuplicated: mayBeDuplicated) { node in
                 let services = Services(database: node.database, ids: FixedID(id: user.rawValue))
                 do { _ = try await Accounts(services, secrets: secrets).signUp(request) } catch let error as DomainError
                     where error == Accounts.usernameTaken

@@ -20,11 +20,16 @@ struct CardMoneyClient: Sendable {
     func attempt<Value: Sendable>(
         _ name: String,
         timeout: Duration = .seconds(4),
+        mayBeDuplicated: Bool = true,
         _ body: @escaping @Sendable (PaymentNode) async throws -> Value
     ) async throws -> Value? {
         for _ in 0..<3 {
             let began = cluster.elapsed
-            let callOutcome = try? await cluster.call(cluster.anyNode, timeout: timeout) { node in
+            let callOutcome = try? await cluster.call(
+                cluster.anyNode,
+                timeout: timeout,
+                mayBeDuplicated: mayBeDuplicated
+            ) { node in
                 await CallOutcome { () -> Value? in
                     do { return try await body(node) } catch let error as DomainError
                         where RequestSender.unexpected(error) == nil

@@ -34,7 +34,10 @@ struct BalanceScenario: Scenario {
     func open(_ world: ScenarioWorld) async throws -> [ScenarioActor] {
         let client = world.client
         let host = Self.host
-        for user in [host] + Self.others { try await client.signUp(user, .donor, secrets: world.outside) }
+        try await client.signUp(host, .donor, secrets: world.outside)
+        for user in Self.others {
+            try await client.signUp(user, .donor, secrets: world.outside, mayBeDuplicated: false)
+        }
         let made = try await client.create("gala", as: host) { node, key, respond in
             let draft = Events.Draft(owner: host, currency: PaymentNode.currency, details: EventDetails(name: "Gala"))
             return try await node.events.make(draft, once: key) { respond($0.id.rawValue) }
