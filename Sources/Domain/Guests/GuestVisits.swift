@@ -108,6 +108,10 @@ package struct GuestVisits: Sendable {
 
     /// Removes the donations that a charity's correction of an address withholds from a user.
     package func keeping(_ page: Page<Stored<Donation>>, openTo reader: UserID) async throws -> Page<Stored<Donation>> {
+        // This module is not optimized, so a collection algorithm would allocate for each row of every donor's history.
+        var index = 0
+        while index < page.items.count, !page.items[index].record.donor.isGuest { index += 1 }
+        if index == page.items.count { return page }
         let withheld = try await withheldRecords(of: page.items.map(\.record.donor), from: reader)
         return page.keeping { !withheld.contains($0.record.id.rawValue) }
     }
