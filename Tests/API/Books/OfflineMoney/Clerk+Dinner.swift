@@ -10,6 +10,8 @@ struct DinnerRecords {
     var orders: [(id: String, tickets: [String], invoice: String)] = []
     var promises: [(id: String, promiser: String)] = []
     var wrongWriteOffs: [Int] = []
+    /// Whether the dinner is cancelled, but the job that cancels its orders has not run yet.
+    var isCancelling = false
 
     var path: String { "/v1/events/\(id)" }
 }
@@ -96,6 +98,7 @@ extension Clerk {
         case 1:
             try await send(.post, dinner.path + "/cancel")
             charity.isDinnerCancelled = true
+            dinner.isCancelling = true
             for index in charity.orders.indices { charity.orders[index].price = 0 }
         case 2:
             try await send(.post, path)

@@ -29,6 +29,7 @@ extension Clerk {
 
     func runJobsAndReadMail() async throws {
         try await world.runJobs(after: .seconds(2))
+        dinner.isCancelling = false
         try await readMail()
     }
 

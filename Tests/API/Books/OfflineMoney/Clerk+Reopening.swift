@@ -55,9 +55,10 @@ extension Clerk {
         entries.values.filter { $0.payment.purpose == purpose }
     }
 
-    /// The ids of the payments that together have paid an order in full. Its buyer has been told so.
+    /// The ids of the payments that together have paid an order in full, if its buyer has been emailed that.
     var paymentsOfPaidOrders: Set<String> {
         let paid = charity.orders.indices.filter { index in
+            guard Self.email(charity.orders[index].buyer) != nil else { return false }
             let payments = entered(for: .order(index)).map(\.payment)
             return payments.allSatisfy { $0.kept == $0.amount }
                 && payments.map(\.amount).total == charity.orders[index].price
@@ -82,7 +83,7 @@ extension Clerk {
                 throw Failure("\(due[id] ?? "nothing") is due for \(id), not \(amount)")
             }
         }
-        for (index, order) in charity.orders.enumerated() {
+        for (index, order) in charity.orders.enumerated() where !dinner.isCancelling {
             // A refund can lower the price, which Gala learns only when the payments are entered as they happened.
             let truths = charity.payments(for: .order(index))
             let isPriceKnown =
