@@ -74,7 +74,12 @@ extension Snapshot {
         {
             holders.append(DocumentHolder(donor: try await addressedDonor(of: receipt), email: email, proxy: proxy))
         }
-        return holders.isEmpty ? [try await addressee(of: receipt)] : holders
+        guard holders.isEmpty else { return holders }
+        let addressee = try await addressee(of: receipt)
+        // During a mistaken merge, it may have gone to another donor, who has been erased since. Staff must learn that
+        // this holder cannot be notified.
+        let hasLostHolder = addressee.donor.map { $0.name != nil && !receipt.heldBy.allSatisfy($0.includes) } ?? false
+        return hasLostHolder ? [addressee, DocumentHolder()] : [addressee]
     }
 
     /// Returns whether an offline gift's receipt names a person from whom the gift's donor has been separated.

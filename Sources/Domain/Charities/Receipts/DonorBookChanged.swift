@@ -60,7 +60,8 @@ struct DonorBookChanged: Job {
         for (id, gift) in zip(job.gifts, found) where gift == nil {
             targets.append(RegisterTarget(withdrawing: ReceiptKeys.latest(ofGift: id.rawValue, of: organization)))
         }
-        targets += try await snapshot.wrongStatements(of: job.donors, organization)
+        let donors = try await job.donors + snapshot.formerDonors(of: gifts, organization)
+        targets += try await snapshot.wrongStatements(of: donors, organization)
         let update = try await RegisterUpdate(targets, of: organization, snapshot)
         return { try await update.apply(in: $0) }
     }

@@ -27,7 +27,11 @@ enum ReceiptKeys {
 
     /// The prefix of a donor's keys in ``Receipt/latest``. Append a year to get the key of one statement.
     static func statements(ofDonor donor: UInt64, of organization: OrganizationID) -> DomainKey {
-        Table.latestReceipts.rows(ownedBy: organization).appending(byte: 1).appending(donor)
+        statements(of: organization).appending(donor)
+    }
+
+    static func statements(of organization: OrganizationID) -> DomainKey {
+        Table.latestReceipts.rows(ownedBy: organization).appending(byte: 1)
     }
 
     static func series(of organization: OrganizationID) -> DomainKey { Table.receiptSeries.rows(ownedBy: organization) }

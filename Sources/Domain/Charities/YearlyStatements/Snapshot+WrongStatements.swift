@@ -22,6 +22,20 @@ extension Snapshot {
         return targets
     }
 
+    /// Returns the donors whose valid statements list those of some gifts that have lost their donor.
+    ///
+    /// A deleted record no longer leads to the donor into which it was merged, so this reads all statements.
+    func formerDonors(of gifts: [OfflineGift], _ id: OrganizationID) async throws -> [DonorID] {
+        let named = gifts.filter { $0.contact != nil }
+        let current = try await donors(of: named.map { .offline($0) }, in: id)
+        let lost = Set(zip(named, current).filter { $1 == nil }.map(\.0.id.rawValue))
+        if lost.isEmpty { return [] }
+        let statements = try await all(Receipt.latest, under: ReceiptKeys.statements(of: id)).collect {
+            $0.record.isValid && $0.record.lines.contains { lost.contains($0.gift) }
+        }
+        return statements.map { DonorID($0.record.subject) }
+    }
+
     /// - Parameter donor: Nil for a deleted donor, whose statement stays valid as long as its gifts are unchanged.
     private func isCorrect(_ statement: Receipt, for donor: Donor?) async throws -> Bool {
         guard var filter = statement.period?.filter else { return true }

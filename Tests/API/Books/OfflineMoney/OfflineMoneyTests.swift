@@ -36,7 +36,8 @@ import Testing
         try await check(seed) { try await $0.runWithImports() }
     }
 
-    @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "1,2", long: "1..300"))
+    /// In seeds 13 and 124, a gift is refunded after the erasure of a donor with whom its record was merged.
+    @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "1,2,13,124", long: "1..300"))
     func anUndoKeepsTheMoneyThatSomethingReliesOn(seed: UInt64) async throws {
         try await check(seed) { try await $0.runUndoingAfterYearEnd() }
     }
