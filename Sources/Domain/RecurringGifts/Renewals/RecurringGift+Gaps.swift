@@ -36,7 +36,7 @@ extension RecurringGift {
     func unannouncedGap(among gaps: DataGaps) -> DataGap? {
         gaps.recent.first { gap in
             guard gap.until > announcedGap ?? made else { return false }
-            return gap.until.duration(since: gap.since) >= Self.longGap || !isFromCard && nextTry <= gap.until
+            return gap.until.duration(since: gap.since) >= Self.longGap || !isFromCard && date <= gap.until
         }
     }
 
