@@ -142,7 +142,7 @@ extension Snapshot {
         }
         guard let receipt = try await record(Receipt.self, at: key)?.record else { throw DomainError.notFound }
         let all = try await holders(of: receipt)
-        let holder = all.first { $0.email == nil } ?? all[0]
+        let holder = all.first { $0.email == nil && !$0.isLost } ?? all[0]
         let present = ReceiptRecipient(holder.donor)
         return ListedCorrection(
             number: pending.number,

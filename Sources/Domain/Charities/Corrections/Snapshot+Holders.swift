@@ -15,6 +15,8 @@ struct DocumentHolder {
     /// The user who has the address ``email``, if that user holds the document on the donor's behalf, because the gift
     /// paid that user's promise.
     var proxy: UserID?
+    /// Whether the person has been erased, and is not the document's addressee.
+    var isLost = false
 
     func isSame(as other: Self) -> Bool { (donor?.id, email, proxy) == (other.donor?.id, other.email, other.proxy) }
 }
@@ -79,7 +81,7 @@ extension Snapshot {
         // During a mistaken merge, it may have gone to another donor, who has been erased since. Staff must learn that
         // this holder cannot be notified.
         let hasLostHolder = addressee.donor.map { $0.name != nil && !receipt.heldBy.allSatisfy($0.includes) } ?? false
-        return hasLostHolder ? [addressee, DocumentHolder()] : [addressee]
+        return hasLostHolder ? [addressee, DocumentHolder(isLost: true)] : [addressee]
     }
 
     /// Returns whether an offline gift's receipt names a person from whom the gift's donor has been separated.

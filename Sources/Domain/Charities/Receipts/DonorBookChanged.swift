@@ -60,7 +60,7 @@ struct DonorBookChanged: Job {
         for (id, gift) in zip(job.gifts, found) where gift == nil {
             targets.append(RegisterTarget(withdrawing: ReceiptKeys.latest(ofGift: id.rawValue, of: organization)))
         }
-        let donors = try await job.donors + snapshot.formerDonors(of: gifts, organization)
+        let donors = try await job.donors + snapshot.formerDonors(of: gifts, from: job.donors, organization)
         targets += try await snapshot.wrongStatements(of: donors, organization)
         let update = try await RegisterUpdate(targets, of: organization, snapshot)
         return { try await update.apply(in: $0) }

@@ -22,16 +22,15 @@ extension Snapshot {
         return targets
     }
 
-    /// Returns the donors whose valid statements list those of some gifts that have lost their donor.
+    /// Returns the donors whose valid statements list some changed gifts, if a record that had them is deleted.
     ///
-    /// A deleted record no longer leads to the donor into which it was merged, so this reads all statements.
-    func formerDonors(of gifts: [OfflineGift], _ id: OrganizationID) async throws -> [DonorID] {
-        let named = gifts.filter { $0.contact != nil }
-        let current = try await donors(of: named.map { .offline($0) }, in: id)
-        let lost = Set(zip(named, current).filter { $1 == nil }.map(\.0.id.rawValue))
-        if lost.isEmpty { return [] }
+    /// A deleted record no longer leads to the donor into which it was merged, so this then reads all statements.
+    func formerDonors(of gifts: [OfflineGift], from records: [DonorID], _ id: OrganizationID) async throws -> [DonorID]
+    {
+        guard !gifts.isEmpty, try await donors(records, of: id).contains(where: { $0 == nil }) else { return [] }
+        let changed = Set(gifts.map(\.id.rawValue))
         let statements = try await all(Receipt.latest, under: ReceiptKeys.statements(of: id)).collect {
-            $0.record.isValid && $0.record.lines.contains { lost.contains($0.gift) }
+            $0.record.isValid && $0.record.lines.contains { changed.contains($0.gift) }
         }
         return statements.map { DonorID($0.record.subject) }
     }
