@@ -19,7 +19,7 @@ import Testing
         }
         var coordinator = Coordinator(draft, attempt)
         let shares = TwoPartitions().shares(of: draft, attempt) ?? []
-        let home = TwoPartitions().descriptor(of: Coordinator.primary(of: draft, attempt))?.id ?? Self.left
+        let home = TwoPartitions().descriptor(of: Coordinator.primary(of: draft, attempt, shares))?.id ?? Self.left
         let actions = coordinator.begin(
             shares,
             home: home,
@@ -74,6 +74,14 @@ import Testing
                 .finish(.committed(9)), .end,
             ]
         )
+    }
+
+    @Test(arguments: [("x a", "a"), ("a y x", "x"), ("x b a", "a"), ("y x b a", "a")])
+    func thePartWithTheMostWritesIsThePrimary(keys: String, primary: String) throws {
+        let draft = TransactionDraft(changes: keys.split(separator: " ").map { .init(key: Array($0.utf8), .put([])) })
+        let attempt = TransactionAttempt(id: 7, age: age(1))
+        let shares = try require(TwoPartitions().shares(of: draft, attempt))
+        expectEqual(Coordinator.primary(of: draft, attempt, shares), bytes(primary))
     }
 
     @Test func partitionsPrepareAtOnceThenTheTimestampIsFetchedAndThePrimaryCommits() {

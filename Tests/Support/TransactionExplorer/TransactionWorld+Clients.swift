@@ -95,8 +95,8 @@ extension TransactionWorld {
         clients[client].draft = draft
         clients[client].stage = .committing
         let attempt = clients[client].attempt
-        let home = FixedRouting.site(of: Coordinator.primary(of: draft, attempt))
         guard let shares = routing(client).shares(of: draft, attempt) else { return }
+        let home = FixedRouting.site(of: Coordinator.primary(of: draft, attempt, shares))
         let coordinator = Coordinator(draft, attempt)
         let running = Running(client: client, trial: clients[client].trial, coordinator: coordinator)
         let place = coordinators.firstIndex { ($0.client, $0.trial) > (client, running.trial) }

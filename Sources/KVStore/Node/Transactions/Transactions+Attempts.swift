@@ -128,7 +128,7 @@ extension Transactions {
     ) -> PartitionID? {
         // If all keys are in one partition, so is the primary.
         if shares.count == 1, attempt.primary == nil, draft.ranges.isEmpty { return shares[0].partition }
-        return loop.routing.descriptor(of: Coordinator.primary(of: draft, attempt))?.id
+        return loop.routing.descriptor(of: Coordinator.primary(of: draft, attempt, shares))?.id
     }
 
     private func milliseconds(ofTicks ticks: Int) -> UInt64 { tickNanoseconds * UInt64(max(1, ticks)) / 1_000_000 }

@@ -104,7 +104,7 @@ struct Coordinator: Hashable {
     /// Starts the attempt on the partitions of the draft's keys.
     ///
     /// - Parameters:
-    ///   - home: The partition of the key returned by ``primary(of:_:)``.
+    ///   - home: The partition of the key returned by ``primary(of:_:_:)``.
     ///   - mintedAt: The local replica's applied index; see ``Command/mintedAt``.
     ///   - expires: The time after which other transactions may abort the attempt.
     ///   - deadline: The latest allowed commit timestamp.
@@ -121,7 +121,7 @@ struct Coordinator: Hashable {
         precondition(shares.contains { $0.partition == home }, "the primary's partition must participate")
         defer { draft = TransactionDraft() }
         self.home = home
-        primary = Self.primary(of: draft, attempt)
+        primary = Self.primary(of: draft, attempt, shares)
         if shares.count == 1, attempt.primary == nil {
             phase = .oneRound
             mayHaveCommitted = true
@@ -182,8 +182,18 @@ struct Coordinator: Hashable {
     }
 
     /// Returns the key under which the attempt's record is stored, if it gets one.
-    static func primary(of draft: TransactionDraft, _ attempt: TransactionAttempt) -> [UInt8] {
-        attempt.primary ?? draft.primary
+    ///
+    /// Without locks, the primary is the share with the most writes, because its writes need no intents. Other nodes
+    /// never derive the primary: each prepare names it.
+    static func primary(of draft: TransactionDraft, _ attempt: TransactionAttempt, _ shares: [Part]) -> [UInt8] {
+        if let locked = attempt.primary { return locked }
+        guard !draft.changes.isEmpty, let largest = shares.min(by: isBetterPrimary) else { return draft.primary }
+        return largest.anchor
+    }
+
+    private static func isBetterPrimary(_ share: Part, than other: Part) -> Bool {
+        let surplus = share.draft.changes.count - other.draft.changes.count
+        return surplus == 0 ? KeyOrder.compare(share.anchor, other.anchor) < 0 : surplus > 0
     }
 
     // MARK: Responses
@@ -419,8 +429,8 @@ struct Coordinator: Hashable {
 }
 
 extension TransactionDraft {
-    /// The key of a multi-partition transaction's record: the smallest written key or, without writes, the smallest key
-    /// used.
+    /// The key under which a partition records this draft: the smallest written key or, without writes, the smallest
+    /// key used.
     var primary: [UInt8] {
         if let ends { return changes[ends.least].key }
         let keys = reads + checks.map(\.key) + ranges.map(\.lower)
