@@ -76,6 +76,24 @@ import Testing
         try await compare()
     }
 
+    @Test func listingsOfBothLevelsMatchAnyPartOfAMailboxAndTheBeginningsOfItsDomain() async throws {
+        var sold: [TicketID] = []
+        var entries: [Int] = []
+        for level in [8, 9] as [FeatureLevel] {
+            platform.model.level = level
+            let user = try await platform.signUp("guest\(sold.count)", name: "Joanna", email: "jsmith@brightwell.org")
+            sold += try await platform.register(user, 1, of: lawn, at: event)
+            try await platform.runJobs()
+            entries.append(try platform.model.contents.count { try KeyReader($0.key).table == .ticketWords })
+        }
+        expectEqual(entries, [25, 25 + 14])
+        for text in ["ann", "smith", "h", "bright", "jsmith@brightwell.org", "anna org"] {
+            try await expectEqual(search(text), sold, "\(text)")
+        }
+        try await expectEqual(search("well"), [])
+        try await expectEqual(platform.breaches(), [])
+    }
+
     @Test func theIndexFollowsAttendeesProfilesTransfersAndTypes() async throws {
         let ada = try await platform.signUp("ada", name: "Ada Byron")
         _ = try await platform.signUp("bob", name: "Bob Stone")
@@ -98,10 +116,11 @@ import Testing
     @Test func aRebuildFromAnOlderSnapshotKeepsANewerName() async throws {
         let sold = try await platform.register(TicketFixture.buyer, of: lawn, at: event)
         let database = platform.services.database
-        let stale = try await ListingWriter.plan([TicketIndexEntry(sold[0], of: event)], database.snapshot())
+        let writer = ListingWriter(database)
+        let stale = try await writer.plan([TicketIndexEntry(sold[0], of: event)], database.snapshot())
         try await name(sold[0], "Grace")
         try await platform.runJobs()
-        try await ListingWriter(database).commit(stale)
+        try await writer.commit(stale)
         try await expectEqual(search("grace"), sold)
         try await expectEqual(platform.breaches(), [])
     }

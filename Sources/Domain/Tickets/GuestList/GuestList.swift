@@ -123,9 +123,7 @@ package struct GuestList: Sendable {
             guard let index else { return try await reader.entries(reader.snapshot.tickets(of: id, request)) }
             return try await reader.entries(index.candidates(request))
         }
-        return try await candidates.page(page) {
-            filter.admits($0.ticket) && words.matches($0.name, $0.buyerName, $0.company, $0.email, $0.typeName)
-        }
+        return try await candidates.page(page) { filter.admits($0.ticket) && $0.matches(words) }
     }
 
     /// Returns the tickets that match a typed number, which can be that of a paddle, a ticket or an order. Returns nil

@@ -40,9 +40,10 @@ struct ListPendingTickets: Job {
             let pending = try zip(keys, await group.snapshot.entries(at: keys)).compactMap { key, entry in
                 try entry.map { try Stored<PendingListing>($0, at: key.bytes) }
             }
-            var batches = try await ListingWriter.plan(pending.flatMap(\.record.references), group.snapshot)
+            let writer = ListingWriter(group.database)
+            var batches = try await writer.plan(pending.flatMap(\.record.references), group.snapshot)
             let shared = jobs.count <= maxSharingJobs ? batches.popLast() : nil
-            try await ListingWriter(group.database).commit(batches)
+            try await writer.commit(batches)
             return { txn in
                 try await shared?.write(in: txn)
                 for stored in pending {

@@ -33,7 +33,7 @@ struct ListingWriter {
 
     /// Rebuilds the listings of the given tickets. On return, they reflect every commit before the call.
     func refresh(_ tickets: [TicketIndexEntry]) async throws {
-        if !tickets.isEmpty { try await commit(Self.plan(tickets, database.snapshot())) }
+        if !tickets.isEmpty { try await commit(plan(tickets, database.snapshot())) }
     }
 
     func commit(_ batches: [Batch]) async throws {
@@ -47,13 +47,13 @@ struct ListingWriter {
         }
     }
 
-    static func plan(_ tickets: [TicketIndexEntry], _ snapshot: Snapshot) async throws -> [Batch] {
+    func plan(_ tickets: [TicketIndexEntry], _ snapshot: Snapshot) async throws -> [Batch] {
         let tickets = Set(tickets).sorted { $0.ticket < $1.ticket }
         var batches: [Batch] = []
-        for start in stride(from: 0, to: tickets.count, by: ticketsPerRead) {
-            for (old, new) in try await read(tickets[start...].prefix(ticketsPerRead), snapshot) {
-                let count = operations(from: old?.record, to: new)
-                if batches.last.map({ $0.operations + count > maxOperations }) ?? true { batches.append(Batch()) }
+        for start in stride(from: 0, to: tickets.count, by: Self.ticketsPerRead) {
+            for (old, new) in try await read(tickets[start...].prefix(Self.ticketsPerRead), snapshot) {
+                let count = Self.operations(from: old?.record, to: new)
+                if batches.last.map({ $0.operations + count > Self.maxOperations }) ?? true { batches.append(Batch()) }
                 batches[batches.count - 1].changes.append((old, new))
                 batches[batches.count - 1].operations += count
             }
@@ -61,7 +61,7 @@ struct ListingWriter {
         return batches
     }
 
-    private static func read(
+    private func read(
         _ references: ArraySlice<TicketIndexEntry>,
         _ uncached: Snapshot
     ) async throws -> [(old: Stored<TicketListing>?, new: TicketListing)] {
@@ -75,7 +75,7 @@ struct ListingWriter {
         let events = try await snapshot.events(ofTickets: Array(references))
         return try tickets.indices.map { index in
             let stored = try old[index].map { try Stored<TicketListing>($0, at: keys[index].bytes) }
-            return (stored, TicketListing(tickets[index], names[index], events[index]))
+            return (stored, TicketListing(tickets[index], names[index], events[index], level: database.level))
         }
     }
 

@@ -88,9 +88,9 @@ extension TicketListing: TableRecord {
     private static let maxEntriesPerField = 120
 
     private var wordEntries: [IndexEntry] {
-        let ofNames = Self.terms([names.attendee, names.buyer, names.company].flatMap { $0?.searchWords ?? [] })
-        let ofAddress = Self.terms((names.address?.searchWords ?? []).filter { !ofNames.matches($0) })
-        return [(Field.names, ofNames), (.address, ofAddress)].flatMap { field, terms in
+        let words = [names.attendee, names.buyer, names.company].flatMap { $0?.searchWords ?? [] }
+        let ofNames = SearchTerms(names: Self.addingShortestSuffixes(to: words))
+        return [(Field.names, ofNames), (.address, addressTerms(omitting: ofNames))].flatMap { field, terms in
             terms.entries(
                 in: field.scope(of: date.event),
                 position: date.ticket.rawValue,
@@ -99,9 +99,20 @@ extension TicketListing: TableRecord {
         }
     }
 
-    /// Returns the search terms for `words`. It adds the shortest suffixes, which ``SearchTerms`` omits, so that a
-    /// search for any part of a word finds the word.
-    private static func terms(_ words: [String]) -> SearchTerms {
-        SearchTerms(names: words.flatMap { word in [word] + [1, 2].map { String(word.unicodeScalars.suffix($0)) } })
+    private func addressTerms(omitting ofNames: SearchTerms) -> SearchTerms {
+        func words(of text: String?) -> [String] { (text?.searchWords ?? []).filter { !ofNames.matches($0) } }
+        guard hasWholeDomainWords else {
+            return SearchTerms(names: Self.addingShortestSuffixes(to: words(of: names.address)))
+        }
+        let address = SearchableAddress(names.address)
+        return SearchTerms(
+            names: Self.addingShortestSuffixes(to: words(of: address.mailbox)),
+            texts: words(of: address.domain)
+        )
+    }
+
+    /// Adds the suffixes that ``SearchTerms`` omits, so that a search for any part of a word finds the word.
+    private static func addingShortestSuffixes(to words: [String]) -> [String] {
+        words.flatMap { word in [word] + [1, 2].map { String(word.unicodeScalars.suffix($0)) } }
     }
 }

@@ -1,5 +1,6 @@
 import DomainCore
 import DomainEvents
+import KVStore
 
 /// A copy of the names and dates by which a ticket is searched and sorted. The copy is needed because an index is
 /// computed from one record, while these values are spread over the ticket, its reservation, its event and two users.
@@ -16,13 +17,16 @@ struct TicketListing: Record, Hashable {
     let type: TicketTypeID
     let holder: UserID
     let names: TicketNames
+    /// False in a listing from below ``FeatureLevel/wholeDomainWords``, which has entries for all parts of the domain.
+    let hasWholeDomainWords: Bool
     var unknownFields = UnknownFields()
 
-    init(_ ticket: Ticket, _ names: TicketNames, _ event: Event) {
+    init(_ ticket: Ticket, _ names: TicketNames, _ event: Event, level: FeatureLevel) {
         date = TicketDate(ticket.id, event)
         type = ticket.type
         holder = ticket.holder
         self.names = names
+        hasWholeDomainWords = level >= .wholeDomainWords
     }
 
     init(from reader: inout RecordReader) throws(RecordError) {
@@ -35,6 +39,7 @@ struct TicketListing: Record, Hashable {
             address: try reader.text(ifPresent: 6),
             company: try reader.text(ifPresent: 7)
         )
+        hasWholeDomainWords = try reader.flag(ifPresent: 8) ?? false
     }
 
     func write(to writer: inout RecordWriter) {
@@ -45,6 +50,7 @@ struct TicketListing: Record, Hashable {
         writer.text(5, names.buyer)
         writer.text(6, names.address)
         writer.text(7, names.company)
+        writer.flag(8, hasWholeDomainWords ? true : nil)
     }
 }
 
