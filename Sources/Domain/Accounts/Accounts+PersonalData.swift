@@ -135,8 +135,8 @@ extension Username {
 
 /// Checks that an erased user has no account.
 struct ErasureRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .erasures else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .erasures else { return nil }
         let erasure = try item.record(Erasure.self)
         try item.require(erasure.key)
         if erasure.isPartial { return [] }

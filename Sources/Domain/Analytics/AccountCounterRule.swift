@@ -41,8 +41,8 @@ struct AccountCounterRule: VerificationRule {
     private var bucket: Bucket?
     private var accounts: [LedgerAccount: Account] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .entries || item.table == .accountCounters else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .entries || item.table == .accountCounters else { return nil }
         if item.bucket != bucket { finish(&report) }
         bucket = item.bucket
         if case .entry(let name, _, let entry) = try LedgerRecord(item) {

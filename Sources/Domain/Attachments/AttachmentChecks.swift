@@ -19,7 +19,7 @@ struct AttachmentChecks: VerificationRule {
     private var files: [AttachmentID: (file: AttachedFile, found: Int)] = [:]
     private var count = 0
 
-    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         if bucket != entry.bucket { begin(entry.bucket, &report) }
         var key = entry.key
         switch entry.table {
@@ -44,7 +44,7 @@ struct AttachmentChecks: VerificationRule {
                 report.breach(Self.rule, "user \(user) has \(ids.count) unbound files")
             }
             return ids.map { expectUnbound($0, of: user) }
-        default: break
+        default: return nil
         }
         return []
     }

@@ -4,7 +4,7 @@ import KVStore
 
 /// Checks that profiles, slugs, logos and mailings agree with each other.
 struct CharityRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         var key = item.key
         switch item.table {
         case .organizationProfiles:
@@ -45,7 +45,7 @@ struct CharityRule: VerificationRule {
                     (mailing: StatementMailing) in mailing.phase != .finished
                 }
             ]
-        default: return []
+        default: return nil
         }
     }
 

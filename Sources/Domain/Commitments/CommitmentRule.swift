@@ -11,9 +11,10 @@ struct CommitmentRule: VerificationRule {
     /// Each event's counter minus its open commitments. Both are in the event's bucket.
     private var differences: [EventID: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         if item.table == .promisedTotals {
             differences[EventID(try item.number(at: 0)), default: 0] += try item.counter()
+            return []
         } else if item.table == .commitments {
             let own: PartyCommitments = try item.record()
             differences[own.event, default: 0] -= own.due.amount
@@ -35,7 +36,7 @@ struct CommitmentRule: VerificationRule {
         } else if item.table == Self.donationsTable {
             return Self.party(of: try item.record())
         }
-        return []
+        return nil
     }
 
     mutating func finish(_ report: inout VerificationReport) {

@@ -13,7 +13,7 @@ struct ConfigurationRule: VerificationRule {
     /// For each setting, the oldest change seen so far.
     private var later: [String: ConfigurationChange] = [:]
 
-    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch entry.table {
         case .configuration:
             var key = entry.key
@@ -29,7 +29,7 @@ struct ConfigurationRule: VerificationRule {
         case .configurationHistory:
             check(try entry.record(ConfigurationChange.self), &report)
             return []
-        default: return []
+        default: return nil
         }
     }
 

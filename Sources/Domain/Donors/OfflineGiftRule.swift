@@ -25,9 +25,9 @@ struct OfflineGiftRule: GlobalVerificationRule {
     private var identityBalance: UInt64 = 0
     private var count = 0
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         guard (Table.offlineTotals.rawValue...Table.contactIndexes.rawValue).contains(item.table.rawValue) else {
-            return []
+            return nil
         }
         if bucket != item.bucket { closeBucket(&report) }
         bucket = item.bucket

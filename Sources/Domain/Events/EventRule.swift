@@ -9,7 +9,7 @@ struct EventRule: VerificationRule {
     private var events: [EventID: Event] = [:]
     private var bucket: Bucket?
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         var reader = item.key
         switch item.table {
         case .events:
@@ -33,7 +33,7 @@ struct EventRule: VerificationRule {
         case .balances:
             guard case .cause(let event) = try LedgerKeys.account(&reader) else { return [] }
             return Self.isHome(item.bucket, of: event)
-        default: return []
+        default: return nil
         }
     }
 

@@ -5,7 +5,7 @@ import DomainCore
 struct GuestRule: VerificationRule {
     private static let name = "guests"
 
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .users:
             let user: User = try item.record()
@@ -29,7 +29,7 @@ struct GuestRule: VerificationRule {
             let unused = try item.record(GuestSignIns.self).links.count { $0.usedBy == nil }
             if unused > GuestSignIns.unusedLimit { report.breach(Self.name, "a guest has \(unused) sign-in links") }
             return []
-        default: return []
+        default: return nil
         }
     }
 

@@ -17,8 +17,8 @@ struct AccountSums: GlobalVerificationRule {
     private var overdrafts: [Balance: Int128] = [:]
     private var currencies: [Currency: VerificationReport.CurrencySums] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard let record = try LedgerRecord(item) else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard let record = try LedgerRecord(item) else { return nil }
         if item.bucket != bucket {
             compare(&report)
             bucket = item.bucket

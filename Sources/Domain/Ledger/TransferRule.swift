@@ -12,7 +12,7 @@ struct TransferRule: VerificationRule {
         let side: LedgerEntry.Side
     }
 
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         let bucket = item.bucket
         switch try LedgerRecord(item) {
         case .entry(let account, let id, let entry):
@@ -28,7 +28,7 @@ struct TransferRule: VerificationRule {
             report.counts.transfers += 1
             guard let links = item.links, transfer.state == .posted else { return Self.sides(transfer) }
             return Self.link(transfer, at: item.keyBytes, links)
-        case .balance, nil: return []
+        case .balance, nil: return nil
         }
     }
 

@@ -31,7 +31,7 @@ struct MeetingRule: VerificationRule {
     private var sums: [MeetingID: Sums] = [:]
     private var count = 0
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         if bucket != item.bucket {
             checkSums(&report)
             bucket = item.bucket
@@ -79,7 +79,7 @@ struct MeetingRule: VerificationRule {
             sums[id]?.answers[answer, default: 0] -= try item.counter()
         case .meetingGuests, .meetingsOfUsers: return try check(indexEntry: item)
         case .meetingFeedback, .meetingFeedbackLinks, .meetingFeedbackTotals: try check(feedback: item)
-        default: break
+        default: return nil
         }
         return []
     }

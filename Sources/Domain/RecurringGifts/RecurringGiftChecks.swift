@@ -32,7 +32,7 @@ struct RecurringGiftChecks: VerificationRule {
 
     /// - Returns: The record's expectations of other records.
     /// - Throws: If the value does not match its key.
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         if item.table == .donations { return check(try item.record(Donation.self), &report) }
         var reader = item.key
         if home != Home(of: reader.bucket) {
@@ -57,7 +57,7 @@ struct RecurringGiftChecks: VerificationRule {
                     gift.cardChange != nil
                 }
             ]
-        default: break
+        default: return nil
         }
         return []
     }

@@ -28,7 +28,7 @@ struct ReportRule: GlobalVerificationRule {
     private var found: Set<Notified> = []
     private var erased: Set<UserID> = []
 
-    mutating func check(_ entry: ScannedEntry, _ result: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ entry: ScannedEntry, _ result: inout VerificationReport) throws -> [Expectation]? {
         if entry.bucket != bucket {
             finishFiles(&result)
             bucket = entry.bucket
@@ -41,7 +41,7 @@ struct ReportRule: GlobalVerificationRule {
         case .reportQueues: return try Self.check(queue: entry.record())
         case .notifications: try check(entry.record(Notification.self), &result)
         case .erasures: erased.insert(UserID(try key.number()))
-        default: break
+        default: return nil
         }
         return []
     }

@@ -18,7 +18,7 @@ struct SupportChecks: VerificationRule {
     private var previous: (id: SupportCaseID, entry: SupportHistoryEntry)?
     private var count = 0
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         var key = item.key
         switch key.table {
         case .supportCases:
@@ -42,7 +42,7 @@ struct SupportChecks: VerificationRule {
         case .heldMails:
             let held: HeldMail = try item.record()
             return [expect(held.original, of: held.owner)]
-        default: break
+        default: return nil
         }
         return []
     }

@@ -4,7 +4,7 @@ import DomainCore
 struct AddressRule: VerificationRule {
     private static let name = "addresses"
 
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .users:
             let user: User = try item.record()
@@ -16,7 +16,7 @@ struct AddressRule: VerificationRule {
             return try item.record(FormerAddresses.self).entries.map {
                 Self.entry(at: AddressIndex.listing(of: FoldedAddress($0.address), id), names: id)
             }
-        default: return []
+        default: return nil
         }
     }
 

@@ -51,8 +51,8 @@ extension Transaction {
 
 /// Checks that a blocked user has no session.
 struct UserBlockRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .sessions else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .sessions else { return nil }
         var reader = item.key
         let user = UserID(try reader.number())
         return [Expectation("block", nothingAt: UserBlock.key(user), "the block of signed-in user \(user)")]

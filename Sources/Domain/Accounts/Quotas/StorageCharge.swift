@@ -57,8 +57,8 @@ struct StorageUsageRule: GlobalVerificationRule {
     /// Each user's stored usage minus the sum of their charges.
     private var differences: [UserID: Int] = [:]
 
-    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard entry.table == .storageCharges || entry.table == .storageUsage else { return [] }
+    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard entry.table == .storageCharges || entry.table == .storageUsage else { return nil }
         let charge: StorageCharge = try entry.record()
         differences[charge.user, default: 0] &+= entry.table == .storageUsage ? charge.bytes : 0 &- charge.bytes
         return []

@@ -6,7 +6,7 @@ import KVStore
 
 /// Checks that bookings add up to their gifts and deposits, and that the last closed day has its closing.
 struct BookRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .bookings:
             let booking: Booking = try item.record()
@@ -51,7 +51,7 @@ struct BookRule: VerificationRule {
             guard item.keyBytes == BookKeys.closedDays(of: id).bytes else { return [] }
             let key = BookKeys.closedMonths(of: id).appendingNewestFirst(UInt64(clamping: try item.counter()))
             return [Expectation("books", key, "the last closed month of \(id)") { (_: ClosedMonth) in true }]
-        default: return []
+        default: return nil
         }
     }
 
@@ -83,9 +83,12 @@ struct BookRule: VerificationRule {
 struct BookingSumRule: VerificationRule {
     private let audit = DailySums.Audit(rule: "books", subject: "bookings")
 
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        if item.table == .bookingSums { try audit.take(stored: item) }
-        guard item.table == .bookings else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        if item.table == .bookingSums {
+            try audit.take(stored: item)
+            return []
+        }
+        guard item.table == .bookings else { return nil }
         let booking: Booking = try item.record()
         guard booking.isSummed else {
             audit.unsummed(booking.subject, &report)

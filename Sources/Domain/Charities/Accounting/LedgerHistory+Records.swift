@@ -132,7 +132,7 @@ struct LedgerHistoryRule: GlobalVerificationRule {
     private var uncovered: [LedgerAccount: Int64] = [:]
     private var covered: (account: LedgerAccount, entries: Int64)?
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         var key = item.key
         switch item.table {
         case .entries:
@@ -154,7 +154,7 @@ struct LedgerHistoryRule: GlobalVerificationRule {
             }
             covered = (account, segment.before.count + segment.count)
             cover(segment.count, of: account)
-        default: break
+        default: return nil
         }
         return []
     }

@@ -9,8 +9,8 @@ struct GiftAidRule: VerificationRule {
     private var previous: GiftAidClaim?
     private var balances: [UInt64: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .giftAidSchedules else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .giftAidSchedules else { return nil }
         let schedule = try item.record(GiftAidSchedule.self)
         let claim = schedule.claim
         let label = "claim \(claim.id) of \(claim.organization)"

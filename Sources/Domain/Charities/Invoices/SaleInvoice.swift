@@ -172,8 +172,8 @@ struct InvoiceReference: Record {
 
 /// Checks that a series has no gaps, and that replacements and their predecessors cite each other.
 struct SaleInvoiceRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .saleInvoices else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .saleInvoices else { return nil }
         let invoice: SaleInvoice = try item.record()
         let id = invoice.organization
         let number = invoice.number

@@ -6,7 +6,7 @@ import KVStore
 struct RegisterRule: VerificationRule {
     private static let name = "receipt-register"
 
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .receiptRegister: return expectations(of: try item.record())
         case .receiptSettings:
@@ -24,7 +24,7 @@ struct RegisterRule: VerificationRule {
             let page = "/organizations/\(try item.number(at: 0))/receipts"
             report.warn("outdated-document", "the holder of \(pending.number) needs a correction: see \(page)")
             return []
-        default: return []
+        default: return nil
         }
     }
 

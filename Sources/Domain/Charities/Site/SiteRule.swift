@@ -9,7 +9,7 @@ struct SiteRule: GlobalVerificationRule {
     private var stored = SiteOwners()
     private var configured = SiteOwners()
 
-    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch entry.table {
         case .siteOwners:
             stored = try entry.record()
@@ -25,7 +25,7 @@ struct SiteRule: GlobalVerificationRule {
             configured.charity = state[Setting.siteOrganization.name]?.value?.organization
             configured.platformOperator = state[Setting.siteOperator.name]?.value?.organization
             return []
-        default: return []
+        default: return nil
         }
     }
 

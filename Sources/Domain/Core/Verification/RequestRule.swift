@@ -36,8 +36,8 @@ struct RequestRule: VerificationRule {
         }
     }
 
-    func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard entry.table == .requests else { return [] }
+    func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard entry.table == .requests else { return nil }
         var key = entry.key
         let request = try entry.record(RequestRecord.self)
         let caller = UserID(try key.number())

@@ -26,7 +26,7 @@ struct TableRule: VerificationRule {
         timerKinds = Set(catalog.declarations.flatMap { $0.records?.timerKinds ?? [] }.map(\.rawValue))
     }
 
-    mutating func check(_ row: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ row: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         // Programs that use the library may have tables of their own.
         guard let position = catalog.position(of: row.key) else { return [] }
         try trackTimers(row)

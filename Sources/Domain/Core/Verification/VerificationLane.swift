@@ -11,6 +11,8 @@ final class VerificationLane: @unchecked Sendable {
     private let buckets: Range<Int>
     /// The keys that are left; nil at the end.
     private var rest: KeyRange?
+    /// For each table that was seen, the indexes of the rules that have accepted its first readable entry.
+    private var rulesOfTables: [Table: [Int]] = [:]
     let links: LinkChecksum?
     private(set) var rules: [any VerificationRule]
     private(set) var report: VerificationReport
@@ -60,13 +62,28 @@ final class VerificationLane: @unchecked Sendable {
         var expectations: [Expectation] = []
         for item in page.entries {
             do {
-                let entry = try ScannedEntry(item, links: links)
-                for index in rules.indices { expectations += try rules[index].check(entry, &report) }
+                try check(ScannedEntry(item, links: links), addingTo: &expectations)
             } catch {
                 report.breach("readable", "\(Verification.text(item.key)): \(error)")
             }
         }
         return expectations
+    }
+
+    private func check(_ entry: ScannedEntry, addingTo expectations: inout [Expectation]) throws {
+        let known = rulesOfTables[entry.table]
+        var declined: [Int] = []
+        for index in known ?? Array(rules.indices) {
+            if let found = try rules[index].check(entry, &report) {
+                expectations += found
+            } else if known == nil {
+                declined.append(index)
+            } else {
+                // A rule that declines by an entry's content would lose its checks in the lanes where it does so first.
+                throw RecordError("\(type(of: rules[index])) declines a table that it has accepted")
+            }
+        }
+        if known == nil { rulesOfTables[entry.table] = rules.indices.filter { !declined.contains($0) } }
     }
 
     private func lookUp(_ expectations: [Expectation]) async throws(TransactionError) {

@@ -2,16 +2,18 @@ package import KVStore
 
 /// Checks a capability's invariants during one scan of the domain's keys.
 ///
-/// An instance sees every entry of some consecutive homes, in key order, and ignores tables that it does not know. All
-/// keys of a bucket arrive together, so a rule that compares sums within a bucket needs memory for one bucket only.
+/// An instance sees every entry of its tables in some consecutive homes, in key order. All keys of a bucket arrive
+/// together, so a rule that compares sums within a bucket needs memory for one bucket only.
 ///
 /// Other homes are checked by other instances. A rule that compares entries of different homes returns an
 /// ``Expectation``, or is a ``GlobalVerificationRule``.
 package protocol VerificationRule {
     /// Checks one entry, and returns the conditions that other keys must meet.
     ///
+    /// - Returns: Nil if the rule reads no entry of this table, whatever it contains. The rule then gets no further
+    ///   entries of the table.
     /// - Throws: if the entry is unreadable. That is reported as a breach, and later rules skip the entry.
-    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]
+    mutating func check(_ entry: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]?
 
     /// Reports breaches that are only known after this instance's last entry. The counts of all instances are added up.
     mutating func finish(_ report: inout VerificationReport)

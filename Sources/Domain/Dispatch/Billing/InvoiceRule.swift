@@ -14,7 +14,7 @@ struct InvoiceRule: GlobalVerificationRule {
     private var credited: [OrderID: OrderBill] = [:]
     private var count = 0
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .invoices:
             let invoice: Invoice = try item.record()
@@ -37,7 +37,7 @@ struct InvoiceRule: GlobalVerificationRule {
                     entry.seller == order.organization
                 }
             ]
-        default: return []
+        default: return nil
         }
     }
 

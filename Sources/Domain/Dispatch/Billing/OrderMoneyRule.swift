@@ -21,12 +21,12 @@ struct OrderMoneyRule: GlobalVerificationRule {
     /// The bills minus the transfers.
     private var differences: [Part: Int128] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .orders: return check(try item.record(Order.self), &report)
         case .transfers: subtract(try item.record(Transfer.self))
         case .payments: return Self.order(of: try item.record(Payment.self))
-        default: break
+        default: return nil
         }
         return []
     }

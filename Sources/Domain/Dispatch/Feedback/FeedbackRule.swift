@@ -11,7 +11,7 @@ struct FeedbackRule: GlobalVerificationRule {
     private var given = (count: 0, sum: 0)
     private var received = (count: 0, sum: 0)
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .orderFeedback:
             let feedback: OrderFeedback = try item.record()
@@ -23,7 +23,7 @@ struct FeedbackRule: GlobalVerificationRule {
             received = (received.count + rating.count, received.sum + rating.sum)
             return []
         case .socialPosts: return expectations(of: try item.record())
-        default: return []
+        default: return nil
         }
     }
 

@@ -13,7 +13,7 @@ struct MatchingChecks: VerificationRule {
 
     private var count = 0
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .matchingLists: return try Self.check(refusal: item)
         case .associates: return try Self.check(associate: item) + Self.assignments(of: item.record())
@@ -22,7 +22,7 @@ struct MatchingChecks: VerificationRule {
         case .dispatchRequests:
             count += 1
             return check(try item.record(DispatchRequest.self), &report)
-        default: return []
+        default: return nil
         }
     }
 

@@ -14,7 +14,7 @@ struct OrderRule: GlobalVerificationRule {
     private var previous: (id: OrderID, entry: OrderHistoryEntry)?
     private var count = 0
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         var key = item.key
         switch key.table {
         case .orders:
@@ -27,7 +27,7 @@ struct OrderRule: GlobalVerificationRule {
             let entry = try item.record(OrderHistoryEntry.self)
             try item.require(OrderKeys.history(of: id).appending(entry.sequence))
             check(entry, of: id, &report)
-        default: break
+        default: return nil
         }
         return []
     }

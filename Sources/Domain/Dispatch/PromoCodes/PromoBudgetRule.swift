@@ -10,7 +10,7 @@ struct PromoBudgetRule: GlobalVerificationRule {
     /// For each code, its own amounts minus those of its uses.
     private var differences: [String: (reserved: Int128, used: Int128)] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .dispatchPromos:
             let promo: DispatchPromo = try item.record()
@@ -23,7 +23,7 @@ struct PromoBudgetRule: GlobalVerificationRule {
             try item.require(BillingKeys.use(of: use.code, by: use.request))
             return [subtract(use)]
         case .orders: return Self.use(of: try item.record(Order.self))
-        default: return []
+        default: return nil
         }
     }
 

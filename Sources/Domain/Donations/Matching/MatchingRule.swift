@@ -14,8 +14,8 @@ struct MatchingRule: VerificationRule {
     /// What each pledge counts as paid online, less the shares of payments.
     private var unexplained: [PledgeID: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .pledges || item.table == .matchedGifts else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .pledges || item.table == .matchedGifts else { return nil }
         if item.bucket != bucket { finish(&report) }
         bucket = item.bucket
         var key = item.key

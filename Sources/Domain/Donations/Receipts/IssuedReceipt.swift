@@ -179,8 +179,8 @@ extension Snapshot {
 
 /// Checks that each issued receipt belongs to a settled donation.
 struct IssuedReceiptRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .receipts else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .receipts else { return nil }
         var key = item.key
         let receipt = try item.record(IssuedReceipt.self)
         let donor = UserID(try key.number())

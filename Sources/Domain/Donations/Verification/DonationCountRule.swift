@@ -8,8 +8,8 @@ struct DonationCountRule: VerificationRule {
     private var counters: [EventID: Int64] = [:]
     private var entries: [EventID: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .giftCounts || item.table == .entries else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .giftCounts || item.table == .entries else { return nil }
         if item.bucket != bucket { finish(&report) }
         bucket = item.bucket
         var reader = item.key

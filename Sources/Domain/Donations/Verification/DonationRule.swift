@@ -4,7 +4,7 @@ import DomainPayments
 
 /// Checks that each donation agrees with its transfers and its payment.
 struct DonationRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         var reader = item.key
         switch item.table {
         case .donations:
@@ -34,7 +34,7 @@ struct DonationRule: VerificationRule {
             links.subtract(LegLink(transfer, at: item.keyBytes))
             return []
         case .payments: return Self.donation(of: try item.record(Payment.self))
-        default: return []
+        default: return nil
         }
     }
 

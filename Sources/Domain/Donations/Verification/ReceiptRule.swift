@@ -6,8 +6,8 @@ struct ReceiptRule: VerificationRule {
     private var user: UserID?
     private var donations: Set<UInt64> = []
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .notifications else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .notifications else { return nil }
         let notification: Notification = try item.record()
         guard notification.notice == Notices.donationReceipt.rawValue else { return [] }
         if notification.user != user {

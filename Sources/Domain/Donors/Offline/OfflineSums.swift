@@ -126,9 +126,12 @@ extension Snapshot {
 struct OfflineSumRule: VerificationRule {
     private let audit = DailySums.Audit(rule: "offline-gift", subject: "offline gifts")
 
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        if item.table == .offlineGiftSums { try audit.take(stored: item) }
-        guard item.table == .offlineGifts else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        if item.table == .offlineGiftSums {
+            try audit.take(stored: item)
+            return []
+        }
+        guard item.table == .offlineGifts else { return nil }
         let gift = try item.record(OfflineGift.self)
         guard gift.isSummed else {
             audit.unsummed(gift.id.rawValue, &report)

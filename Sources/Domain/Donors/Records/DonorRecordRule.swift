@@ -10,8 +10,8 @@ struct DonorRecordRule: VerificationRule {
     private var bucket: Bucket?
     private var gifts: [DomainKey: (count: Int, sums: DonorSums)] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .offlineGifts || item.table == .donorRecords else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .offlineGifts || item.table == .donorRecords else { return nil }
         if bucket != item.bucket {
             bucket = item.bucket
             gifts = [:]

@@ -2,7 +2,7 @@ import DomainCore
 
 /// Checks that an event has claimed its slug, and that events and their picture files refer to each other.
 struct PresentationRule: VerificationRule {
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .events:
             let event: Event = try item.record()
@@ -19,7 +19,7 @@ struct PresentationRule: VerificationRule {
                     (event: Event) in event.picture?.digest == digest
                 }
             ]
-        default: return []
+        default: return nil
         }
     }
 

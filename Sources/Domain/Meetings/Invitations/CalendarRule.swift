@@ -5,8 +5,8 @@ import KVStore
 ///
 /// The owner need not have a user record: an operator account has none, and an erasure deletes it before the feed.
 struct CalendarRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .calendarFeeds else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .calendarFeeds else { return nil }
         let feed = try item.record(CalendarFeed.self)
         let user = UserID(try item.number(at: 0))
         try item.require(CalendarFeed.key(of: user))

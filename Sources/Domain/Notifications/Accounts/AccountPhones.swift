@@ -169,7 +169,7 @@ enum PhoneCodeRequested: AccountJobKind {
 
 /// Checks that a phone number is confirmed for exactly the user that its index entry names.
 struct PhoneRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .noticePreferences:
             let preferences: NoticePreferences = try item.record()
@@ -192,7 +192,7 @@ struct PhoneRule: VerificationRule {
                     found.isPhoneConfirmed && found.phone == phone
                 }
             ]
-        default: return []
+        default: return nil
         }
     }
 }

@@ -2,7 +2,7 @@ import DomainCore
 
 /// Checks that a notification has at most one delivery per address, and that each delivery belongs to its notification.
 struct DeliveryRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .notifications:
             let notification: Notification = try item.record()
@@ -12,7 +12,7 @@ struct DeliveryRule: VerificationRule {
         case .deliveries:
             let delivery: Delivery = try item.record()
             return Self.of(delivery).map { [$0] } ?? []
-        default: return []
+        default: return nil
         }
     }
 

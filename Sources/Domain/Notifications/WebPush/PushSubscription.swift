@@ -78,8 +78,8 @@ struct VAPIDKey: Record {
 
 /// Checks that each subscription is stored under its id, and that the key to send to it exists.
 struct PushSubscriptionRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .pushSubscriptions else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .pushSubscriptions else { return nil }
         let subscription: PushSubscription = try item.record()
         var key = item.key
         try item.require(PushSubscription.key(subscription.id, of: UserID(try key.number())))

@@ -14,7 +14,7 @@ struct FeeSums: GlobalVerificationRule {
     private var deducted: [LedgerAccount: Int128] = [:]
     private var reserved: [LedgerAccount: Int128] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .payments: add(try item.record(), &report)
         case .transfers:
@@ -27,7 +27,7 @@ struct FeeSums: GlobalVerificationRule {
             let event = EventID(try reader.number())
             guard let fund = Fund(rawValue: UInt64(try reader.byte())) else { throw RecordError("unknown fund") }
             reserved[Debtor.event(event).account(fund), default: 0] -= Int128(try item.counter())
-        default: break
+        default: return nil
         }
         return []
     }

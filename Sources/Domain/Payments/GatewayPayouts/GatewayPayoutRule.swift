@@ -4,7 +4,7 @@ import DomainCore
 struct GatewayPayoutRule: VerificationRule {
     private var sums: [DomainKey: GatewayPayoutShare] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         var key = item.key
         switch item.table {
         case .gatewayPayoutLines:
@@ -21,7 +21,7 @@ struct GatewayPayoutRule: VerificationRule {
             guard (sum.gross, sum.fee, sum.count) == (share.gross, share.fee, share.count) else {
                 throw RecordError("a share of payout \(share.payout) is not the sum of its lines")
             }
-        default: break
+        default: return nil
         }
         return []
     }

@@ -12,7 +12,7 @@ struct OrderMovementRule: GlobalVerificationRule {
     /// For each seller, month and currency, the sum of the movements minus the counter.
     private var tax: [String: Int128] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .transfers:
             if let movement = OrderMovement(try item.record(), at: item.version.instant) { add(movement, sign: 1) }
@@ -21,7 +21,7 @@ struct OrderMovementRule: GlobalVerificationRule {
             if movement.part != .fee { add(movement, sign: -1) }
             if let collected = CollectedTax(movement) { add(collected, sign: 1) }
         case .collectedTax: add(try CollectedTax(item), sign: -1)
-        default: break
+        default: return nil
         }
         return []
     }

@@ -10,7 +10,7 @@ struct ReconciliationRule: GlobalVerificationRule {
     /// For each currency, the gateway's payouts according to the entries, minus those according to the ledger.
     private var unbookedPayouts = CurrencySums()
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .ledgerIdentity:
             var reader = item.key
@@ -32,7 +32,7 @@ struct ReconciliationRule: GlobalVerificationRule {
             let isReturn = if case .platform(.bank, _) = transfer.credit { true } else { false }
             unbookedPayouts.add(isReturn ? transfer.money.amount : -transfer.money.amount, transfer.money.currency)
             return []
-        default: return []
+        default: return nil
         }
     }
 

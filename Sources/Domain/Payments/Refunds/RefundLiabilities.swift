@@ -164,8 +164,9 @@ extension Transaction {
 
 /// Checks that all money in a guest user's wallet account is in the queue.
 private struct GuestLiabilityRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .balances, try item.counter() > 0 else { return [] }
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .balances else { return nil }
+        guard try item.counter() > 0 else { return [] }
         var reader = item.key
         guard case .wallet(let user) = try LedgerKeys.account(&reader), user.isGuest else { return [] }
         let key = RefundLiabilities.listing(DebtAccount(.user(user), try reader.currency()))

@@ -16,7 +16,7 @@ struct DebtSums: GlobalVerificationRule {
     /// For each key of ``WriteOffs``, the settlements' sum minus the record's.
     private var writtenOff: [[UInt8]: Int128] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .balances: return try Self.listing(of: item)
         case .debtors: try item.require(DebtKeys.debtor(try item.record()))
@@ -48,7 +48,7 @@ struct DebtSums: GlobalVerificationRule {
                     payment.purpose.kind == .topUp || payment.repayment.firstTaken != nil
                 }
             ]
-        default: break
+        default: return nil
         }
         return []
     }

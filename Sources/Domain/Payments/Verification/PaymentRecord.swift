@@ -106,9 +106,10 @@ enum PaymentRecord {
         return Expectation("payment", PaymentKeys.payer(of: id), label) { (_: PayerOf) in true }
     }
 
-    /// Checks that a transfer made for a payment, a refund or a payout refers to an existing record.
-    static func references(_ item: ScannedEntry) throws -> [Expectation] {
-        guard item.table == .transfers else { return [] }
+    /// Checks that a transfer made for a payment, a refund or a payout refers to an existing record. Returns nil for
+    /// other tables.
+    static func references(_ item: ScannedEntry) throws -> [Expectation]? {
+        guard item.table == .transfers else { return nil }
         let transfer: Transfer = try item.record()
         let kinds: [Transfer.Kind] = [.gatewayFee, .refund, .unmatched, .payout, .dispute, .disputeWon]
         guard kinds.contains(transfer.kind), transfer.reference != 0 || transfer.label == nil else { return [] }

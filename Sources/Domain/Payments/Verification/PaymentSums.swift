@@ -26,7 +26,7 @@ struct PaymentSums: GlobalVerificationRule {
     /// For each event, the number of its processing refunds minus its counter.
     private var open: [EventID: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         guard let record = try PaymentRecord(item) else { return try PaymentRecord.references(item) }
         if item.bucket != bucket {
             comparePayments(&report)

@@ -14,7 +14,7 @@ struct TopUpSums: VerificationRule {
     private var counters: [UserID: Sums] = [:]
     private var sums: [UserID: Sums] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         var reader = item.key
         switch item.table {
         case .topUps:
@@ -38,7 +38,7 @@ struct TopUpSums: VerificationRule {
             enter(item, &report)
             counters[UserID(try reader.number()), default: Sums()].takenIn = Int128(try item.counter())
         case .transfers: return Self.topUp(of: try item.record(Transfer.self))
-        default: break
+        default: return nil
         }
         return []
     }

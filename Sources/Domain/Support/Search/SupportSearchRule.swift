@@ -13,7 +13,7 @@ struct SupportSearchRule: VerificationRule {
     /// The sources in the current bucket whose search texts have not been seen.
     private var awaited: [SupportCaseID: Set<UInt64>] = [:]
 
-    mutating func check(_ row: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ row: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         if bucket != row.bucket { finish(&report) }
         bucket = row.bucket
         switch row.table {
@@ -25,7 +25,7 @@ struct SupportSearchRule: VerificationRule {
             let message: SupportMessage = try row.record()
             awaited[message.caseID]?.insert(message.id.rawValue)
         case .supportSearchTexts: return check(try row.record(SupportSearchText.self), &report)
-        default: break
+        default: return nil
         }
         return []
     }

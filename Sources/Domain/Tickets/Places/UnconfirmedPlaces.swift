@@ -151,7 +151,8 @@ extension DomainError {
 struct UnconfirmedPlaceSums: GlobalVerificationRule {
     private var differences: [DomainKey: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .unconfirmedPlaces || item.table == .reservations else { return nil }
         if item.table == .unconfirmedPlaces, case let count = try item.counter(), count != 0 {
             var reader = item.key
             let rows = Table.unconfirmedPlaces.rows(ownedBy: EventID(try reader.number()))

@@ -70,9 +70,12 @@ extension Snapshot {
 struct OfflineSaleSumRule: GlobalVerificationRule {
     private var differences: [[UInt8]: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        if item.table == .offlineSaleSums { differences[item.keyBytes, default: 0] += try item.counter() }
-        guard item.table == .offlineSales else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        if item.table == .offlineSaleSums {
+            differences[item.keyBytes, default: 0] += try item.counter()
+            return []
+        }
+        guard item.table == .offlineSales else { return nil }
         for (key, amount) in try item.record(OfflineSale.self).counts { differences[key.bytes, default: 0] -= amount }
         return []
     }

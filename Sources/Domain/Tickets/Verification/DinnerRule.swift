@@ -2,7 +2,7 @@ import DomainCore
 
 /// Checks that seats are at tables of the plan, and that staff orders and their offline money agree.
 struct DinnerRule: VerificationRule {
-    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         switch item.table {
         case .tickets:
             let ticket: Ticket = try item.record()
@@ -27,7 +27,7 @@ struct DinnerRule: VerificationRule {
                     return isListed && (!order.isSold || order.priceOfItems == 0) && order.sale == nil
                 }
             ]
-        default: return []
+        default: return nil
         }
     }
 }

@@ -10,8 +10,8 @@ struct OrderBalanceRule: VerificationRule {
     private var bucket: Bucket?
     private var payments: [ReservationID: [OfflineSale]] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .offlineSales else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .offlineSales else { return nil }
         if item.bucket != bucket {
             bucket = item.bucket
             payments = [:]

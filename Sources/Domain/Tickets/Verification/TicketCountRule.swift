@@ -13,8 +13,8 @@ struct TicketCountRule: VerificationRule {
     /// Each counter's value minus the tickets that it should count.
     private var differences: [Counter: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
-        guard item.table == .tickets || item.table == .ticketCounts else { return [] }
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
+        guard item.table == .tickets || item.table == .ticketCounts else { return nil }
         if item.bucket != bucket { finish(&report) }
         bucket = item.bucket
         if item.table == .ticketCounts {

@@ -12,7 +12,7 @@ struct TicketListingRule: GlobalVerificationRule {
     private var missing = 0
     private var firstMissing: TicketID?
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         if item.bucket != bucket { finish(&report) }
         bucket = item.bucket
         switch item.table {
@@ -32,7 +32,7 @@ struct TicketListingRule: GlobalVerificationRule {
             for id in pending.tickets where unmatched[id]?.holder == pending.holder { unmatched[id] = nil }
             differences[pending.event, default: 0] -= 1
         case .pendingListingCounts: differences[EventID(try item.number(at: 0)), default: 0] += try item.counter()
-        default: break
+        default: return nil
         }
         return []
     }

@@ -215,8 +215,8 @@ enum TicketRecord {
         }
     }
 
-    /// Checks that a transfer or a payment made for a reservation agrees with it.
-    static func references(_ item: ScannedEntry) throws -> [Expectation] {
+    /// Checks that a transfer or a payment made for a reservation agrees with it. Returns nil for other tables.
+    static func references(_ item: ScannedEntry) throws -> [Expectation]? {
         switch item.table {
         case .transfers:
             let transfer: Transfer = try item.record()
@@ -231,7 +231,7 @@ enum TicketRecord {
                     found.agrees(with: payment)
                 }
             ]
-        default: return []
+        default: return nil
         }
     }
 }

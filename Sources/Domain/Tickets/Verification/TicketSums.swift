@@ -46,7 +46,7 @@ struct TicketSums: GlobalVerificationRule {
     private var promoCounts: [TicketRecord.PromoUse: Int64] = [:]
     private var promoUses: [TicketRecord.PromoUse: Int64] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         guard let record = try TicketRecord(item) else { return try TicketRecord.references(item) }
         if item.bucket != bucket {
             compareUsers(&report)

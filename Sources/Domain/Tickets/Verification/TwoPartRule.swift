@@ -9,12 +9,13 @@ struct TwoPartRule: VerificationRule {
     /// in its holder's bucket.
     private var payments: [UInt64: [Payment]] = [:]
 
-    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation] {
+    mutating func check(_ item: ScannedEntry, _ report: inout VerificationReport) throws -> [Expectation]? {
         if item.table == .payments {
             let payment: Payment = try item.record()
             if payment.giftPart != nil { payments[payment.purpose.id, default: []].append(payment) }
+            return []
         }
-        guard item.table == .reservations else { return [] }
+        guard item.table == .reservations else { return nil }
         let reservation: Reservation = try item.record()
         let parts = (payments.removeValue(forKey: reservation.id.rawValue) ?? []).map { Self.gift(in: $0, reservation) }
         return reservation.includesGift && reservation.sale != nil ? parts + [Self.gift(of: reservation)] : parts
