@@ -20,14 +20,9 @@ import Testing
         for words in ["konzert", "CAFE", "refund", "anna", "fraud", "joanna rece café benefiz fraud"] {
             try await expectEqual(world.search(words), ["Benefizkonzert"], "\(words)")
         }
-        let inside = try await world.list(as: nil) {
-            $0.words = "raud rt"
-            $0.matchesSubstrings = true
-        }
-        expectEqual(inside, ["Benefizkonzert"])
         try await expectEqual(world.search("receipt"), ["Other", "Benefizkonzert"])
         try await expectEqual(world.search("zoe@example.org"), ["Other"])
-        for words in ["payouts", "zoe café"] { try await expectEqual(world.search(words), []) }
+        for words in ["payouts", "zoe café", "raud"] { try await expectEqual(world.search(words), []) }
         try await expectEqual(world.search("receipt cafe", as: world.jo), ["Benefizkonzert"])
         try await expectEqual(world.search("fraud", as: world.jo), [])
         try await expectEqual(world.breaches(), [])

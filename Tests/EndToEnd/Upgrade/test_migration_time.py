@@ -52,7 +52,7 @@ def expect_gifts(owner, charity, gifts):
     assert {cause: owner.must("GET", f"/v1/events/{cause}/totals")["raised"]["amount"] for cause in raised} == raised
     assert sorted(each["donor"]["name"] for each in items(owner, charity + "/donors")) == names
     # A search reads only the index that the migration has built.
-    found = owner.must("GET", f"{charity}/donors?prefix=true&q={names[-1]}")["items"]
+    found = owner.must("GET", f"{charity}/donors?q={names[-1]}")["items"]
     assert [each["donor"]["name"] for each in found] == names[-1:]
 
 

@@ -13,18 +13,17 @@ struct DonorListRoutes: SimpleRouteGroup {
     static let problems: [ProblemKind] = []
 
     private static let path = "/v1/organizations/{id}"
-    private static let search = QueryParameter("q", .bytes(0...800), "Words from a name, an address or a gift's texts.")
-    private static let prefix = QueryParameter(
-        "prefix",
-        .flag,
-        "Use the indexes, as the pages do: `q` matches parts of names, beginnings of other words, and a gift's numbers."
+    private static let search = QueryParameter(
+        "q",
+        .bytes(0...800),
+        "Parts of a name, beginnings of words in an address or a gift's texts, or one of a gift's numbers."
     )
     private static let event = QueryParameter("eventId", .id(EventID.self), "Only gifts to this event.")
     private static let donor = QueryParameter("donorId", .id(UserID.self), "This donor's gifts, except void ones.")
     private static let source = QueryParameter("source", .choice(ReceivedGift.Source.self), "Only these gifts.")
     private static let from = QueryParameter("from", .date, "The first day, in the organization's time zone.")
     private static let to = QueryParameter("to", .date, "The last day.")
-    private static let filters: [any DescribedParameter] = [search, prefix, event, donor, source, from, to]
+    private static let filters: [any DescribedParameter] = [search, event, donor, source, from, to]
 
     let platform: Platform
     private var lists: DonorLists { platform.donorLists }
@@ -62,33 +61,26 @@ struct DonorListRoutes: SimpleRouteGroup {
                 .get(Self.path + "/donors"),
                 "Lists an organization's donors by their latest online gift, and then those without one, newest first.",
                 details: """
-                    With `prefix`, more results than 50 and than `limit` are listed by descending id. If all words are \
-                    common, the donors with exactly that name come first, on a page of their own.
+                    If a search has more results than 50 and than `limit`, they are listed by descending id. If all \
+                    words are common, the donors with exactly that name come first, on a page of their own.
                     """,
                 for: .users(foreign: 404),
-                query: [Self.search, Self.prefix],
+                query: [Self.search],
                 reply: .page(Self.summary)
             ) { call in
-                try await lists.donors(
-                    of: call.id("id"),
-                    matching: Self.words(call),
-                    mode: Self.mode(call),
-                    call.page,
-                    for: call.user()
-                )
+                try await lists.donors(of: call.id("id"), matching: Self.words(call), call.page, for: call.user())
             }.allowingKeys(.readGifts),
             Route(
                 .get(Self.path + "/donors.csv"),
                 "Exports the donors, from one snapshot. The activity log records it.",
                 for: .users(foreign: 404),
-                query: [Self.search, Self.prefix],
+                query: [Self.search],
                 reply: .donorExport
             ) { call in
                 DonorExport(
                     donors: try await lists.exportDonors(
                         of: call.id("id"),
                         matching: Self.words(call),
-                        mode: Self.mode(call),
                         for: call.user()
                     )
                 )
@@ -106,14 +98,9 @@ struct DonorListRoutes: SimpleRouteGroup {
 
     private static func words(_ call: Call<Void>) throws -> TextSearch { TextSearch(try call.parameter(search) ?? "") }
 
-    private static func mode(_ call: Call<Void>) throws -> DonorSearchMode {
-        try call.parameter(prefix) == true ? .indexed : .scanning
-    }
-
     private static func filter(_ call: Call<Void>) throws -> ReceivedGiftFilter {
         var filter = ReceivedGiftFilter()
         filter.search = try call.parameter(search) ?? ""
-        filter.searchMode = try mode(call)
         filter.event = try call.parameter(event)
         filter.donor = try call.parameter(donor)?.rawValue
         filter.source = try call.parameter(source)

@@ -24,15 +24,10 @@ struct SupportCaseRoutes: PlatformRouteGroup {
     private static let assignee = QueryParameter("assigneeId", .id(UserID.self), "Only this agent's cases.")
     private static let escalated = QueryParameter("escalated", .flag, "Only cases that missed a target, or the others.")
     private static let organization = QueryParameter("organizationId", .id(OrganizationID.self), "Only its cases.")
-    private static let prefix = QueryParameter(
-        "prefix",
-        .flag,
-        "Match `q` only at the beginnings of words, which uses an index."
-    )
     private static let words = QueryParameter(
         "q",
         .bytes(0...800, example: "refund"),
-        "A case's number, or words of its subject, category, requester's name and messages."
+        "A case's number, parts of its subject, category or requester's name, or beginnings of words in its messages."
     )
     private static let order = QueryParameter(
         "order",
@@ -72,7 +67,7 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                 for: .users,
                 query: [
                     Self.status, Self.category, Self.priority, Self.team, Self.assignee, Self.escalated,
-                    Self.organization, Self.words, Self.prefix, Self.order,
+                    Self.organization, Self.words, Self.order,
                 ],
                 reply: .page(SupportSchemas.supportCase.stored)
             ) { call in
@@ -111,7 +106,6 @@ struct SupportCaseRoutes: PlatformRouteGroup {
         filter.isEscalated = try call.parameter(escalated)
         filter.organization = try call.parameter(organization)
         filter.words = try call.parameter(words)
-        filter.matchesSubstrings = try call.parameter(prefix) != true
         filter.order = try call.parameter(order) ?? .newest
         return filter
     }

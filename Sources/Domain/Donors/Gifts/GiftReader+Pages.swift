@@ -8,7 +8,7 @@ extension GiftReader {
     /// Returns a page of gifts, latest first, including void offline gifts unless the filter names a donor. A filtered
     /// page may be short or empty and still have a next page. The reader checks no permission; its caller must.
     package func page(_ filter: ReceivedGiftFilter, _ page: PageRequest) async throws -> Page<ReceivedGift> {
-        let search = try await GiftSearch(filter.search, filter.searchMode, self)
+        let search = try await GiftSearch(filter.search, self)
         let read = try await source(for: filter, search, after: page.after)
         var items: [ReceivedGift] = []
         var places: [[UInt8]] = []
@@ -47,7 +47,7 @@ extension GiftReader {
         if let donor = filter.donor {
             return { try await snapshot.gifts(fromDonor: DonorID(donor), of: organization, $0).map(row) }
         }
-        if let search, filter.searchMode == .indexed, cursor.map(GiftCandidates.owns) ?? true,
+        if let search, cursor.map(GiftCandidates.owns) ?? true,
             let candidates = try await search.candidates(isContinued: cursor != nil)
         {
             return { candidates.page($0) }

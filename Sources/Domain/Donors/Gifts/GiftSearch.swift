@@ -24,13 +24,13 @@ struct GiftSearch {
     private var snapshot: Snapshot { reader.snapshot }
 
     /// Returns nil if nothing was typed.
-    init?(_ typed: String, _ mode: DonorSearchMode, _ reader: GiftReader) async throws {
+    init?(_ typed: String, _ reader: GiftReader) async throws {
         words = TextSearch(typed)
         if words.isEmpty { return nil }
         self.reader = reader
         // Documents group the digits of an id, and exports put a number sign before it.
         let number = typed.filter { !$0.isWhitespace && $0 != "#" }
-        numbered = mode == .indexed ? try await reader.rows(numbered: number) : []
+        numbered = try await reader.rows(numbered: number)
     }
 
     func matches(_ gift: ReceivedGift) -> Bool {

@@ -1,13 +1,5 @@
 package import DomainCore
 
-/// How gifts and donors are searched.
-package enum DonorSearchMode: Sendable {
-    /// Finds the beginnings of words, parts of names, and a gift's numbers.
-    case indexed
-    /// Reads the list in its order, and finds any part of a word.
-    case scanning
-}
-
 /// Selects among an organization's gifts.
 package struct ReceivedGiftFilter: Sendable {
     package var event: EventID?
@@ -21,7 +13,6 @@ package struct ReceivedGiftFilter: Sendable {
     package var amounts: [Money]?
     /// Words of the donor's details or the gift's texts, or one of the gift's numbers.
     package var search = ""
-    package var searchMode = DonorSearchMode.indexed
 
     package init() {}
 

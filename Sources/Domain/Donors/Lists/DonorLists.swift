@@ -36,11 +36,10 @@ package struct DonorLists: Sendable {
     package func donors(
         of organization: OrganizationID,
         matching search: TextSearch,
-        mode: DonorSearchMode = .indexed,
         _ page: PageRequest,
         for user: UserID
     ) async throws -> Page<DonorSummary> {
-        try await Self.donors(in: scope(organization, user), search, mode, page)
+        try await Self.donors(in: scope(organization, user), search, page)
     }
 
     /// - Parameter id: The ``DonorID`` of any of the donor's records.
@@ -57,12 +56,11 @@ package struct DonorLists: Sendable {
     package func exportDonors(
         of organization: OrganizationID,
         matching search: TextSearch,
-        mode: DonorSearchMode = .indexed,
         for user: UserID
     ) async throws -> Export<DonorSummary> {
         let scope = try await scope(organization, user)
         try await context.services.recordSensitive(.donorsExported, by: user, for: organization)
-        return { try await Self.donors(in: scope, search, mode, PageRequest(limit: 500, after: $0)) }
+        return { try await Self.donors(in: scope, search, PageRequest(limit: 500, after: $0)) }
     }
 
     // MARK: Paging
@@ -74,10 +72,9 @@ package struct DonorLists: Sendable {
     private static func donors(
         in scope: DonorScope,
         _ search: TextSearch,
-        _ mode: DonorSearchMode,
         _ page: PageRequest
     ) async throws -> Page<DonorSummary> {
-        let found = try await fill(page) { try await scope.donors(matching: search, mode, $0, wanted: $1) }
+        let found = try await fill(page) { try await scope.donors(matching: search, $0, wanted: $1) }
         let unsubscribed = try await scope.unsubscribed(among: found.items.map(\.donor))
         var items = found.items
         for index in items.indices { items[index].donor.withdrawConsent(ifAmong: unsubscribed) }

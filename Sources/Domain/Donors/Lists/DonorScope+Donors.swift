@@ -36,19 +36,13 @@ extension DonorScope {
     /// Examines one page of an index or of the ledger, and returns the donors in it that match.
     ///
     /// - Parameter wanted: How many donors the caller still needs. The result may have more.
-    func donors(
-        matching search: TextSearch,
-        _ mode: DonorSearchMode,
-        _ page: PageRequest,
-        wanted: Int
-    ) async throws -> Page<DonorSummary> {
+    func donors(matching search: TextSearch, _ page: PageRequest, wanted: Int) async throws -> Page<DonorSummary> {
         let reader = DonorReader(of: organization, in: snapshot)
         let section = page.after?.first.map { Section(rawValue: $0) ?? .offline }
         let after = page.after.flatMap { $0.count > 1 ? Array($0.dropFirst()) : nil }
         let request = PageRequest(limit: page.limit, after: after)
         switch section {
         case nil:
-            if mode == .scanning { break }
             if let named = try await reader.donors(withCommonName: search, limit: Self.maxSortedHits) {
                 return Section.namesakes.page(try await sorted(named, request, reader), then: .otherHits)
             }

@@ -15,7 +15,7 @@ enum SupportCaseCandidates {
         let isGlobal = filter.coversAllRequesters(for: actor) && filter.organization == nil
         switch filter.order {
         case .newest:
-            if isGlobal, !search.isEmpty, !filter.matchesSubstrings,
+            if isGlobal, !search.isEmpty,
                 let words = try await WordSearch(search, scopes: [SupportKeys.words], in: snapshot)
             {
                 self = .words(words)

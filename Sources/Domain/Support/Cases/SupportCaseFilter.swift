@@ -14,9 +14,6 @@ package struct SupportCaseFilter: Sendable {
     /// A case's number, or words that must all occur in its subject, category, requester's name or address, or
     /// messages.
     package var words: String?
-    /// Whether the words match anywhere in other words, and not only at their start. No index serves that, so the cases
-    /// are scanned.
-    package var matchesSubstrings = false
     /// Whether an agent gets only the cases of which they are a requester, as any other user does.
     package var isOwnOnly = false
     package var order = Order.newest

@@ -19,7 +19,7 @@ extension SupportCases {
         let search = TextSearch(filter.words ?? "")
         if search.matchesNothing { return Page(items: [], places: [], next: nil) }
         let candidates = try await SupportCaseCandidates(filter, search, for: actor, snapshot)
-        var matcher = SupportCaseMatcher(search, matchesSubstrings: filter.matchesSubstrings)
+        var matcher = SupportCaseMatcher(search)
         var items = [Stored<SupportCase>]()
         var places = [[UInt8]]()
         // `passed` is the last case that counts as examined.

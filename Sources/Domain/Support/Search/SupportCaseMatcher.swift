@@ -9,14 +9,10 @@ struct SupportCaseMatcher {
     private static let maxBytes = 8 << 20
 
     private let words: [String]
-    private let matchesSubstrings: Bool
     private var cases = 0
     private var bytes = 0
 
-    init(_ search: TextSearch, matchesSubstrings: Bool) {
-        words = search.words
-        self.matchesSubstrings = matchesSubstrings
-    }
+    init(_ search: TextSearch) { words = search.words }
 
     var isExhausted: Bool { cases >= Self.maxCases || bytes >= Self.maxBytes }
 
@@ -25,11 +21,7 @@ struct SupportCaseMatcher {
         let found = reader.record
         var missing = words
         func completes(_ text: SupportSearchText) -> Bool {
-            if matchesSubstrings {
-                missing.removeAll { TextSearch($0).matches(text.text) }
-            } else {
-                missing.removeAll(where: text.terms.matches)
-            }
+            missing.removeAll(where: text.terms.matches)
             return missing.isEmpty
         }
         if completes(SupportSearchText(subjectOf: found)) { return true }

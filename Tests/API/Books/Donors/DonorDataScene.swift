@@ -155,7 +155,7 @@ struct DonorDataScene {
             texts[uri] = response.text
         }
         for list in ["/gifts", "/donors"] {
-            for query in ["q=quixote", "prefix=true&q=quixote", "prefix=true&q=toboso"] {
+            for query in ["q=quixote", "q=toboso"] {
                 let found = try await world.get("\(world.uri)\(list)?\(query)").json["items"].array
                 expectEqual(found, [], "\(list)?\(query)")
             }

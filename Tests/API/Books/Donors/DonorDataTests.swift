@@ -150,7 +150,7 @@ import Testing
             try await expectEqual(charity.pending(), [])
 
             try await scene.give(900)
-            try await expectEqual(scene.donors("quixote&prefix=true").map { $0["donor"]["id"].string }, [scene.user])
+            try await expectEqual(scene.donors("quixote").map { $0["donor"]["id"].string }, [scene.user])
             try await world.get(world.uri + "/donors/\(scene.user)/export").text
                 .expect(has: ":900", ":1200", lacks: "Toboso fete", "From the Quixotes", "Walter")
         }

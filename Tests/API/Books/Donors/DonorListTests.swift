@@ -21,17 +21,14 @@ import Testing
             let gifts = try await scene.items("/gifts")
             expectEqual(gifts.map { $0["net"].int }, [9_000, 7_000, 300, 600])
             expectEqual(gifts.map { $0["donor"]["id"].string }, [nil, nil, ada.id, ada.id])
-            for query in ["q=AMELIE", "prefix=true&q=AMELIE", "donorId=\(ada.id)"] {
+            for query in ["q=AMELIE", "donorId=\(ada.id)"] {
                 try await expectEqual(scene.items("/gifts?\(query)").map { $0["amount"].int }, [300, 1_000])
             }
             let donors = try await scene.items("/donors")
             expectEqual(donors.count, 1)
             expectEqual(donors.first?["gifts"].int, 2)
             expectEqual(donors.first?["given"].array?.first?["amount"].int, 900)
-            for path in [
-                "/gifts?q=berta", "/donors?q=berta", "/gifts?prefix=true&q=berta", "/donors?prefix=true&q=berta",
-                "/gifts?donorId=\(bo.id)",
-            ] {
+            for path in ["/gifts?q=berta", "/donors?q=berta", "/gifts?donorId=\(bo.id)"] {
                 try await expectEqual(scene.items(path), [], "\(path)")
             }
             try await expectEqual(scene.get(scene.root + "/donors/\(bo.id)").status, 404)
@@ -109,6 +106,17 @@ import Testing
             let sample = try await scene.upload(export.bytes, to: scene.cause()).json["samples"].array?.first
             expectEqual(sample?["name"].string, #"=1+1, "Zoë""#)
             expectEqual(sample?["amount"].int, 125_050)
+        }
+    }
+
+    /// The first page of the export scans some of its gifts and looks up the others. The second finds cached donors.
+    @Test func anExportOfSeveralPagesHasEveryGiftWithItsDonor() async throws {
+        try await DonorScene.run { scene in
+            let rows = (1...540).map { "Donor \($0 % 7),d\($0 % 7)@example.org,\($0),2024-01-\(10 + $0 % 20)" }
+            try await scene.importLines("Name,Email,Amount,Date", rows.joined(separator: "\n"))
+            let expected = (1...540).sorted { ($0 % 20, $0) > ($1 % 20, $1) }
+                .map { ["2024-01-\(10 + $0 % 20)", "Donor \($0 % 7)", "\($0).00"] }
+            try await expectEqual(scene.get(scene.root + "/gifts.csv").columns("Date", "Name", "Amount"), expected)
         }
     }
 

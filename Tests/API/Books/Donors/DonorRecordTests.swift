@@ -75,7 +75,7 @@ import Testing
             for _ in 0..<2 { try await scene.regroup("merge", user.id, first) }
             try await expectEqual(scene.cheque(4, "Mrs Rot"), second)
             try await scene.runJobs()
-            for query in ["", "?prefix=true&q=rot", "?prefix=true&q=mrs"] {
+            for query in ["", "?q=rot", "?q=mrs"] {
                 try await expectEqual(scene.sums(query), [DonorSum(name: "Amy Roth", given: 1_234)])
             }
             try await expectEqual(scene.get(scene.root + "/donors/\(second)").json["donor"]["id"].string, user.id)
@@ -93,7 +93,7 @@ import Testing
                 scene.sums(),
                 [DonorSum(name: "Amy Roth", given: 1_000), DonorSum(name: "A. Roth", given: 234)]
             )
-            try await expectEqual(scene.oneByOne("/donors?prefix=true&q=roth&"), scene.items("/donors"))
+            try await expectEqual(scene.oneByOne("/donors?q=roth&"), scene.items("/donors"))
             _ = try await scene.client.send(.delete, scene.root + "/contacts/\(first)", as: scene.tess)
             try await expectEqual(
                 scene.sums(),
@@ -174,14 +174,14 @@ import Testing
             try await scene.runJobs()
             try await scene.edit(user, #"{"name": "Amy Goldberg"}"#)
             try await scene.runJobs()
-            try await expectEqual(scene.sums("?prefix=true&q=berg"), [DonorSum(name: "Amy Goldberg", given: 1_000)])
-            try await expectEqual(scene.sums("?prefix=true&q=roth"), [])
+            try await expectEqual(scene.sums("?q=berg"), [DonorSum(name: "Amy Goldberg", given: 1_000)])
+            try await expectEqual(scene.sums("?q=roth"), [])
 
             try await scene.regroup("merge", user.id, scene.cheque(20, "Acme"))
             try await expectEqual(scene.client.send(.delete, "/v1/users/\(user.id)").status, 204)
             try await scene.runJobs()
             try await expectEqual(scene.sums(), [DonorSum(name: "", given: 1_000), DonorSum(name: "Acme", given: 20)])
-            try await expectEqual(scene.sums("?prefix=true&q=goldberg"), [])
+            try await expectEqual(scene.sums("?q=goldberg"), [])
             try await expectEqual(scene.recordCount(), 1)
         }
     }
@@ -204,7 +204,7 @@ import Testing
             expectEqual(contact.headers[.eTag], "\"\(rows[1].version.rawValue)\"")
             _ = try await scene.client.send(.delete, path, as: scene.tess)
             try await expectEqual(scene.get(path).status, 404)
-            try await expectEqual(scene.sums("?prefix=true&q=roth"), [DonorSum(name: "Amy Roth", given: 90)])
+            try await expectEqual(scene.sums("?q=roth"), [DonorSum(name: "Amy Roth", given: 90)])
             try expectEqual(scene.rows(of: .contacts).count, 0)
         }
     }

@@ -74,7 +74,7 @@ import Testing
                 let rows = model.rowsRead
                 let page = try await client.send(
                     .get,
-                    "/v1/organizations/\(tess.id)/donors?limit=50&prefix=true&q=" + query,
+                    "/v1/organizations/\(tess.id)/donors?limit=50&q=" + query,
                     as: tess
                 ).json
                 expectEqual(

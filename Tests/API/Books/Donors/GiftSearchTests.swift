@@ -49,17 +49,17 @@ import Testing
             let others = Array(numbers.values) + [gift["receiptNumber"].string, refund.json["id"].string]
             for number in others.compactMap(\.self) {
                 try await expectEqual(
-                    scene.giftAmounts("prefix=true&q=\(number)"),
+                    scene.giftAmounts("q=\(number)"),
                     isAnonymous ? [] : [amount],
                     "\(number)"
                 )
             }
-            try await expectEqual(scene.giftAmounts("prefix=true&q=%23\(id.prefix(2))%20\(id.dropFirst(2))"), [amount])
+            try await expectEqual(scene.giftAmounts("q=%23\(id.prefix(2))%20\(id.dropFirst(2))"), [amount])
             try await expectEqual(
-                scene.giftAmounts("prefix=true&q=\(id)&donorId=\(payer)"),
+                scene.giftAmounts("q=\(id)&donorId=\(payer)"),
                 isAnonymous ? [] : [amount]
             )
-            try await expectEqual(scene.get("/v1/organizations/\(payer)/gifts?prefix=true&q=\(id)")["items"].array, [])
+            try await expectEqual(scene.get("/v1/organizations/\(payer)/gifts?q=\(id)")["items"].array, [])
         }
     }
 
@@ -83,25 +83,8 @@ import Testing
                 "church%20coll": [505], "815": [505],
             ]
             for (query, amounts) in expected {
-                try await expectEqual(scene.giftAmounts("limit=1&prefix=true&q=\(query)"), amounts, "\(query)")
+                try await expectEqual(scene.giftAmounts("limit=1&q=\(query)"), amounts, "\(query)")
             }
-        }
-    }
-
-    @Test func withoutPrefixASearchFindsAnyPartOfAWordInTheOrderOfTheList() async throws {
-        try await DonorScene.run { world in
-            let id = try await world.give(77, by: world.client.user("amelie"))
-            let rows = (1...55).map { "Donor \($0),d\($0)@example.org,\($0),2024-01-02,Xylophone" }
-            try await world.importLines("Name,Email,Amount,Date,Note", rows.joined(separator: "\n"))
-            for list in ["/donors", "/gifts"] {
-                let all = try await world.items(list + "?limit=5")
-                expectEqual(all.count, 5)
-                for word in ["example", "xampl"] {
-                    try await expectEqual(world.items(list + "?limit=5&q=" + word), all, "\(list) \(word)")
-                }
-            }
-            try await expectEqual(world.items("/gifts?limit=100&q=phone").count, 55)
-            try await expectEqual(world.items("/gifts?q=\(id)"), [])
         }
     }
 
@@ -137,7 +120,7 @@ import Testing
                 for query in ["q=amelie@example.org", "q=xylo", "from=\(day)&to=\(day)"] {
                     let before = backend.rowsRead
                     try await expectEqual(
-                        world.items("/gifts?prefix=true&\(query)").map { $0["amount"].int },
+                        world.items("/gifts?\(query)").map { $0["amount"].int },
                         [77],
                         "\(query)"
                     )

@@ -26,7 +26,7 @@ import Testing
             )
             try await scene.runJobs()
             try await expectEqual(scene.donors(), derived)
-            try await expectEqual(scene.donors("?prefix=true&q=bob"), derived.suffix(1))
+            try await expectEqual(scene.donors("?q=bob"), derived.suffix(1))
             let mails = try await scene.statements()
             expectEqual(mails.count, 2)
             for sum in ["$3", "$1"] { expectEqual(mails.count { $0.contains(sum) }, 1) }
@@ -81,7 +81,7 @@ import Testing
             _ = try await scene.make("/v1/donations", scene.gift(200), account.accessToken)
             try await scene.runJobs()
             try await expectEqual(
-                scene.donors("?prefix=true&q=new@example.org").map(\.donorSum),
+                scene.donors("?q=new@example.org").map(\.donorSum),
                 [DonorSum(name: "Vera", given: 1_350)]
             )
             try await expectEqual(scene.statements(to: "new@example.org").map { $0.contains("13.50") }, [true])

@@ -28,7 +28,7 @@ import Testing
             try await expectEqual(scene.importLines(Self.header, later), [0, 0, 4])
             try await expectEqual(scene.importLines(Self.header, rows[1], rows[3]), [0, 0, 2])
             try await expectEqual(scene.offline(), 23_700)
-            try await expectEqual(scene.items("/gifts?prefix=true&q=cedar").map { $0["amount"].int }, [9_000])
+            try await expectEqual(scene.items("/gifts?q=cedar").map { $0["amount"].int }, [9_000])
 
             try await scene.finish(first, "undo")
             try await expectEqual(scene.offline(), 23_700)

@@ -27,7 +27,7 @@ import Testing
             // These rows result from the same steps.
             if isMigrated { try await scene.server.migrate("disputed-\(isAnonymous ? "anonymous" : "named")-gift") }
             for id in [intent, "ch_" + intent, "txn_" + intent, refund, dispute] {
-                let amounts = try await scene.items("/gifts?prefix=true&q=\(id)").map { $0["amount"].int }
+                let amounts = try await scene.items("/gifts?q=\(id)").map { $0["amount"].int }
                 expectEqual(amounts, isAnonymous ? [] : [10_000], "\(id)")
             }
         }

@@ -97,7 +97,7 @@ import Testing
             try await scene.get(scene.uri + "/receipts/R-000001/paper").pdfText
                 .expect(has: "Replaced by R-000002", lacks: "7.00")
             for number in ["R-000001", "R-000002"] {
-                let found = try await scene.get(scene.uri + "/gifts?prefix=true&q=\(number)").json["items"].array
+                let found = try await scene.get(scene.uri + "/gifts?q=\(number)").json["items"].array
                 expectEqual(found?.map { $0["receiptNumber"].string }, ["R-000002"])
             }
             try await scene.get("/v1/users/me/export", as: berta).text.expect(has: "R-000001", "R-000002")

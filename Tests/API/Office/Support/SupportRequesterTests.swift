@@ -86,7 +86,7 @@ import Testing
             try await expectComparison(scene.client.send(.delete, "/v1/users/\(scene.jo.id)").status, <, 300)
             try await scene.runJobs()
             try await expectEqual(
-                scene.list("subject", SupportScene.cases + "?prefix=true&q=lovelace+kept", as: scene.gil),
+                scene.list("subject", SupportScene.cases + "?q=lovelace+kept", as: scene.gil),
                 [
                     "Help"
                 ]
