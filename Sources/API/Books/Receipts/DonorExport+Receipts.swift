@@ -30,7 +30,7 @@ extension DonorExport {
         cells += [receipt.recipient.name, receipt.recipient.address, first.date.description]
         cells += [receipt.lines.map(\.cause).joined(separator: ", "), first.method]
         let amounts = [receipt.sum(\.money.amount), receipt.sum(\.returned), receipt.sum(\.valueReceived), eligible]
-        cells += amounts.map { number($0) }
+        cells += amounts.map { $0.decimal }
         cells += [eligible.currency.code, GermanNumerals.words(eligible), "no", receipt.settings?.country?.name]
         cells += [issuer.name, issuer.address, issuer.registrationNumber]
         return cells + receiptFields.map { receipt.settings?.values[$0] }

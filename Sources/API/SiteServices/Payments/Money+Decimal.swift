@@ -1,10 +1,16 @@
 extension Money {
     /// The amount in major units with all decimal places, such as `12.50`.
     package var decimal: String {
-        let digits = String(amount.magnitude)
-        let sign = amount < 0 ? "-" : ""
-        guard currency.exponent > 0 else { return sign + digits }
-        let padded = String(repeating: "0", count: max(0, currency.exponent + 1 - digits.utf8.count)) + digits
-        return "\(sign)\(padded.dropLast(currency.exponent)).\(padded.suffix(currency.exponent))"
+        var unit: UInt64 = 1
+        for _ in 0..<currency.exponent { unit *= 10 }
+        return ByteWriter.text { bytes in
+            if amount < 0 { bytes.append("-") }
+            bytes.append(decimal: amount.magnitude / unit)
+            if unit > 1 { bytes.append(".") }
+            while unit > 1 {
+                unit /= 10
+                bytes.append(UInt8(ascii: "0") + UInt8(amount.magnitude / unit % 10))
+            }
+        }
     }
 }

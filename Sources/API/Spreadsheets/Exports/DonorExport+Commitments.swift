@@ -12,7 +12,7 @@ extension DonorExport {
         let rows = statements.flatMap { found in
             found.lines.map { commitment, balance in
                 Self.cells(of: commitment, found.own, found.person)
-                    + [balance.paid, balance.due, balance.writtenOff].map { Self.number(Money($0, found.own.currency)) }
+                    + [balance.paid, balance.due, balance.writtenOff].map { Money($0, found.own.currency).decimal }
             }
         }
         self.init(name: "commitments", header: header) { _ in Page(items: rows, places: rows.map { _ in [] }, next: nil)
@@ -23,7 +23,7 @@ extension DonorExport {
     {
         var cells: [String?] = ["\(commitment.paddle)", person.name, person.email]
         cells += [
-            number(Money(commitment.amount, own.currency)), own.currency.code, commitment.status.name,
+            Money(commitment.amount, own.currency).decimal, own.currency.code, commitment.status.name,
             "\(own.mailsSent)",
         ]
         for isOffline in [false, true] {

@@ -25,5 +25,5 @@ extension GiftAidSchedule {
         [date.day, date.month, date.year % 100].map { Digits.text($0, 2) }.joined(separator: "/")
     }
 
-    package static func cell(pence: Int64) -> String { DonorExport.number(Money(pence, GiftAidChoice.currency)) }
+    package static func cell(pence: Int64) -> String { Money(pence, GiftAidChoice.currency).decimal }
 }

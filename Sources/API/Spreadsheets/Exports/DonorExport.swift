@@ -14,10 +14,11 @@ package struct DonorExport: Sendable {
     /// The number of attempts to read a page, a second apart, so that a download survives a change of leader.
     private static let attempts = 20
     /// The approximate memory for one page of rows and its records.
-    private static let reservedBytes = 1 << 20
+    private static let pageBytes = 1 << 20
 
     private let name: String
     private let header: [String]
+    private var reservedBytes = pageBytes
     /// Returns the rows after a cursor, which is nil for the first page. A nil cell is empty.
     private let read: @Sendable ([UInt8]?) async throws -> Page<[String?]>
 
@@ -36,6 +37,7 @@ package struct DonorExport: Sendable {
             "Donation ID", "Payment ID", "Gift Aid", "Value received", "No tax receipt",
         ]
         read = { try await gifts($0).map(Self.row) }
+        reservedBytes += OfflineDonorCache.maxBytes
     }
 
     package init(donors: @escaping DonorLists.Export<DonorSummary>) {
@@ -49,30 +51,30 @@ package struct DonorExport: Sendable {
     }
 
     private static func row(_ gift: ReceivedGift) -> [String?] {
-        func text(_ amount: Int64) -> String { number(Money(amount, gift.money.currency)) }
-        let amounts = [gift.money.amount, gift.refunded, gift.chargedBack, gift.net.amount]
+        func text(_ amount: Int64) -> String { Money(amount, gift.money.currency).decimal }
         let donor = gift.donor
-        var cells: [String?] = [gift.date.description, gift.cause, donor?.name, donor?.email, donor?.address]
-        cells += amounts.map(text)
-        cells += [
+        let terms = gift.terms
+        let consent = donor.map { word($0.allowsContact) }
+        let returns = gift.returns.map { "\($0.date) \($0.kind.rawValue) \(text($0.amount))" }.joined(separator: "; ")
+        let receipt = gift.receiptNumber.map { id(UInt64($0)) ?? $0 }
+        return [
+            gift.date.description, gift.cause, donor?.name, donor?.email, donor?.address,
+            text(gift.money.amount), text(gift.refunded), text(gift.chargedBack), text(gift.net.amount),
             gift.money.currency.code, gift.exactMethod, status(gift), word(gift.isAnonymous), gift.recurring?.name,
+            consent, gift.message, gift.tribute, gift.reference,
+            id(gift.id), id(donor?.id), id(gift.event.rawValue),
+            text(gift.coveredFee), gift.fee.map(text), returns, receipt, gift.gatewayID,
+            id(gift.donation?.rawValue), id(gift.payment?.rawValue),
+            word(gift.hasGiftAid), text(terms.valueReceived), word(!terms.isDeductible),
         ]
-        cells += [donor.map { word($0.allowsContact) }, gift.message, gift.tribute, gift.reference]
-        cells += [id(gift.id), donor.map { id($0.id) }, id(gift.event.rawValue)]
-        cells += [text(gift.coveredFee), gift.fee.map(text)]
-        cells.append(gift.returns.map { "\($0.date) \($0.kind.rawValue) \(text($0.amount))" }.joined(separator: "; "))
-        cells += [gift.receiptNumber.map { UInt64($0).map(id) ?? $0 }, gift.gatewayID]
-        cells += [gift.donation.map { id($0.rawValue) }, gift.payment.map { id($0.rawValue) }]
-        cells += [word(gift.hasGiftAid), text(gift.terms.valueReceived), word(!gift.terms.isDeductible)]
-        return cells
     }
 
     private static func row(_ row: DonorSummary) -> [String?] {
         let donor = row.donor
         let sums = row.given.all
         var cells: [String?] = [donor.name, donor.email, donor.address, word(donor.allowsContact), "\(row.giftCount)"]
-        cells += [sums.first.map(number) ?? "0", sums.first?.currency.code]
-        cells.append(sums.dropFirst().map { "\(number($0)) \($0.currency)" }.joined(separator: " + "))
+        cells += [sums.first?.decimal ?? "0", sums.first?.currency.code]
+        cells.append(sums.dropFirst().map { "\($0.decimal) \($0.currency)" }.joined(separator: " + "))
         cells += [row.lastGift?.description, row.recurring?.name, donor.kind.rawValue, id(donor.id)]
         cells += [row.whole.details.firstName, row.whole.details.lastName, word(row.whole.details.isCompany)]
         return cells
@@ -86,18 +88,17 @@ package struct DonorExport: Sendable {
 
     private static func word(_ flag: Bool) -> String { flag ? "yes" : "no" }
 
-    /// Formats an amount that is not negative, in a form that does not follow any language.
-    package static func number(_ money: Money) -> String {
-        let exponent = money.currency.exponent
-        let digits = Digits.text(Int(money.amount), exponent + 1)
-        return exponent == 0 ? digits : "\(digits.dropLast(exponent)).\(digits.suffix(exponent))"
+    /// Prefixes an id with `#`, because a spreadsheet would round a bare number of 19 digits.
+    private static func id(_ number: UInt64?) -> String? {
+        guard let number else { return nil }
+        return ByteWriter.text { bytes in
+            bytes.append("#")
+            bytes.append(decimal: number)
+        }
     }
 
-    /// Prefixes an id with `#`, because a spreadsheet would round a bare number of 19 digits.
-    private static func id(_ number: UInt64) -> String { "#\(number)" }
-
     package func response(within budget: MemoryBudget) throws -> Response {
-        let reservation = try budget.reserve(responseBytes: Self.reservedBytes)
+        let reservation = try budget.reserve(responseBytes: reservedBytes)
         let headers: HTTPFields = [
             .contentType: "text/csv; charset=utf-8", .cacheControl: "no-store", .xContentTypeOptions: "nosniff",
             .contentDisposition: "attachment; filename=\"\(name).csv\"",

@@ -46,8 +46,8 @@ extension CharitiesCapability: GiftReceiptProvider {
         of organization: OrganizationID,
         in snapshot: Snapshot
     ) async throws -> [String?] {
-        let found: [ReceiptReference?] =
-            try await snapshot.optionalRecords(at: gifts.map { ReceiptKeys.latest(ofGift: $0.id, of: organization) })
+        let keys = gifts.map { ReceiptKeys.latest(ofGift: $0.id, of: organization) }
+        let found: [ReceiptReference?] = try await snapshot.neighboringRecords(at: keys)
         guard found.contains(where: { $0 == nil }) else { return found.map { $0?.number.description } }
         let start = try await SeriesStart(snapshot.remembering())
         return zip(gifts, found).map { gift, found in

@@ -5,10 +5,14 @@ public protocol Identifier: Hashable, Comparable, Sendable, LosslessStringConver
     init(_ rawValue: UInt64)
 }
 
+extension UInt64 {
+    var isValidID: Bool { (1...UInt64(Int64.max)).contains(self) }
+}
+
 extension Identifier {
     /// Validates an untrusted number. Returns nil if it is out of range.
     public init?(checking number: UInt64) {
-        guard (1...UInt64(Int64.max)).contains(number) else { return nil }
+        guard number.isValidID else { return nil }
         self.init(number)
     }
 

@@ -46,7 +46,7 @@ public struct RecordReader {
     }
 
     public mutating func id<ID: Identifier>(_ field: Int, as type: ID.Type = ID.self) throws(RecordError) -> ID {
-        try required(field, try id(ifPresent: field))
+        ID(try required(field, try idNumber(ifPresent: field)))
     }
 
     public mutating func instant(_ field: Int) throws(RecordError) -> Instant {
@@ -94,9 +94,15 @@ public struct RecordReader {
         ifPresent field: Int,
         as type: ID.Type = ID.self
     ) throws(RecordError) -> ID? {
+        guard let number = try idNumber(ifPresent: field) else { return nil }
+        return ID(number)
+    }
+
+    /// This is not generic, because unspecialized code looks up the type `ID?` for each field.
+    private mutating func idNumber(ifPresent field: Int) throws(RecordError) -> UInt64? {
         guard let number = try number(ifPresent: field) else { return nil }
-        guard let id = ID(checking: number) else { throw RecordError("field \(field) is not a valid id") }
-        return id
+        guard number.isValidID else { throw RecordError("field \(field) is not a valid id") }
+        return number
     }
 
     public mutating func instant(ifPresent field: Int) throws(RecordError) -> Instant? {

@@ -20,6 +20,43 @@ extension Snapshot {
         }
     }
 
+    /// Like ``optionalRecords(at:)``, for keys that often have few other keys between them, such as those of a page of
+    /// gifts. A scan reads an entry several times faster than a lookup, and spends nothing on a missing one. So one
+    /// scan of at most as many entries comes first, and only the keys after its end are looked up.
+    package func neighboringRecords<R: Record>(at keys: [DomainKey]) async throws(TransactionError) -> [R?] {
+        guard keys.count >= Self.minScannedKeys else { return try await optionalRecords(at: keys) }
+        var records: [R?] = []
+        records.reserveCapacity(keys.count)
+        let found = try await neighboringEntries(at: keys)
+        for index in keys.indices {
+            if let entry = found[index] {
+                records.append(try Stored<R>(entry, at: keys[index].bytes).record)
+            } else {
+                records.append(nil)
+            }
+        }
+        return records
+    }
+
+    /// For fewer keys, a scan cannot save more than its own round trip costs.
+    private static let minScannedKeys = 200
+
+    private func neighboringEntries(at keys: [DomainKey]) async throws(TransactionError) -> [StoredEntry?] {
+        let order = keys.indices.sorted { KeyOrder.compare(keys[$0].bytes, keys[$1].bytes) < 0 }
+        let range = KeyRange(keys[order[0]].bytes, keys[order[order.count - 1]].bytes + [0])
+        let page = try await scan(range, limit: keys.count)
+        let covered = order.prefix { KeyOrder.compare(keys[$0].bytes, page.next ?? range.upper) < 0 }
+        var found = [StoredEntry?](repeating: nil, count: keys.count)
+        var scanned = page.entries[...]
+        for index in covered {
+            scanned = scanned.drop { KeyOrder.compare($0.key, keys[index].bytes) < 0 }
+            if let first = scanned.first, first.key == keys[index].bytes { found[index] = first.entry }
+        }
+        let rest = order.dropFirst(covered.count)
+        for (index, entry) in zip(rest, try await entries(at: rest.map { keys[$0] })) { found[index] = entry }
+        return found
+    }
+
     /// Reads any number of keys, in batches within the operation limit.
     package func entries(at keys: [DomainKey]) async throws(TransactionError) -> [StoredEntry?] {
         var found: [StoredEntry?] = []

@@ -23,12 +23,13 @@ extension DonorLists {
         _ filter: ReceivedGiftFilter,
         for user: UserID
     ) async throws -> Export<ReceivedGift> {
-        let reader = try await reader(of: organization, filter, for: user)
+        var reader = try await reader(of: organization, filter, for: user)
+        reader.offlineDonors = OfflineDonorCache()
         try await context.services.recordSensitive(.giftsExported, by: user, for: organization, event: filter.event)
         let giftAid = try await receipts?.giftAidLookup(of: organization, in: reader.snapshot)
-        return { cursor in
+        return { [reader] cursor in
             let page = try await withCurrentConsent(reader, filter, PageRequest(limit: 500, after: cursor))
-            let covered = try await giftAid?(page.items) ?? []
+            guard let covered = try await giftAid?(page.items) else { return page }
             return page.map { gift in
                 var gift = gift
                 gift.hasGiftAid = covered.contains(gift.id)
@@ -77,6 +78,7 @@ extension DonorLists {
             .events,
             MailTokens(context.notifications, secrets: context.secrets)
         )
+        if unsubscribed.isEmpty { return found }
         return found.map { gift in
             var gift = gift
             gift.donor?.withdrawConsent(ifAmong: unsubscribed)

@@ -86,10 +86,17 @@ extension GiftReader {
 
     func addDonors(to gifts: inout [ReceivedGift], where isWanted: (ReceivedGift) -> Bool = { _ in true }) async throws
     {
-        let missing = gifts.indices.filter { gifts[$0].donor == nil && !gifts[$0].isAnonymous && isWanted(gifts[$0]) }
+        var missing = gifts.indices.filter { gifts[$0].donor == nil && !gifts[$0].isAnonymous && isWanted(gifts[$0]) }
+        if let offlineDonors {
+            let cached = await offlineDonors.donors(of: missing.map { gifts[$0].record?.contact })
+            for (index, donor) in zip(missing, cached) { gifts[index].donor = donor }
+            missing.removeAll { gifts[$0].donor != nil }
+        }
         if missing.isEmpty { return }
-        let donors = try await snapshot.listedDonors(of: missing.compactMap { gifts[$0].record }, in: organization)
+        let records = missing.compactMap { gifts[$0].record }
+        let donors = try await snapshot.listedDonors(of: records, in: organization)
         for (index, donor) in zip(missing, donors) { gifts[index].donor = donor }
+        await offlineDonors?.remember(donors, of: records.map(\.contact))
     }
 
     private func addRecurring(to gifts: inout [ReceivedGift]) async throws {

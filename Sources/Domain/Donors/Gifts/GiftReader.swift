@@ -23,6 +23,8 @@ package struct GiftReader: Sendable {
     let receipts: (any GiftReceiptProvider.Type)?
     /// The name of each event that the reader covers.
     let causes: [EventID: String]
+    /// Only an export has this cache.
+    var offlineDonors: OfflineDonorCache?
 
     /// - Parameters:
     ///   - event: Limits the reader to one event.

@@ -22,8 +22,10 @@ struct CSVWriter: Sendable {
     }
 
     static func write(_ text: String, to bytes: inout ByteWriter) {
+        if text.isEmpty { return }
         let quote = UInt8(ascii: "\"")
-        let isQuoted = text.utf8.contains(where: Self.needsQuotes)
+        var text = text
+        let isQuoted = text.withUTF8 { utf8 in utf8.contains { needsQuotes($0) } }
         if isQuoted { bytes.append(quote) }
         if text.utf8.first.map(Self.startsFormula) == true { bytes.append(UInt8(ascii: "'")) }
         guard isQuoted else { return bytes.append(text: text) }
