@@ -93,10 +93,15 @@ package final class NamespaceView: Sendable {
         reply: @escaping @Sendable (Result<VersionedValue?, KeyValueError>) -> Void
     ) -> Permit? {
         guard !scope.hasEnvelopes, let direct = runtime.shared.direct, let stored = try? scope.stored(key),
-            let share = shares.reserveReadNow(), let permit = runtime.admitNow(bytes: 0, holding: share)
+            let permit = admitReadNow()
         else { return nil }
-        direct.value(ofStored: stored, trace: trace, reply: reply)
+        direct.latest(of: stored, revisionFloor: nil, trace: trace) { reply($0.asVersionedValue) }
         return permit
+    }
+
+    /// Admits a read of one value. Returns nil if it would have to wait.
+    func admitReadNow() -> Permit? {
+        shares.reserveReadNow(bytes: maxValueBytes).flatMap { runtime.admitNow(bytes: 0, holding: $0) }
     }
 
     /// Starts an unconditional put, like ``beginRead(of:trace:reply:)``.

@@ -53,9 +53,22 @@ extension NamespaceView {
     /// Proves that no purge has begun, so that every timestamp which the caller has obtained precedes it. This needs a
     /// read only if the node's catalog is outdated, as after a pause.
     func confirmExists() async throws {
-        if runtime.shared.isCatalogTrusted, !runtime.isRetired { return }
-        guard let entry = try await database.latest(of: Catalog.key(of: namespace.name)),
-            try Namespace(entry, epoch: namespace.epoch).id == namespace.id
+        if isKnownToExist { return }
+        try checkExists(try await database.latest(of: Catalog.key(of: namespace.name)))
+    }
+
+    /// Like ``confirmExists()``, without a task.
+    func confirmExists(with direct: any DirectBackend, reply: @escaping @Sendable (Result<Void, any Error>) -> Void) {
+        direct.latest(of: Catalog.key(of: namespace.name), revisionFloor: nil, trace: nil) { [self] result in
+            reply(Result { try checkExists(result.get().entry) })
+        }
+    }
+
+    /// Whether ``confirmExists()`` would succeed without a read.
+    var isKnownToExist: Bool { runtime.shared.isCatalogTrusted && !runtime.isRetired }
+
+    private func checkExists(_ catalogEntry: StoredEntry?) throws {
+        guard let catalogEntry, try Namespace(catalogEntry, epoch: namespace.epoch).id == namespace.id
         else { throw ServiceError(.namespaceNotFound) }
     }
 }

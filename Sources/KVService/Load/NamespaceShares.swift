@@ -86,8 +86,8 @@ package final class NamespaceShares: Sendable {
         await pools.reads.wait(for: Self.maxBytes(of: values), as: id)
     }
 
-    /// Like ``reserveRead(values:)`` for one value without metadata, but returns nil instead of waiting.
-    func reserveReadNow() -> Share? { pools.reads.take(KeyValueLimits.valueBytes, for: id) }
+    /// Like ``reserveRead(values:)`` for one value of at most this size, but returns nil instead of waiting.
+    func reserveReadNow(bytes: Int) -> Share? { pools.reads.take(bytes, for: id) }
 
     /// A page ends with the value that crosses ``WireLimits/readBytes``.
     private static func maxBytes(of values: Int) -> Int {

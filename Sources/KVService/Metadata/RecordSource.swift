@@ -95,16 +95,6 @@ extension NamespaceView {
         }
     }
 
-    /// Reads one key of the present revision.
-    package func record(of key: [UInt8]) async throws -> (record: KeyRecord?, revision: Timestamp) {
-        let row = try scope.stored(key)
-        return try await keys.admitted(reading: 1) {
-            let present = try await self.present(prefetching: [row])
-            let entry = if let known = present.prefetched[row] { known } else { try await present.snapshot.get(row) }
-            return (try entry.map { try KeyRecord(key: key, $0) }, present.revision)
-        }
-    }
-
     /// Reads the state that a transaction has left, at the timestamp that ``transact(bytes:reading:_:)`` has returned.
     package func read<Value>(
         afterTransactionAt timestamp: Timestamp,

@@ -4,18 +4,6 @@ package import KVStore
 package struct Present: Sendable {
     package let snapshot: Snapshot
     package let revision: Timestamp
-    /// The stored keys that were read with it, unless their values are large. Never iterated.
-    let prefetched: [[UInt8]: StoredEntry?]
-
-    static func prefetch(_ keys: [[UInt8]], in snapshot: Snapshot) async -> [[UInt8]: StoredEntry?] {
-        // A key that cannot be read must fail only its own caller, which reads it again.
-        guard !keys.isEmpty, let entries = try? await snapshot.get(keys, valueBytes: ServiceLimits.requestBytes) else {
-            return [:]
-        }
-        var prefetched = [[UInt8]: StoredEntry?](minimumCapacity: keys.count)
-        for (key, entry) in zip(keys, entries) where entry?.omittedBytes ?? 0 == 0 { prefetched[key] = .some(entry) }
-        return prefetched
-    }
 }
 
 /// A revision that is below the compaction floor, or from before a restore or recovery.
@@ -35,12 +23,7 @@ package struct FutureRevisionError: Error, Hashable {}
 ///     commit R ─────────── safe point ─────────── next commit
 ///                                                ▲ a read at R takes place here
 extension NamespaceView {
-    package func present() async throws -> Present { try await present(prefetching: []) }
-
-    /// - Parameter keys: Stored keys. Those of concurrent callers are read in one request.
-    func present(prefetching keys: [[UInt8]]) async throws -> Present {
-        try await runtime.revisions.present(of: self, prefetching: keys)
-    }
+    package func present() async throws -> Present { try await runtime.revisions.present(of: self) }
 
     /// Returns the revision of a snapshot. It is never less than that of an earlier one.
     package func revision(at timestamp: Timestamp) async throws -> Timestamp {

@@ -3,22 +3,16 @@ import Synchronization  // impure: locks only
 
 /// Lets the reads of a namespace that arrive during one read of its revision share the next one. The first caller of
 /// a batch reads for the others. It begins after all of them have arrived, so they stay linearizable.
-///
-///     timestamp ──┬──▶ the revision ──▶ the next batch
-///                 └──▶ the callers' keys
-///
-/// The next batch could begin right after the timestamp, but batches would be smaller, and gets slower.
 final class RevisionReader: Sendable {
     private typealias Caller = CheckedContinuation<Signal, Never>
 
     private enum Signal {
         case finished(Result<Present, any Error>)
-        case lead(others: [Caller], keys: [[UInt8]])
+        case lead(others: [Caller])
     }
 
     private struct State {
         var queue: [Caller] = []
-        var keys: [[UInt8]] = []
         var isReading = false
         var since: Timestamp?
         var isPrepared = false
@@ -40,34 +34,28 @@ final class RevisionReader: Sendable {
         set { state.withLock { $0.isPrepared = newValue } }
     }
 
-    /// - Parameter keys: Stored keys to prefetch, together with those of the other callers in the batch.
-    func present(of view: NamespaceView, prefetching keys: [[UInt8]]) async throws -> Present {
+    func present(of view: NamespaceView) async throws -> Present {
         let signal = await withCheckedContinuation { (caller: Caller) in
             let immediate: Signal? = state.withLock { state in
-                guard exchange(&state.isReading, with: true) else { return .lead(others: [], keys: keys) }
+                guard exchange(&state.isReading, with: true) else { return .lead(others: []) }
                 guard state.queue.count < Self.maxQueued else {
                     return .finished(.failure(TransactionError.overloaded))
                 }
                 state.queue.append(caller)
-                state.keys += keys
                 return nil
             }
             if let immediate { caller.resume(returning: immediate) }
         }
         switch signal {
         case .finished(let result): return try result.get()
-        case .lead(let others, let keys): return try await lead(others, prefetching: keys, in: view).get()
+        case .lead(let others): return try await lead(others, in: view).get()
         }
     }
 
-    private func lead(
-        _ others: [Caller],
-        prefetching keys: [[UInt8]],
-        in view: NamespaceView
-    ) async -> Result<Present, any Error> {
+    private func lead(_ others: [Caller], in view: NamespaceView) async -> Result<Present, any Error> {
         let result: Result<Present, any Error>
         do {
-            result = .success(try await ReadScope.outside { try await read(keys, in: view) })
+            result = .success(try await ReadScope.outside { try await read(view) })
         } catch {
             result = .failure(error)
         }
@@ -75,23 +63,18 @@ final class RevisionReader: Sendable {
         return result
     }
 
-    private func read(_ keys: [[UInt8]], in view: NamespaceView) async throws -> Present {
-        var isNextStarted = false
-        defer { if !isNextStarted { startNextBatch() } }
+    private func read(_ view: NamespaceView) async throws -> Present {
+        defer { startNextBatch() }
         let snapshot = try await view.database.snapshot()
         try await view.confirmExists()
-        async let prefetched = Present.prefetch(keys, in: snapshot)
-        let revision = try await view.revision(at: snapshot.timestamp)
-        startNextBatch()
-        isNextStarted = true
-        return Present(snapshot: snapshot, revision: revision, prefetched: await prefetched)
+        return Present(snapshot: snapshot, revision: try await view.revision(at: snapshot.timestamp))
     }
 
     private func startNextBatch() {
-        let (next, keys) = state.withLock { state in
+        let next = state.withLock { state in
             state.isReading = !state.queue.isEmpty
-            return (exchange(&state.queue, with: []), exchange(&state.keys, with: []))
+            return exchange(&state.queue, with: [])
         }
-        next.first?.resume(returning: .lead(others: Array(next.dropFirst()), keys: keys))
+        next.first?.resume(returning: .lead(others: Array(next.dropFirst())))
     }
 }

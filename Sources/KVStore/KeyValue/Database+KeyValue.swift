@@ -23,10 +23,14 @@ package protocol DirectBackend: Sendable {
     var pressure: NodePressure { get }
 
     /// Reads a key, linearizably.
-    func value(
-        ofStored key: [UInt8],
-        trace: String,
-        reply: @escaping @Sendable (Result<VersionedValue?, KeyValueError>) -> Void
+    ///
+    /// - Parameter revisionFloor: Unless it is nil, the key is a namespace's, and the result has that namespace's
+    ///   revision: its last commit to a key or lock, or this earlier timestamp if that is greater.
+    func latest(
+        of key: [UInt8],
+        revisionFloor: Timestamp?,
+        trace: String?,
+        reply: @escaping @Sendable (Result<LatestEntry, TransactionError>) -> Void
     )
 
     /// Sets a key, unconditionally.
@@ -103,5 +107,24 @@ extension Database {
         return try await node.transacting(orElse: .stopping) { loop, reply in
             loop.latest(of: key, patience: .seconds(5), reply: reply)
         }
+    }
+
+    /// Reads a namespace's key and its revision; see ``DirectBackend/latest(of:revisionFloor:trace:reply:)``.
+    package func latest(of key: [UInt8], revisionFloor: Timestamp) async throws(TransactionError) -> LatestEntry {
+        if let node = backend as? any LoopTransactionBackend {
+            return try await node.transacting(orElse: .stopping) { loop, reply in
+                loop.latest(of: key, revisionFloor: revisionFloor, timeout: .seconds(5), reply: reply)
+            }
+        }
+        let now = try await backend.timestamp(patience: .seconds(5))
+        let last = try await commits(in: KeyRange(namespaceOf: key), around: now, upTo: now).last
+        return LatestEntry(try await snapshot(at: now).get(key), revision: max(last, min(revisionFloor, now)))
+    }
+}
+
+extension Result<LatestEntry, TransactionError> {
+    /// The result in the terms of ``KeyValueService``.
+    package var asVersionedValue: Result<VersionedValue?, KeyValueError> {
+        map { $0.entry.map { VersionedValue($0) } }.mapError { KeyValueError($0) }
     }
 }

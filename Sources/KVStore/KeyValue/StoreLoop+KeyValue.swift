@@ -26,11 +26,8 @@ extension StoreLoop {
         }
     }
 
-    /// Reads a key of any key space, linearizably.
-    package func value(ofStored key: [UInt8], reply: @escaping (Result<VersionedValue?, KeyValueError>) -> Void) {
-        latest(of: key, patience: readTimeout) { result in
-            reply(result.map { $0.map { VersionedValue($0) } }.mapError { KeyValueError($0) })
-        }
+    private func value(ofStored key: [UInt8], reply: @escaping (Result<VersionedValue?, KeyValueError>) -> Void) {
+        latest(of: key, revisionFloor: nil, timeout: readTimeout) { reply($0.asVersionedValue) }
     }
 
     /// Sets a key of any key space, unconditionally.
@@ -224,7 +221,8 @@ extension StoreLoop {
         }
     }
 
-    private var readTimeout: Duration {
+    /// The timeout of a read whose caller names none.
+    package var readTimeout: Duration {
         .nanoseconds(options.tick.nanoseconds * Int64(options.readPatienceTicks))
     }
 

@@ -11,12 +11,23 @@ struct AppliedContents: PartitionContents {
 
     var epoch: UInt64 { machine.facts.epoch }
 
+    var appliedTerm: Term { machine.state.position.term }
+
     private var cacheOnly: CacheOnlyScope { loop?.store.cacheOnly ?? .unrestricted }
 
     private var isLoopBudgetSpent: Bool { loop?.transactions.isReadBudgetSpent ?? false }
 
     /// See ``StateMachine/vacancy(of:)``. It is also nil if that would take the disk.
     func vacancy(of draft: DraftParts) -> LogIndex? { cacheOnly { machine.vacancy(of: draft) } }
+
+    func owns(_ range: KeyRange) -> Bool { machine.facts.owns(range) }
+
+    /// The read at a timestamp that follows a failure meets the error again, and reports it.
+    func lastCommits(in range: KeyRange) -> CommitBounds? {
+        guard let namespace = Timeline.namespace(of: range) else { return nil }
+        let request = ChangesRequest(range: range, after: .max, through: .max, limit: ScanLimit())
+        return try? cacheOnly { try machine.reader.commits(of: namespace, for: request, machine.facts) }
+    }
 
     func holder(against claims: Claims, except attempt: TransactionID?) -> (holder: IntentHolder, key: [UInt8])? {
         let intents = machine.intents

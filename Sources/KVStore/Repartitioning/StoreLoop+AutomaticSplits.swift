@@ -16,8 +16,13 @@ struct LoadSample {
     }
 
     mutating func note(_ request: PartitionRequest) {
+        guard let batched = request.batchedKeys else { return note(request.firstKey) }
+        for key in batched { note(key) }
+    }
+
+    private mutating func note(_ key: @autoclosure () -> [UInt8]?) {
         count += 1
-        guard count % Self.distance == 0, let key = request.firstKey else { return }
+        guard count % Self.distance == 0, let key = key() else { return }
         if keys.count == Self.capacity { keys.removeFirst() }
         keys.append(key)
     }
@@ -125,6 +130,7 @@ extension PartitionRequest {
     fileprivate var firstKey: [UInt8]? {
         switch self {
         case .read(let keys, _, _, _): keys.first
+        case .revisionRead(let read): read.keys[0]
         case .scan(let range, _, _): range.lower
         case .commitOnce(let request): request.draft.parts.changes.first.map { Array($0.key) }
         case .prepare(let prepare): prepare.draft.primary

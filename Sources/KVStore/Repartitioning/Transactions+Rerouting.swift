@@ -76,7 +76,7 @@ extension PartitionRequest {
             return (.commit(commit), owner.id)
         case .resolve(_, let key, _), .decide(_, let key, _), .settle(_, let key):
             return routing.partition(of: key).map { (self, $0) }
-        case .timestamps, .read, .scan, .changes, .watch, .commitOnce, .prepare: return nil
+        case .timestamps, .read, .revisionRead, .scan, .changes, .watch, .commitOnce, .prepare: return nil
         }
     }
 }

@@ -59,3 +59,11 @@ enum Timeline: Hashable, Sendable {
         try reader.expectEnd("timeline")
     }
 }
+
+extension KeyRange {
+    /// All keys and locks of the namespace that a key belongs to. The last commit to any of them is its revision.
+    package init(namespaceOf key: [UInt8]) {
+        let namespace = Array(key.prefix(Timeline.namespaceBytes))
+        self.init(namespace + [Timeline.tables.lowerBound], namespace + [Timeline.tables.upperBound])
+    }
+}

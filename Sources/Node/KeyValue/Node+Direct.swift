@@ -3,13 +3,16 @@ package import KVStore
 extension Node: DirectBackend {
     package var pressure: NodePressure { view.pressure }
 
-    package func value(
-        ofStored key: [UInt8],
-        trace: String,
-        reply: @escaping @Sendable (Result<VersionedValue?, KeyValueError>) -> Void
+    package func latest(
+        of key: [UInt8],
+        revisionFloor: Timestamp?,
+        trace: String?,
+        reply: @escaping @Sendable (Result<LatestEntry, TransactionError>) -> Void
     ) {
         startRequest(trace: trace) { loop, call in
-            loop.value(ofStored: key) { response in call.end { reply(response) } }
+            loop.latest(of: key, revisionFloor: revisionFloor, timeout: loop.readTimeout) { response in
+                call.end { reply(response) }
+            }
         } orElse: {
             reply(.failure(.stopping))
         }

@@ -59,18 +59,22 @@ extension ModelBackend: DirectBackend {
         locked { $0.fitsOnDisk = fits }
     }
 
-    package func value(
-        ofStored key: [UInt8],
-        trace: String,
-        reply: @escaping @Sendable (Result<VersionedValue?, KeyValueError>) -> Void
+    package func latest(
+        of key: [UInt8],
+        revisionFloor: Timestamp?,
+        trace: String?,
+        reply: @escaping @Sendable (Result<LatestEntry, TransactionError>) -> Void
     ) {
         let result = locked { state in
             Result { () throws(TransactionError) in
                 try state.begin()
-                return state.entry(key).map { VersionedValue($0) }
+                guard let revisionFloor else { return LatestEntry(state.entry(key)) }
+                let now = state.mint()
+                let last = state.commits(in: KeyRange(namespaceOf: key), around: now, upTo: now).last
+                return LatestEntry(state.entry(key), revision: max(last, min(revisionFloor, now)))
             }
         }
-        reply(result.mapError { KeyValueError($0) })
+        reply(result)
     }
 
     package func put(

@@ -17,6 +17,8 @@ struct Plan: Hashable {
     var changes: [TransactionDraft.Change] = []
     /// A single read of the latest version, instead of the above.
     var latest: [UInt8]?
+    /// Whether that read also asks for the revision of the key's namespace.
+    var asksRevision = false
     /// Begins after this client has its outcome.
     var after: Int?
     /// How often it retries under a new id after a rejection.
@@ -58,6 +60,12 @@ struct Plan: Hashable {
     static func latest(_ name: String, of text: String) -> Plan {
         var plan = Plan(name)
         plan.latest = key(text)
+        return plan
+    }
+
+    static func revision(_ name: String, of text: String) -> Plan {
+        var plan = latest(name, of: text)
+        plan.asksRevision = true
         return plan
     }
 

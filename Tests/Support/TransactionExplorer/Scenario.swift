@@ -11,6 +11,8 @@ struct Scenario {
     /// Committed before the scenario begins.
     var initial: [TransactionDraft.Change] = []
     var faults = Faults()
+    /// Where a partition splits, if the faults include a split.
+    var splitKey = key("t")
     var granularity = Granularity()
     /// When everything has arrived nothing is held any more, without any time passing.
     var leavesNothing = false
@@ -41,7 +43,7 @@ struct Scenario {
         var collections = 0
         /// The first partition's epoch grows.
         var moves = 0
-        /// The second partition splits at `t`, and the split is abandoned.
+        /// A partition splits at ``Scenario/splitKey``, and the split is abandoned.
         var splits = 0
     }
 
@@ -64,6 +66,9 @@ struct Scenario {
         self.about = about
         self.plans = plans
     }
+
+    /// The partition that may split.
+    var splitSite: Int { FixedRouting.site(of: splitKey) }
 
     /// The scenario's world before anything has happened.
     var world: TransactionWorld { TransactionWorld(self) }

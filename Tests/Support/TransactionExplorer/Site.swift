@@ -115,6 +115,7 @@ extension Leader: Hashable {
             hasher.combine(request.waitsSince)
             hasher.combine(request.mayDie)
             hasher.combine(request.isConfirmed)
+            hasher.combine(request.pinned)
             hasher.combine(request.latchesLeft.map(label))
             hasher.combine(request.holdersLeft)
             hasher.combine(request.holdersEpoch)

@@ -21,8 +21,8 @@ extension TransactionWorld {
         case repropose(Int, Site.Pending)
         case collect
         case move
-        case split
-        case reopen
+        case split(Int)
+        case reopen(Int)
 
         var description: String {
             switch self {
@@ -45,8 +45,8 @@ extension TransactionWorld {
             case .repropose(let site, let pending): "P\(site + 1) proposes once more: \(pending.text)"
             case .collect: "P1 collects"
             case .move: "P1 moves"
-            case .split: "P2 splits"
-            case .reopen: "P2 reopens"
+            case .split(let site): "P\(site + 1) splits"
+            case .reopen(let site): "P\(site + 1) reopens"
             }
         }
     }
@@ -79,7 +79,9 @@ extension TransactionWorld {
                 }
             }
         }
-        if sites[1].applied.machine.facts.handover != nil, sites[1].pending.isEmpty { choices.append(.reopen) }
+        for site in sites.indices where sites[site].pending.isEmpty {
+            if sites[site].applied.machine.facts.handover != nil { choices.append(.reopen(site)) }
+        }
         for want in wants { choices.append(want.minted == nil ? .mint(want) : .hand(want)) }
         for copy in copies {
             choices.append(.deliver(copy, toDeposed: false))
@@ -119,7 +121,7 @@ extension TransactionWorld {
         }
         if faults.collections > 0 { choices.append(.collect) }
         if faults.moves > 0 { choices.append(.move) }
-        if faults.splits > 0 { choices.append(.split) }
+        if faults.splits > 0 { choices.append(.split(scenario.splitSite)) }
         return choices
     }
 
@@ -150,8 +152,8 @@ extension TransactionWorld {
             tick()
         case .collect: collect()
         case .move: move()
-        case .split: split()
-        case .reopen: reopen()
+        case .split(let site): split(site)
+        case .reopen(let site): reopen(site)
         }
         settle()
     }

@@ -25,7 +25,9 @@ extension TransactionWorld {
         let sender = Envelope.Sender.client(client, trial: clients[client].trial)
         if let key = plan.latest {
             clients[client].stage = .reading(1)
-            let request = PartitionRequest.read(keys: [key], at: nil, attempt: nil)
+            let request: PartitionRequest =
+                plan.asksRevision
+                ? .revisionRead(RevisionRead(keys: [key], floor: .zero)) : .read(keys: [key], at: nil, attempt: nil)
             return send("\(label) reads", from: sender, to: FixedRouting.site(of: key), request)
         }
         let locked = clients[client].attempt.locked.count
@@ -224,6 +226,9 @@ extension TransactionWorld {
                 clients[client].seen.append(Client.Seen(key: key, content: entry?.content))
             }
             clients[client].seen.sort { KeyOrder.compare($0.key, $1.key) < 0 }
+        case (.revisionRead(let read), .revised(let found)):
+            clients[client].start = found.revision
+            clients[client].seen = zip(read.keys, found.entries).map { Client.Seen(key: $0, content: $1?.content) }
         case (.scan(let range, _, _), .page(let page)):
             let entries = page.entries.map { Client.Seen(key: $0.key, content: $0.entry.content) }
             clients[client].pages.append(Client.Page(range: range, entries: entries))
@@ -285,7 +290,7 @@ extension PartitionRequest {
     fileprivate var shortName: String {
         switch self {
         case .timestamps: "asks the time of"
-        case .read: "reads at"
+        case .read, .revisionRead: "reads at"
         case .scan: "scans"
         case .changes, .watch: "follows"
         case .commitOnce(let request): request.participants.isEmpty ? "one round at" : "commit at"

@@ -134,20 +134,19 @@ extension TransactionWorld {
         propose(.describe(FixedRouting(epoch: 2).descriptor(0)), at: 0)
     }
 
-    /// The second partition gives up its keys from `t` on, to a child that never starts.
-    mutating func split() {
+    /// A partition gives up its keys from the scenario's key on, to a child that never starts.
+    mutating func split(_ site: Int) {
         faults.splits -= 1
-        let child = PartitionDescriptor(id: PartitionID(3), range: KeyRange(key("t"), sites[1].range.upper), epoch: 2)
+        let range = KeyRange(scenario.splitKey, sites[site].range.upper)
+        let child = PartitionDescriptor(id: PartitionID(3), range: range, epoch: 2)
         let handover = Handover(child: child, nodes: AppliedLog.configuration.voters)
-        propose(.split(handover, configurationIndex: sites[1].applied.machine.state.configurationIndex), text: "split")
+        let index = sites[site].applied.machine.state.configurationIndex
+        propose(Self.payload(.split(handover, configurationIndex: index)), text: "split", at: site)
     }
 
-    /// The second partition takes its keys back.
-    mutating func reopen() { propose(.reopen(FixedRouting(epoch: 1).descriptor(1).reopened), text: "reopening") }
-
-    private mutating func propose(_ step: RepartitionStep, text: String) {
-        guard let bytes = try? step.encoded() else { preconditionFailure("a step cannot be encoded") }
-        propose(.command(bytes), text: text, at: 1)
+    /// A partition takes its keys back.
+    mutating func reopen(_ site: Int) {
+        propose(Self.payload(.reopen(FixedRouting(epoch: 1).descriptor(site).reopened)), text: "reopening", at: site)
     }
 
     private mutating func propose(_ step: TransactionCommand, at site: Int) {

@@ -59,6 +59,11 @@ struct TransactionWorld: ExplorableWorld {
         for site in 0...1 {
             var log = AppliedLog(of: FixedRouting.partitions[site]).appending(.noop, in: Self.startTerm)
             log = log.appending(Self.payload(.describe(routing.descriptor(site))), in: Self.startTerm)
+            if site == 0, scenario.plans.contains(where: \.asksRevision) {
+                for timeline in [Timeline.recording, .complete(after: Timestamp(3))] {
+                    log = log.appending(Self.payload(.timeline(timeline, epoch: 1)), in: Self.startTerm)
+                }
+            }
             let own = scenario.initial.filter { FixedRouting.site(of: $0.key) == site }
             if !own.isEmpty { log = log.appending(Self.initialPayload(own, epoch: 1), in: Self.startTerm) }
             if let errorMessage = log.errorMessage { violation = errorMessage }
@@ -104,6 +109,11 @@ struct TransactionWorld: ExplorableWorld {
         do { return .command(try command.encoded()) } catch {
             preconditionFailure("a step cannot be encoded: \(error)")
         }
+    }
+
+    static func payload(_ step: RepartitionStep) -> EntryPayload {
+        guard let bytes = try? step.encoded() else { preconditionFailure("a step cannot be encoded") }
+        return .command(bytes)
     }
 
     var scenario: Scenario { scenarioMetadata.scenario }

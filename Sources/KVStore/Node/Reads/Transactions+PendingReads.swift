@@ -43,6 +43,23 @@ extension Transactions {
         }
     }
 
+    /// Responds to a ``RevisionRead``. Once it has its revision, it continues as a read at a timestamp.
+    func continueRead(
+        _ read: RevisionRead,
+        after first: PartitionResponse,
+        of partition: PartitionID,
+        for requester: ServedPartition.Requester
+    ) {
+        guard case .revised(let found) = first, found.entries.count < read.keys.count, let snapshot = found.snapshot
+        else { return respond(requester, first) }
+        let withRevision = ServedPartition.Requester.caller { [unowned self] response in
+            guard case .entries(let entries) = response else { return respond(requester, response) }
+            respond(requester, .revised(RevisedEntries(revision: found.revision, entries: entries)))
+        }
+        let request = PartitionRequest.read(keys: read.keys, at: snapshot, attempt: nil)
+        continueRead(request, after: .entries(found.entries), of: partition, for: withRevision)
+    }
+
     /// Whether the replica still has the read's keys. If not, the requester is redirected.
     func confirmReplica(of read: PendingRead) -> Bool {
         let machine = read.machine
@@ -81,6 +98,7 @@ extension PartitionRequest {
         switch self {
         case .scan(let range, _, _): range.lower.first == KeySpace.namespaces
         case .read(let keys, _, _, _): keys.first?.first == KeySpace.namespaces
+        case .revisionRead: true
         default: false
         }
     }

@@ -15,13 +15,17 @@ extension StoreLoop {
         patience: Duration,
         reply: @escaping (Result<Timestamp, TransactionError>) -> Void
     ) {
+        timestamp(until: lastTick(patience), reply: reply)
+    }
+
+    func timestamp(until lastTick: Int, reply: @escaping (Result<Timestamp, TransactionError>) -> Void) {
         guard !isEnding else { return reply(.failure(.stopping)) }
         guard transactions.batcher.count < transactions.options.maxTimestampCallers else {
             return reply(.failure(.overloaded))
         }
         // The oracle cannot extend its window.
         if store.lacksSpace(for: .upkeep, in: Self.metaPartition) { return refuseForFullDisks(reply) }
-        transactions.wantTimestamp(until: lastTick(patience), reply: reply)
+        transactions.wantTimestamp(until: lastTick, reply: reply)
     }
 
     /// Reads keys at a timestamp; see ``TransactionBackend/read(_:at:patience:)``.
@@ -56,21 +60,28 @@ extension StoreLoop {
         patience: Duration,
         reply: @escaping (Result<StoredEntry?, TransactionError>) -> Void
     ) {
-        transactions.counts.readTrips += 1
-        let lastTick = lastTick(patience)
-        transactions.read([key], at: nil, until: lastTick) { [unowned self] result in
-            guard case .success(let entries) = result, case .counter? = entries[0]?.content else {
-                return reply(result.map { $0[0] })
-            }
-            // Additions commit out of order, so a counter's value is only well defined at a timestamp.
-            timestamp(patience: patience) { [unowned self] timestamp in
-                switch timestamp {
-                case .failure(let error): reply(.failure(error))
-                case .success(let timestamp):
-                    transactions.read([key], at: timestamp, until: lastTick) { reply($0.map { $0[0] }) }
-                }
-            }
+        latest(of: key, revisionFloor: nil, timeout: patience) { reply($0.map(\.entry)) }
+    }
+
+    /// Reads a key linearizably, in one request with the others of this round; see
+    /// ``DirectBackend/latest(of:revisionFloor:trace:reply:)``.
+    package func latest(
+        of key: [UInt8],
+        revisionFloor: Timestamp?,
+        timeout: Duration,
+        reply: @escaping (Result<LatestEntry, TransactionError>) -> Void
+    ) {
+        guard !isEnding else { return reply(.failure(.stopping)) }
+        guard 1...TransactionLimits.keyBytes ~= key.count else {
+            return reply(.failure(.invalid(FieldError("key", "must be from 1 to \(TransactionLimits.keyBytes) bytes"))))
         }
+        guard revisionFloor == nil || Timeline.indexes(key[...]) else {
+            return reply(.failure(.invalid(FieldError("key", "must be a key or a lock of a namespace"))))
+        }
+        let lastTick = lastTick(timeout)
+        transactions.start(
+            KeyRead(key: key, revisionFloor: revisionFloor, lastTick: lastTick, trace: trace, reply: reply)
+        )
     }
 
     /// Scans a range; see ``TransactionBackend/scan(_:at:limit:patience:)``.

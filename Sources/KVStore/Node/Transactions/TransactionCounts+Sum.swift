@@ -18,6 +18,13 @@ extension TransactionCounts {
         total.resolutions += other.resolutions
         total.timestampBatches += other.timestampBatches
         total.timestamps += other.timestamps
+        total.sharedReads += other.sharedReads
+        total.repeatedReads += other.repeatedReads
+        total.reroutedReads += other.reroutedReads
+        total.readsWithoutTimestamp += other.readsWithoutTimestamp
+        total.declinedReads += other.declinedReads
+        total.readsWithTimestamp += other.readsWithTimestamp
+        total.revisionWaits += other.revisionWaits
         total.changeScans += other.changeScans
         total.collections += other.collections
     }

@@ -305,7 +305,8 @@ extension TransactionError {
         case .tooOld, .outcome(.tooOld): self = .snapshotTooOld
         case .unreadable(let text): self = .unreadable(text)
         case .outcome(.tooLate), .outcome(.rolledBack), .outcome(.wrongPartition): self = .interrupted
-        case .outcome, .expired, .timestamps, .entries, .page, .changes, .bounds, .sizes: self = .conflict(key: key)
+        case .outcome, .expired, .timestamps, .entries, .revised, .needsTimestamp, .page, .changes, .bounds, .sizes:
+            self = .conflict(key: key)
         }
     }
 }

@@ -66,7 +66,7 @@ final class LeaderRequest {
         isForTimestamps = if case .timestamps = request { true } else { false }
         isRead =
             switch request {
-            case .read, .scan: true
+            case .read, .revisionRead, .scan: true
             case .changes(let changes): changes.findsBounds
             default: false
             }
@@ -74,7 +74,7 @@ final class LeaderRequest {
         endsTransaction = request.endsTransaction
         failsOnFullDisks =
             switch request {
-            case .read, .scan, .commitOnce, .prepare: true
+            case .read, .revisionRead, .scan, .commitOnce, .prepare: true
             case .timestamps, .changes, .watch, .commit, .resolve, .decide, .settle: false
             }
         content = .request(request)
@@ -264,7 +264,7 @@ extension Transactions {
 extension PartitionResponse {
     fileprivate var isReadResult: Bool {
         switch self {
-        case .entries, .page, .bounds, .sizes: true
+        case .entries, .revised, .needsTimestamp, .page, .bounds, .sizes: true
         default: false
         }
     }
@@ -275,7 +275,7 @@ extension PartitionRequest {
     fileprivate var endsTransaction: Bool {
         switch self {
         case .commit, .resolve, .decide, .settle: true
-        case .timestamps, .read, .scan, .changes, .watch, .commitOnce, .prepare: false
+        case .timestamps, .read, .revisionRead, .scan, .changes, .watch, .commitOnce, .prepare: false
         }
     }
 }

@@ -13,7 +13,7 @@ extension Transactions {
         guard let leadership = served[partition], let contents = contents(of: partition) else {
             return respond(requester, .moved(to: loop.store.leader(of: partition), mayHappen: false))
         }
-        leadership.requests += 1
+        leadership.requests += request.batchedKeys?.count ?? 1
         if request.isBulkWrite { leadership.repartition.bulkWrites.note(request) }
         if leadership.repartition.load.since != nil { leadership.repartition.load.note(request) }
         if case .timestamps(let count, let clock, let hasTime, let term) = request {
@@ -36,6 +36,10 @@ extension Transactions {
         if request.readsRows {
             leadership.requesters[number] = .caller { [unowned self] response in
                 continueRead(request, after: response, of: partition, for: requester)
+            }
+        } else if case .revisionRead(let read) = request {
+            leadership.requesters[number] = .caller { [unowned self] response in
+                continueRead(read, after: response, of: partition, for: requester)
             }
         } else if case .changes(let request) = request {
             leadership.requesters[number] = .caller { [unowned self, unowned leadership] response in
@@ -209,6 +213,7 @@ extension Transactions {
         counts.waits += participant.counts.waits
         counts.deaths += participant.counts.deaths
         counts.questions += participant.counts.questions
+        counts.revisionWaits += participant.counts.revisionWaits
     }
 
     /// The counters, including those of current leaderships.
@@ -218,6 +223,7 @@ extension Transactions {
             total.waits += leadership.participant.counts.waits
             total.deaths += leadership.participant.counts.deaths
             total.questions += leadership.participant.counts.questions
+            total.revisionWaits += leadership.participant.counts.revisionWaits
         }
         return total
     }

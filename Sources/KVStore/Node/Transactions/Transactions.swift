@@ -63,6 +63,7 @@ final class Transactions {
     /// The ranges that leaders watch for those calls. Iterate in sorted order only, for determinism.
     var watches: [ChangesWatch: ChangesWatchers] = [:]
 
+    var keyReads = KeyReadQueues()
     var counts = TransactionCounts()
     var copies = CopyAdmission()
     var recordHorizon = RecordHorizon()
@@ -175,6 +176,7 @@ final class Transactions {
         if let actions = oracle?.tick(now: loop.environment.clock.now) { carryOutOracle(actions) }
         continueQueuedWrites()
         continueSends()
+        divideOverdueReads()
         sendSettlements()
         keepTime()
         expireTimestampCallers()
@@ -294,6 +296,20 @@ public struct TransactionCounts: Hashable, Sendable {
     public internal(set) var timestamps = 0
     /// Round trips that read keys or scan ranges, however many partitions each involves.
     package internal(set) var readTrips = 0
+    /// Reads of single keys that shared their request with others.
+    package internal(set) var sharedReads = 0
+    /// Reads of single keys whose request was sent again, because it had no response or its leader had changed.
+    package internal(set) var repeatedReads = 0
+    /// Reads of single keys that were sent to a partition that no longer had their key or their whole namespace.
+    package internal(set) var reroutedReads = 0
+    /// Reads of a key and its namespace's revision that a leader served without a timestamp.
+    package internal(set) var readsWithoutTimestamp = 0
+    /// Such reads that a leader declined to serve without a timestamp.
+    package internal(set) var declinedReads = 0
+    /// Such reads that took a timestamp.
+    package internal(set) var readsWithTimestamp = 0
+    /// Requests for a revision that waited for a write that might commit at or below it.
+    package internal(set) var revisionWaits = 0
     /// Ranges that were scanned in the engine for the change feed.
     public internal(set) var changeScans = 0
     /// Garbage-collection batches applied.

@@ -414,7 +414,7 @@ struct Coordinator: Hashable {
         case .invalid(let error): .invalid(error)
         case .unreadable(let text): .unreadable(text)
         case .tooOld: .snapshotTooOld
-        case .expired, .timestamps, .entries, .page, .changes, .bounds, .sizes: .unknown
+        case .expired, .timestamps, .entries, .revised, .needsTimestamp, .page, .changes, .bounds, .sizes: .unknown
         }
     }
 

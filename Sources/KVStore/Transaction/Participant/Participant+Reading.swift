@@ -16,7 +16,14 @@ extension Participant {
     ) {
         if let timestamp { saw(timestamp) }
         add(number, body, id: attempt, age: nil, now)
-        let left = latched.filter { other in
+        requests[number]?.stage = .reading
+        if !latched.isEmpty { wait(number, forLatchesOf: writers(among: latched, upTo: timestamp, except: attempt)) }
+        actions.append(.confirm(number))
+    }
+
+    /// Returns the latch holders that may commit at or below a timestamp, or at any time if it is nil.
+    func writers(among latched: [UInt64], upTo timestamp: Timestamp?, except attempt: TransactionID?) -> [UInt64] {
+        latched.filter { other in
             guard let request = requests[other], attempt == nil || request.id != attempt else { return false }
             switch request.stage {
             case .fetching: return true
@@ -25,10 +32,12 @@ extension Participant {
             case .proposed(nil), .waiting, .reading: return false
             }
         }
-        requests[number]?.stage = .reading
-        requests[number]?.latchesLeft = left
-        for other in left { waitingForRequest[other, default: []].append(number) }
-        actions.append(.confirm(number))
+    }
+
+    /// Makes a read wait until other requests have released their latches.
+    mutating func wait(_ number: UInt64, forLatchesOf others: [UInt64]) {
+        requests[number]?.latchesLeft = others
+        for other in others { waitingForRequest[other, default: []].append(number) }
     }
 
     /// Handles a confirmation: this replica has led since the read arrived and has applied all earlier commits.
@@ -75,6 +84,7 @@ extension Participant {
     /// has changed: a split hides intents without resolving them, and its abandonment brings them back.
     mutating func continueRead(_ number: UInt64, _ now: NodeTime, _ contents: some PartitionContents) {
         guard var request = requests[number], request.isConfirmed, request.latchesLeft.isEmpty else { return }
+        if case .revisionRead(let read) = request.body { return continueRead(number, of: read, now, contents) }
         if request.holdersLeft.isEmpty, request.holdersEpoch != contents.epoch {
             request.holdersEpoch = contents.epoch
             let found = holders(blocking: request.body, contents)

@@ -81,7 +81,7 @@ extension Participant {
             return Proposal(identity: nil, command: .decide(id, primary: primary, now: now, mustEnd: mustEnd))
         case .settle(let id, let primary):
             return Proposal(identity: nil, command: .settle(id, primary: primary))
-        case .timestamps, .read, .scan, .changes, .watch:
+        case .timestamps, .read, .revisionRead, .scan, .changes, .watch:
             return nil
         }
     }
@@ -213,7 +213,7 @@ extension PartitionRequest {
         case .resolve(let id, _, _): Participant.StepName(id: id, kind: .resolve)
         case .decide(let id, _, _): Participant.StepName(id: id, kind: .decide)
         case .settle(let id, _): Participant.StepName(id: id, kind: .settle)
-        case .timestamps, .read, .scan, .changes, .watch: nil
+        case .timestamps, .read, .revisionRead, .scan, .changes, .watch: nil
         }
     }
 

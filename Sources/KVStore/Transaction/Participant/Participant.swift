@@ -122,6 +122,8 @@ struct Participant {
         /// The epoch in which the intent holders were collected; nil until then.
         var holdersEpoch: UInt64?
         var isConfirmed = false
+        /// For a ``RevisionRead``, once it is confirmed.
+        var pinned: PinnedRevision?
         /// The contended key, reported if the request fails.
         var key: [UInt8] = []
     }
@@ -142,6 +144,7 @@ struct Participant {
         var timeouts = 0
         var questions = 0
         var repeats = 0
+        var revisionWaits = 0
     }
 
     /// Creates a participant. It requests the confirmation of ``start`` in ``begin()``, or else on its first tick.
@@ -192,6 +195,8 @@ struct Participant {
             actions.append(.respond(number, .invalid(FieldError("request", "is not served by this partition"))))
         case .read(let keys, let timestamp, let attempt, _):
             read(number, body, attempt, at: timestamp, behind: latches.holders(changing: keys), now: now)
+        case .revisionRead(let request):
+            read(number, body, nil, at: nil, behind: latches.holders(changing: request.keys), now: now)
         case .scan(let range, let timestamp, _):
             read(number, body, nil, at: timestamp, behind: latches.holders(changing: range), now: now)
         case .changes(let request):

@@ -1,6 +1,18 @@
+import Raft
+
 /// The view of a partition's applied state that its leader needs.
 protocol PartitionContents {
     var epoch: UInt64 { get }
+
+    /// The term of the last applied entry.
+    var appliedTerm: Term { get }
+
+    /// Whether the partition owns all keys in the range.
+    func owns(_ range: KeyRange) -> Bool
+
+    /// Returns the bounds after all applied commits to the keys and locks of a namespace. Returns nil if the
+    /// ``Timeline`` is incomplete, or if its row is not cached.
+    func lastCommits(in range: KeyRange) -> CommitBounds?
 
     /// Returns the first transaction other than `attempt` whose intents conflict with the claims, and the conflicting
     /// key.

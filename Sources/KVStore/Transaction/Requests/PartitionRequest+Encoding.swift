@@ -25,6 +25,7 @@ extension PartitionRequest {
         static let count: UInt8 = 32
         static let bounds: UInt8 = 40
         static let sizes: UInt8 = 45
+        static let revisionRead: UInt8 = 50
     }
 
     /// Returns the encoded request.
@@ -49,6 +50,9 @@ extension PartitionRequest {
             if let timestamp { bytes.appendTimestamp(timestamp) }
             bytes.append(attempt == nil ? 0 : 1)
             if let attempt { bytes.appendFixed(attempt.rawValue) }
+        case .revisionRead(let read):
+            bytes.append(Tag.revisionRead)
+            try read.encode(into: &bytes)
         case .scan(let range, let timestamp, let limit):
             Self.appendKind(of: limit, to: &bytes)
             try bytes.appendBound("range", range.lower)
@@ -126,6 +130,7 @@ extension PartitionRequest {
         case Tag.partialRead:
             let valueBytes = try reader.count("value bytes", upTo: ScanLimit.mostBytes)
             self = try Self.read(from: &reader, valueBytes: valueBytes)
+        case Tag.revisionRead: self = .revisionRead(try RevisionRead(from: &reader))
         case Tag.scan: self = try Self.scan(from: &reader, like: ScanLimit())
         case Tag.reverseScan:
             self = try Self.scan(from: &reader, like: ScanLimit(entries: .max, valueBytes: nil, isReversed: true))
@@ -227,14 +232,14 @@ extension OneRoundRequest {
 }
 
 extension [UInt8] {
-    fileprivate mutating func appendKeys(_ field: String, _ keys: [[UInt8]]) throws(FieldError) {
+    mutating func appendKeys(_ field: String, _ keys: [[UInt8]]) throws(FieldError) {
         appendNumber(keys.count)
         for key in keys { try appendKey(field, key) }
     }
 }
 
 extension FieldReader {
-    fileprivate mutating func keys(_ field: String) throws(FieldError) -> [[UInt8]] {
+    mutating func keys(_ field: String) throws(FieldError) -> [[UInt8]] {
         let count = try count(field, upTo: TransactionLimits.operations)
         var keys: [[UInt8]] = []
         keys.reserveCapacity(min(count, remaining / 2))

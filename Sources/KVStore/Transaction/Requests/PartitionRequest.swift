@@ -10,6 +10,8 @@ enum PartitionRequest: Hashable, Sendable {
     /// Reads keys at a timestamp, or their latest versions. The intents of `attempt` do not block the read.
     /// For `valueBytes`, see ``ScanLimit/valueBytes``.
     case read(keys: [[UInt8]], at: Timestamp?, attempt: TransactionID?, valueBytes: Int? = nil)
+    /// Reads keys of one namespace, and its revision, without a timestamp.
+    case revisionRead(RevisionRead)
     /// Scans a range at a timestamp.
     case scan(KeyRange, at: Timestamp, limit: ScanLimit)
     /// A whole transaction or a primary commit; see ``OneRoundCommit``. The leader fetches its timestamp.
@@ -72,6 +74,10 @@ enum PartitionResponse: Hashable, Sendable {
     case timestamps(first: Timestamp)
     /// The entries in the order of the requested keys; at least one. If not all fit, the caller requests the rest.
     case entries([StoredEntry?])
+    /// The result of a ``RevisionRead``.
+    case revised(RevisedEntries)
+    /// The leader cannot serve a ``RevisionRead`` now, so the caller must read at a timestamp.
+    case needsTimestamp
     /// A page of the range.
     case page(EntryPage)
     /// The writes to a range.

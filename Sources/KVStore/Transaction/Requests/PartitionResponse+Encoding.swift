@@ -23,6 +23,8 @@ extension PartitionResponse {
         static let bounds: UInt8 = 40
         static let copiesTooMuch: UInt8 = 41
         static let sizes: UInt8 = 45
+        static let revised: UInt8 = 50
+        static let needsTimestamp: UInt8 = 51
     }
 
     private static let textBytes = 4 << 10
@@ -38,11 +40,12 @@ extension PartitionResponse {
             bytes.appendFixed(first.rawValue)
         case .entries(let entries):
             bytes.append(Tag.entries)
-            bytes.appendNumber(entries.count)
-            for entry in entries {
-                bytes.append(entry == nil ? 0 : 1)
-                entry?.encode(into: &bytes)
-            }
+            bytes.appendEntries(entries)
+        case .revised(let found):
+            bytes.append(Tag.revised)
+            bytes.appendTimestamp(found.revision)
+            bytes.appendEntries(found.entries)
+        case .needsTimestamp: bytes.append(Tag.needsTimestamp)
         case .page(let page):
             if page.counted == RangeSize() {
                 bytes.append(Tag.page)
@@ -111,6 +114,10 @@ extension PartitionResponse {
             guard first < .mintedEnd else { throw FieldError("first", "must be below \(Timestamp.mintedEnd)") }
             self = .timestamps(first: first)
         case Tag.entries: self = .entries(try Self.entries(from: &reader))
+        case Tag.revised:
+            let revision = try reader.timestamp("revision")
+            self = .revised(RevisedEntries(revision: revision, entries: try Self.entries(from: &reader)))
+        case Tag.needsTimestamp: self = .needsTimestamp
         case Tag.countedPage: self = .page(try Self.countedPage(from: &reader))
         case Tag.page: self = .page(try Self.page(from: &reader))
         case Tag.changes: self = .changes(try ChangesPage(from: &reader))
@@ -209,6 +216,14 @@ extension StoredEntry {
 }
 
 extension [UInt8] {
+    fileprivate mutating func appendEntries(_ entries: [StoredEntry?]) {
+        appendNumber(entries.count)
+        for entry in entries {
+            append(entry == nil ? 0 : 1)
+            entry?.encode(into: &self)
+        }
+    }
+
     fileprivate mutating func appendText(_ text: String) { appendString(Array(text.utf8)[...]) }
 }
 

@@ -6,6 +6,10 @@ import Raft
 /// The applied state that a participant sees, controlled by the test.
 struct ScriptedContents: PartitionContents {
     var epoch: UInt64 = 1
+    var appliedTerm = Term(1)
+    var ownsNamespace = true
+    /// Nil while the timeline is incomplete.
+    var lastCommit: Timestamp?
     var held: [Held] = []
     var records: [TransactionID: TransactionOutcome] = [:]
     var entries: [[UInt8]: StoredEntry] = [:]
@@ -15,6 +19,12 @@ struct ScriptedContents: PartitionContents {
         let key: [UInt8]
         let mode: ClaimMode
         var floor = Timestamp.zero
+    }
+
+    func owns(_ range: KeyRange) -> Bool { ownsNamespace }
+
+    func lastCommits(in range: KeyRange) -> CommitBounds? {
+        lastCommit.map { CommitBounds(last: $0, unchangedThrough: .max, safePoint: .zero) }
     }
 
     func holder(against claims: Claims, except attempt: TransactionID?) -> (holder: IntentHolder, key: [UInt8])? {
