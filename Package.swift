@@ -437,10 +437,9 @@ enum Build: String {
         "APIAccounts", "APIBooks", "APIConsole", "APIDispatch", "APIDocumentation", "APIOffice", "APIOrganizers",
         "APITestSupport", "APITickets", "DomainAnalytics", "DomainAttachments", "DomainCharities", "DomainCommitments",
         "DomainDispatch", "DomainDocuments", "DomainEvents", "DomainGuests", "DomainHarness", "DomainMeetings",
-        "DomainPayments", "DomainPersonalData", "DomainRecurringGifts", "DomainReports", "DomainSimulation",
-        "DomainSupport", "DomainTickets", "EmbeddedNode", "GalaCertificates", "GalaClient", "GalaServer",
-        "GalactlCommands",
-        "NamespaceSimulation", "PaymentSandbox", "RaftScripts", "SimulationTestSupport", "TestAssertions", "galasim",
+        "DomainPayments", "DomainPersonalData", "DomainReports", "DomainSimulation", "DomainSupport", "DomainTickets",
+        "EmbeddedNode", "GalaCertificates", "GalaClient", "GalaServer", "GalactlCommands", "NamespaceSimulation",
+        "PaymentSandbox", "RaftScripts", "SimulationTestSupport", "TestAssertions", "galasim",
     ]
 
     /// All other modules are optimized for size.
