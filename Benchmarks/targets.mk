@@ -37,18 +37,22 @@ bench-figures: bench-programs # measure the rates and latencies of docs/referenc
 	$(SWIFT_RELEASE) build --product bench-users
 	Benchmarks/HTTP/night.py --rounds 3
 	Benchmarks/HTTP/targets.py --short --rounds 3 --only rush mail gifts import tickets
-	Benchmarks/HTTP/namespaces.py --rounds 3 --seconds 3 --only keys watch locks
-	Benchmarks/HTTP/etcd_gateway.py --rounds 3 --seconds 3 --only lists keys pause
+	Benchmarks/HTTP/keyvalue.py --only gets single puts sustained
+	Benchmarks/HTTP/namespaces.py --rounds 3 --seconds 3 --only hot watch locks
+	Benchmarks/HTTP/etcd_gateway.py --rounds 3 --seconds 3 --only lists updates pause
 	Benchmarks/HTTP/idle.py --partitions 5 --seconds 10
 	Benchmarks/HTTP/night.py --rivals 8 --guests 333
 
 bench-http: bench-programs # benchmark puts and gets over HTTP, compared with etcd's JSON gateway
 	Benchmarks/HTTP/throughput.py $(OPTIONS)
 
-bench-namespaces: programs # benchmark keys, watches, locks and leases in a namespace, beside etcd through gRPC
+bench-keys: programs # benchmark puts, gets and locks over HTTP and gRPC beside etcd; OLD=DIR adds another build
+	Benchmarks/HTTP/keyvalue.py $(if $(OLD),--old "$(OLD)") $(OPTIONS)
+
+bench-namespaces: programs # benchmark a hot key, a queue, watches, contended locks and leases, beside etcd through gRPC
 	Benchmarks/HTTP/namespaces.py $(OPTIONS)
 
-bench-gateway: programs # benchmark the etcd gateway beside etcd, with etcd's Go client
+bench-gateway: programs # benchmark lists, conditional updates and failover through the etcd gateway, beside etcd
 	Benchmarks/HTTP/etcd_gateway.py $(OPTIONS)
 
 bench-donations: bench-programs # benchmark donations over HTTP, compared with PostgreSQL if it is installed

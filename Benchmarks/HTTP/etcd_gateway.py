@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Measures Gala's etcd gateway beside etcd 3.5, with etcd's Go client on both sides.
 
-  lists   a count, a paged list and a watch's replay of 10,000 keys, by one client
-  keys    ranges of one key, puts and Kubernetes' conditional updates: on one connection, which is etcd's best; on one
-          for each client; and through a follower
-  json    ranges and puts through the JSON gateways, with Go's HTTP client
-  pause   the longest time without an acknowledged write when the leader is killed
+  lists    a count, a paged list and a watch's replay of 10,000 keys, by one client
+  updates  Kubernetes' conditional updates: on one connection, which is etcd's best; on one for each client; and through
+           a follower
+  json     ranges and puts through the JSON gateways, with Go's HTTP client
+  pause    the longest time without an acknowledged write when the leader is killed
 
 Each system has three nodes, with its default timeouts and no login. The systems alternate, and the one that waits is
 idle. Reads are linearizable.
@@ -28,16 +28,16 @@ import peers
 from clusters import untyped_donations, untyped_peers
 
 FIRST_PORT = 27_800
-PARTS = ("lists", "keys", "json", "pause")
-
-
-def gateway_port(node: int) -> int:
-    return FIRST_PORT + 20 + node
+PARTS = ("lists", "updates", "json", "pause")
+NAMESPACE = "gateway"
 
 
 class Gala(namespaces.Gala):
+    def gateway_port(self, node: int) -> int:
+        return self.first_port + 20 + node
+
     def configuration(self, node: int, security: pathlib.Path) -> Any:
-        listener = {"listen": f"127.0.0.1:{gateway_port(node)}", "namespace": "bench"}
+        listener = {"listen": f"127.0.0.1:{self.gateway_port(node)}", "namespace": NAMESPACE}
         return super().configuration(node, security) | {"etcd": listener}
 
 
@@ -45,13 +45,19 @@ class EtcdGateway:
     """Gala's nodes, with the gateways' ports."""
 
     def __init__(self, gala: Gala) -> None:
-        self.gala, self.port = gala, gateway_port
+        self.gala, self.port = gala, gala.gateway_port
 
     def leader(self) -> int:
         return int(self.gala.partition_of(namespaces.NAMESPACE_KEYS)["leader"])
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self.gala, name)
+
+
+def create_namespace(gala: Gala) -> EtcdGateway:
+    gala.call("POST", "/v1/namespaces", {"name": NAMESPACE, "quotaBytes": 1 << 40, "keyMetadata": True}, gala.token)
+    gala.await_calm()
+    return EtcdGateway(gala)
 
 
 class Comparison(namespaces.Measurement):
@@ -73,12 +79,11 @@ class Comparison(namespaces.Measurement):
         for workload, title in titles.items():
             self.compare(f"{title}, 10,000 keys", self.targets(), workload, 1, self.options.seconds)
 
-    def compare_keys(self) -> None:
+    def compare_updates(self) -> None:
         ways = {"one connection": ["-shared"], "many connections": [], "through a follower": ["-shared", "-node=1"]}
-        for workload, title in {"get": "range", "put": "put", "update": "conditional update"}.items():
-            for way, flags in ways.items():
-                targets = self.targets(*flags)
-                self.compare(f"{title}, {way}", targets, workload, self.options.clients, self.options.seconds)
+        for way, flags in ways.items():
+            title = f"conditional update, {way}"
+            self.compare(title, self.targets(*flags), "update", self.options.clients, self.options.seconds)
 
     def compare_json(self) -> None:
         targets = self.targets(protocol="gateway")
@@ -121,7 +126,7 @@ def kill_leader(target: namespaces.Target) -> Any:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), help="directory with the programs")
+    parser.add_argument("--programs", default=str(peers.ROOT / ".build/release"), help="directory with the programs")
     parser.add_argument("--clients", type=int, default=64, help="concurrent requests")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS, help="the parts to run")
     parser.add_argument("--rounds", type=int, default=3, help="runs of each system and workload")
@@ -134,11 +139,9 @@ def main() -> None:
     print(f"medians (and extremes) of {options.rounds} runs of {options.seconds:g} s; ratios are to the first row")
     with (
         namespaces.running(untyped_peers.Etcd()) as etcd,
-        namespaces.running(Gala("gateway", options.binaries, FIRST_PORT)) as gala,
+        namespaces.running(Gala("gateway", options.programs, FIRST_PORT)) as gala,
     ):
-        gala.call("POST", "/v1/namespaces", {"name": "bench", "quotaBytes": 1 << 40, "keyMetadata": True}, gala.token)
-        gala.await_calm()
-        comparison = Comparison(options, {"etcd": etcd, "Gala": EtcdGateway(gala)})
+        comparison = Comparison(options, {"etcd": etcd, "Gala": create_namespace(gala)})
         comparison.fill()
         for part in PARTS:
             if part in options.only:

@@ -203,9 +203,20 @@ def row(mode, writers, name, trials):
     )
 
 
+def galas(builds):
+    found = [peers.Gala(programs) for programs in builds]
+    if len(found) > 1:
+        for gala in found:
+            gala.name = f"gala in {gala.binaries}"
+    return found
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), help="directory with gala and galactl")
+    parser.add_argument(
+        "--programs", "--binaries", nargs="+", default=[str(peers.ROOT / ".build/release")],
+        help="directories with gala and galactl; several builds alternate",
+    )
     parser.add_argument("--trials", type=int, default=10, help="faults for each system, mode and number of writers")
     parser.add_argument("--writers", default="1,8,50", help="numbers of writers")
     parser.add_argument("--modes", default="kill,stop", help="kill, stop or both")
@@ -219,13 +230,14 @@ def main():
     systems = []
     for name in options.systems.split(","):
         try:
-            systems.append(peers.Gala(options.binaries) if name == "gala" else peers.Etcd())
+            systems += galas(options.programs) if name == "gala" else [peers.Etcd()]
         except peers.Trouble as trouble:
             print(f"{name} is left out: {trouble}")
     if not systems:
         raise peers.Trouble("there is nothing to measure")
     print(peers.describe_machine())
-    print("; ".join(f"{peer.name} {peer.version()}" for peer in systems), flush=True)
+    named = [peer for peer in systems if peer.name in ("gala", "etcd")]
+    print("; ".join(f"{peer.name} {peer.version()}" for peer in named), flush=True)
     seen = {}
     for visit in range(options.visits):
         for peer in systems if visit % 2 == 0 else systems[::-1]:
@@ -250,7 +262,7 @@ def main():
         for writers in map(int, options.writers.split(",")):
             for peer in systems:
                 print(row(mode, writers, peer.name, seen[(mode, writers, peer.name)]))
-    bad = [trial for key, trials in seen.items() if key[2] == "gala" for trial in trials if trial.lost or trial.stale]
+    bad = [trial for key, trials in seen.items() if key[2] != "etcd" for trial in trials if trial.lost or trial.stale]
     if bad:
         raise SystemExit("Gala lost an acknowledged write or served a stale read")
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the key-value service beside etcd through gRPC: puts and gets, a queue, watches, locks, and memory.
+"""Measures the key-value service beside etcd through gRPC: a hot key, a queue, watches, a contended lock, and memory.
 
 The program in kvload/ sends the same load to both, through Go's HTTP client and etcd's own. Each system has three
 nodes. The systems alternate, and the one that waits is idle; the tables show medians over the rounds. Memory is
@@ -28,9 +28,10 @@ from clusters import untyped_donations, untyped_peers
 
 FIRST_PORT = 27_700
 PROGRAM = peers.ROOT / ".build/kvload/kvload"
-PARTS = ("keys", "queue", "watch", "locks", "memory")
-# The first byte of the namespaces' rows, and of the operators' keys.
-NAMESPACE_KEYS, OPERATOR_KEYS = "04", "01"
+PARTS = ("hot", "queue", "watch", "locks", "memory")
+# The first byte of the namespaces' rows.
+NAMESPACE_KEYS = "04"
+CONTENDERS = 16
 
 Figures = dict[str, float]
 
@@ -43,17 +44,13 @@ class Target:
     peer: Any
     flags: tuple[str, ...] = ()
     token: str = ""
-    keys: str = NAMESPACE_KEYS
 
     def variant(self, label: str, *flags: str) -> "Target":
         return dataclasses.replace(self, label=f"{self.label}, {label}", flags=(*self.flags, *flags))
 
-    def through_follower(self) -> "Target":
-        return self.variant("through a follower", "-node=1")
-
     def endpoints(self) -> str:
         is_gala = isinstance(self.peer, Gala)
-        leader = int(self.peer.partition_of(self.keys)["leader"]) if is_gala else self.peer.leader()
+        leader = int(self.peer.partition_of(NAMESPACE_KEYS)["leader"]) if is_gala else self.peer.leader()
         nodes = sorted(peers.NODES, key=lambda node: node != leader)
         return ",".join(f"127.0.0.1:{self.peer.port(node)}" for node in nodes)
 
@@ -77,14 +74,18 @@ def running(peer: Any) -> Iterator[Any]:
         peer.stop()
 
 
+def create_namespace(gala: Gala) -> Target:
+    gala.call("POST", "/v1/namespaces", {"name": "bench", "quotaBytes": 1 << 40}, gala.token)
+    key = {"name": "bench", "namespace": "bench", "scopes": ["read", "write"]}
+    secret = gala.call("POST", "/v1/api-keys", key, gala.token)["secret"]
+    gala.await_calm()
+    return Target("Gala", gala, ("-system=gala", "-root=/v1/namespaces/bench"), secret)
+
+
 @contextlib.contextmanager
 def gala_target(binaries: str) -> Iterator[Target]:
     with running(Gala("namespaces", binaries, FIRST_PORT)) as gala:
-        gala.call("POST", "/v1/namespaces", {"name": "bench", "quotaBytes": 1 << 40}, gala.token)
-        key = {"name": "bench", "namespace": "bench", "scopes": ["read", "write"]}
-        secret = gala.call("POST", "/v1/api-keys", key, gala.token)["secret"]
-        gala.await_calm()
-        yield Target("Gala", gala, ("-system=gala", "-root=/v1/namespaces/bench"), secret)
+        yield create_namespace(gala)
 
 
 @contextlib.contextmanager
@@ -152,25 +153,10 @@ class Measurement:
         head = [title, *(heading for heading, _ in columns.values()), *(f"ratio of {name}" for name in ratios.values())]
         untyped_donations.table(head, rows, {title})
 
-    def keys(self, targets: list[Target]) -> None:
-        clients, seconds = self.options.clients, self.options.seconds
-        at_leader, others = [], []
-        # The ratios are to etcd on one connection, where it is fastest.
-        for target in targets[::-1]:
-            self.run(target, "fill", clients, 0)
-            if isinstance(target.peer, Gala):
-                flags = ("-system=gala", "-root=/v1")
-                operator = Target("Gala, /v1/kv", target.peer, flags, target.peer.token, OPERATOR_KEYS)
-                self.run(operator, "fill", clients, 0)
-                at_leader += [target]
-                others += [target.through_follower(), operator]
-            else:
-                shared = target.variant("one connection", "-shared")
-                at_leader += [shared, target]
-                others += [shared.through_follower()]
-        for workload in ("get", "put"):
-            self.compare(workload, at_leader + others, workload, clients, seconds)
-        self.compare("put to one key", at_leader, "hot", clients, seconds)
+    def hot(self, targets: list[Target]) -> None:
+        # etcd is fastest on one connection.
+        ways = [each if isinstance(each.peer, Gala) else each.variant("one connection", "-shared") for each in targets]
+        self.compare("put to one key", ways[::-1], "hot", self.options.clients, self.options.seconds)
 
     def queue(self, targets: list[Target]) -> None:
         """Both keep the deleted keys. A new queue shows what etcd would reach after a compaction."""
@@ -187,9 +173,8 @@ class Measurement:
         self.compare(title, targets[::-1], "watch", self.options.watchers, 2 * self.options.seconds)
 
     def locks(self, targets: list[Target]) -> None:
-        for contenders in (1, 16):
-            title = f"lock and unlock; contenders: {contenders}"
-            self.compare(title, targets[::-1], "lock", contenders, self.options.seconds)
+        title = f"lock and unlock, {CONTENDERS} contenders"
+        self.compare(title, targets[::-1], "lock", CONTENDERS, self.options.seconds)
 
     def memory(self, target: Target) -> list[str]:
         def peaks() -> str:
@@ -208,14 +193,14 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="example: namespaces.py --only keys --rounds 9",
+        epilog="example: namespaces.py --only locks --rounds 9",
     )
-    parser.add_argument("--binaries", default=str(peers.ROOT / ".build/release"), help="where gala and galactl are")
+    parser.add_argument("--programs", default=str(peers.ROOT / ".build/release"), help="where gala and galactl are")
     parser.add_argument("--only", nargs="+", choices=PARTS, default=PARTS, help="the parts to run")
     parser.add_argument("--systems", nargs="+", choices=("gala", "etcd"), default=("gala", "etcd"))
     parser.add_argument("--rounds", type=int, default=3, help="runs of each workload on each system")
     parser.add_argument("--seconds", type=float, default=5, help="duration of a run; twice that for watchers")
-    parser.add_argument("--clients", type=int, default=64, help="concurrent writers or readers")
+    parser.add_argument("--clients", type=int, default=64, help="concurrent writers of the hot key")
     parser.add_argument("--jobs", type=int, default=1_000_000, help="jobs that the queue has had; a multiple of 100")
     parser.add_argument("--watchers", type=int, default=1_000, help="watchers of one key")
     parser.add_argument("--leases", type=int, default=10_000, help="leases, and watches, for the memory")
@@ -233,7 +218,7 @@ def main() -> None:
     build_generator()
     _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-    starters = {"gala": lambda: gala_target(options.binaries), "etcd": etcd_target}
+    starters = {"gala": lambda: gala_target(options.programs), "etcd": etcd_target}
     systems = [start for name, start in starters.items() if name in options.systems]
     print(untyped_peers.describe_machine())
     if "etcd" in options.systems:
@@ -241,7 +226,7 @@ def main() -> None:
     print(f"medians (and extremes) of {options.rounds} runs of {options.seconds:g} s; ratios are to the first row")
     measurement = Measurement(options)
     # The writes come last, because their garbage keeps the nodes busy afterwards.
-    parts = [getattr(measurement, name) for name in ("watch", "locks", "keys", "queue") if name in options.only]
+    parts = [getattr(measurement, name) for name in ("watch", "locks", "hot", "queue") if name in options.only]
     with contextlib.ExitStack() as stack:
         targets = [stack.enter_context(start()) for start in systems if parts]
         for part in parts:

@@ -63,7 +63,11 @@ def parse_options() -> argparse.Namespace:
         epilog="examples:\n  night.py --nodes 1 --rate 33\n  night.py --kill\n  night.py --binaries new old --rounds 3",
     )
     parser.add_argument(
-        "--binaries", nargs="+", default=[str(peers.ROOT / ".build/release")], help="directories with gala and galactl"
+        "--binaries",
+        "--programs",
+        nargs="+",
+        default=[str(peers.ROOT / ".build/release")],
+        help="directories with gala and galactl",
     )
     plan = appeals.Plan()
     parser.add_argument("--rounds", type=int, default=1, help="nights for each build")

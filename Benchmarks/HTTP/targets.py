@@ -20,7 +20,6 @@ import time
 from collections.abc import Callable, Iterator
 
 import clusters
-import namespaces
 import peers
 import workloads
 from clusters import untyped_donations, untyped_peers
@@ -144,19 +143,6 @@ def parts(size: Size, binaries: str) -> dict[str, Part]:
             workloads.split_home,
             {"gifts a second, whole": None, "gifts a second, split": None, "split ÷ whole": Target("≥", 2 / 3)},
         ),
-        "keys": Part(
-            "keys, 64 clients; peer: etcd through gRPC",
-            workloads.gala_keys,
-            {
-                "puts a second": Target("≥", 2, "peer"),
-                "gets a second": Target("≥", 3, "peer"),
-                "puts a second through a follower": None,
-                "gets a second through a follower": None,
-                "processor µs per put": None,
-                "processor µs per get": None,
-            },
-            workloads.etcd_keys,
-        ),
     }
 
 
@@ -198,7 +184,7 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="examples:\n  targets.py --short\n  targets.py --old DIR --only keys tickets --rounds 5",
+        epilog="examples:\n  targets.py --short\n  targets.py --old DIR --only gifts tickets --rounds 5",
     )
     parser.add_argument(
         "--binaries", default=str(peers.ROOT / ".build/release"), help="directory with gala, galactl and bench-users"
@@ -224,8 +210,6 @@ def parse_options() -> argparse.Namespace:
 def main() -> None:
     options = parse_options()
     clusters.Cluster.spare_bench_users = pathlib.Path(options.binaries, "bench-users").resolve()
-    if "keys" in (options.only or ["keys"]):
-        namespaces.build_generator()
     print(untyped_peers.describe_machine())
     print(f"new: {options.binaries}; old: {options.old}; size: {options.size}; rounds: {options.rounds}", flush=True)
     table: list[list[str]] = []

@@ -13,7 +13,6 @@ import crowd
 import idle
 import limits
 import mailsink
-import namespaces
 import night
 import peers
 import receipts
@@ -239,29 +238,3 @@ def split_home(binaries: str, size: Size) -> Figures:
     options.accounts, options.events, options.clients, options.partitions = 3 * size.users, 4, 64, [1, 8]
     whole, split = (faultless(figures).rate for figures in limits.load_home(options)[1])
     return {"gifts a second, whole": whole, "gifts a second, split": split, "split ÷ whole": split / whole}
-
-
-def keys(targets: dict[str, namespaces.Target], size: Size) -> Figures:
-    """Each target is named by a suffix of its figures."""
-    figures: Figures = {}
-    measurement = namespaces.Measurement(argparse.Namespace())
-    for workload in ("fill", "get", "put"):
-        for name, target in targets.items():
-            if not (run := measurement.run(target, workload, 64, size.seconds)):
-                raise peers.Trouble(f"the workload {workload} failed")
-            if workload != "fill":
-                figures[f"{workload}s a second{name}"] = run["rate"]
-                figures[f"processor µs per {workload}{name}"] = run["nodes"]
-    return figures
-
-
-def gala_keys(binaries: str, size: Size) -> Figures:
-    with running(namespaces.Gala("targets", binaries, FIRST_PORT)) as gala:
-        gala.await_calm()
-        target = namespaces.Target("Gala", gala, ("-system=gala", "-root=/v1"), gala.token, namespaces.OPERATOR_KEYS)
-        return keys({"": target, " through a follower": target.through_follower()}, size)
-
-
-def etcd_keys(size: Size) -> Figures:
-    with namespaces.etcd_target() as target:
-        return keys({"": target, " through a follower": target.through_follower()}, size)

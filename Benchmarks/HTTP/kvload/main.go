@@ -1,5 +1,5 @@
 // Command kvload runs one workload against Gala or etcd, and prints its figures as a JSON object.
-// ../namespaces.py builds and runs it.
+// ../namespaces.py builds and runs it, also for ../keyvalue.py and ../etcd_gateway.py.
 //
 // Each workload is written once, against the interface client, so both systems get the same keys, values, connections
 // and schedule. A failed request ends the run with exit code 1, and so does a broken guarantee.
