@@ -55,8 +55,9 @@ class Gala:
     With `namespace`, they serve that one without a login. With `tls`, they also accept client certificates.
     """
 
-    def __init__(self, host, namespace=None, tls=False, settings=None):
+    def __init__(self, host, namespace=None, tls=False, settings=None, programs=None):
         self.host, self.namespace, self.tls, self.settings = host, namespace, tls, settings
+        self.programs = programs
         self.ports = {id: reserve_port() for id in (1, 2, 3)}
         self.urls = {id: f"{'https' if tls else 'http'}://127.0.0.1:{port}" for id, port in self.ports.items()}
         self.endpoints = ",".join(self.urls.values())
@@ -71,7 +72,7 @@ class Gala:
 
     def configure(self, name):
         """Returns a new cluster, whose gateways have these ports and certificates."""
-        cluster = Cluster(self.host, name).configure({"site": {"enabled": False}})
+        cluster = Cluster(self.host, name, programs=self.programs).configure({"site": {"enabled": False}})
         for node in cluster:
             listener = {"listen": f"127.0.0.1:{self.ports[node.id]}", "urls": self.urls}
             node.configure(
