@@ -103,21 +103,4 @@ package final class NamespaceView: Sendable {
     func admitReadNow() -> Permit? {
         shares.reserveReadNow(bytes: maxValueBytes).flatMap { runtime.admitNow(bytes: 0, holding: $0) }
     }
-
-    /// Starts an unconditional put, like ``beginRead(of:trace:reply:)``.
-    package func beginPut(
-        _ value: [UInt8],
-        at key: [UInt8],
-        timeout: Duration,
-        trace: String,
-        reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void
-    ) -> Permit? {
-        guard let direct = runtime.shared.direct, let stored = try? scope.stored(key), (try? checkSpace()) != nil,
-            !scope.hasEnvelopes, value.count <= KeyValueLimits.valueBytes,
-            let permit = runtime.admitNow(bytes: value.count)
-        else { return nil }
-        runtime.countWritten(rows: 1, bytes: key.count + value.count)
-        direct.put(value, atStored: stored, timeout: timeout, trace: trace, reply: reply)
-        return permit
-    }
 }

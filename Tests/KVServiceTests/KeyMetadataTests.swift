@@ -68,7 +68,24 @@ import Testing
         expectEqual(reads?.ranges.first?.items.first?.entry.plainValue, "1")
         expect(try await shop.import([(b("a"), .bytes(b("1")))]).isEmpty)
         expectNil(shop.beginRead(of: b("a"), trace: "") { _ in })
-        expectNil(shop.beginPut([], at: b("a"), timeout: .seconds(1), trace: "") { _ in })
+    }
+
+    @Test func aPutWithoutATaskIsCounted() async throws {
+        let (_, shop) = try await make()
+        let created = try await shop.putWithoutReading(b("1"), at: b("a"))
+        let version = try await withCheckedThrowingContinuation { continuation in
+            let permit = shop.beginPut(b("2"), at: b("a"), timeout: .seconds(1), trace: "") {
+                continuation.resume(with: $0)
+            }
+            if permit == nil { continuation.resume(throwing: KeyValueError.overloaded) }
+        }
+        let found = try await record("a", shop)
+        expectEqual(found.value, b("2"))
+        expectEqual(found.writes, 2)
+        expectEqual(found.created, created)
+        expectEqual(found.modified, version.timestamp)
+        let tooLong = [UInt8](repeating: 0, count: shop.maxValueBytes + 1)
+        expectNil(shop.beginPut(tooLong, at: b("a"), timeout: .seconds(1), trace: "") { _ in })
     }
 
     @Test func concurrentPutsAreAllCounted() async throws {

@@ -62,6 +62,7 @@ SETS = {
     "gaps": Set("lost payments and renewals", "Gaps/*.patch", TESTS, None),
     "background": Set("pacing and shared commits of jobs", "Background/*.patch", TESTS, None),
     "locality": Set("where the rows of a gift lie", "Locality/*.patch", TESTS, None),
+    "shared-puts": Set("puts that share a log entry", "SharedPuts/*.patch", TESTS, None),
     "safeguards": Set("cost budgets, quotas, privacy and undos", "Safeguards/*.patch", TESTS, None),
     "feeds": Set("the pace of live feeds", "Feeds/*.patch", TESTS, None),
     "placement": Set("placement of replicas", "Placement/*.patch", TESTS, None),

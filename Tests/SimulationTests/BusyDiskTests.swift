@@ -110,7 +110,11 @@ import Testing
         let follower = leader % 3 + 1
         setBacklogs(WriteBacklog(maxBytesPerSecond: 10_000))
         cluster.run(seconds: 0.1)
-        let heavy = try (0..<4).map { try write(key($0), bytes: 10_000, at: follower) }
+        let heavy = try (0..<4).map { (number: UInt8) in
+            // The puts of one turn would share a request, and be admitted together.
+            cluster.run(seconds: 0.002)
+            return try write(key(number), bytes: 10_000, at: follower)
+        }
         cluster.run(seconds: 0.2)
         let late = try write(key(9), at: leader, seconds: 1)
         let forwarded = try write(key(10), at: follower, seconds: 1)

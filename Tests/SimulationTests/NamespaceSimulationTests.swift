@@ -14,7 +14,7 @@ import Testing
             "events", "cursors expired", "large transactions", "reverse listings", "transactions repeated", "renewals",
             "fenced writes", "released tokens refused", "tokens of ended leases refused", "clocks confirmed",
             "partitions: split", "partitions: merge", "partitions: abandoned split", "compactions", "progress reports",
-            "usages compared",
+            "usages compared", "shared puts", "puts over the quota",
         ]
         runner.run(seeds: 1...TestTier.choose(short: 12, long: 200), covering: required)
     }

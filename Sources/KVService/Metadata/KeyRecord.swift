@@ -63,6 +63,14 @@ extension KeyScope {
         return StoredEntry(prefix: value, omittedBytes: omittedBytes, version: entry.version)
     }
 
+    /// Returns a put without a lease, with its value in an envelope if the namespace has them.
+    func put(_ value: [UInt8], at row: [UInt8]) throws -> TransactionDraft.Change {
+        guard hasEnvelopes else { return TransactionDraft.Change(key: row, .put(value)) }
+        var change = TransactionDraft.Change(key: row, .put(try KeyRecord.envelope(value, after: nil, lease: nil)))
+        change.isCounted = true
+        return change
+    }
+
     /// Adds a change to a transaction, with its value in an envelope if the namespace has them.
     func write(
         _ change: TransactionDraft.Change.Kind,

@@ -33,10 +33,9 @@ package protocol DirectBackend: Sendable {
         reply: @escaping @Sendable (Result<LatestEntry, TransactionError>) -> Void
     )
 
-    /// Sets a key, unconditionally.
-    func put(
-        _ value: [UInt8],
-        atStored key: [UInt8],
+    /// Changes a key, unconditionally.
+    func write(
+        _ change: TransactionDraft.Change,
         timeout: Duration,
         trace: String,
         reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void

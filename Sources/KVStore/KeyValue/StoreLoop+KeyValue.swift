@@ -30,15 +30,13 @@ extension StoreLoop {
         latest(of: key, revisionFloor: nil, timeout: readTimeout) { reply($0.asVersionedValue) }
     }
 
-    /// Sets a key of any key space, unconditionally.
-    package func put(
-        _ value: [UInt8],
-        atStored key: [UInt8],
+    /// Changes a key of any key space, unconditionally.
+    package func write(
+        _ change: TransactionDraft.Change,
         timeout: Duration,
         reply: @escaping (Result<KeyVersion, KeyValueError>) -> Void
     ) {
-        let draft = TransactionDraft(changes: [.init(key: key, .put(value))])
-        write(draft, nil, until: ticks + ticks(of: timeout), reply: reply)
+        write(TransactionDraft(changes: [change]), nil, until: ticks + ticks(of: timeout), reply: reply)
     }
 
     /// Reads a page of entries; see ``KeyValueService/page(prefix:from:at:limit:_:)``.

@@ -40,6 +40,8 @@ struct Footprint {
     let checks: [DraftParts.Check]
     /// If set, its versions are in the order of ``uses``.
     let origin: DraftOrigin?
+    /// See ``TransactionDraft/isShared``. If set, ``uses`` has a key once for each of its puts.
+    let isShared: Bool
 
     init(_ parts: consuming DraftParts) {
         var draft = parts
@@ -47,10 +49,11 @@ struct Footprint {
         reads = draft.reads
         checks = draft.checks
         origin = draft.origin
+        isShared = draft.isShared
         ranges = draft.ranges
         // Swap so that the array is mutated in place.
         swap(&uses, &draft.changes)
-        if !draft.hasOrderedChanges { uses.sort { KeyOrder.compare($0.key, $1.key) < 0 } }
+        if !draft.hasOrderedChanges, !isShared { uses.sort { KeyOrder.compare($0.key, $1.key) < 0 } }
         // Inserting in sorted order shifts the fewest elements.
         for key in reads.count < 16 ? reads : reads.sorted(by: { KeyOrder.compare($0, $1) < 0 }) { addRead(at: key) }
         for check in checks { addRead(at: check.key) }
@@ -81,9 +84,7 @@ struct Footprint {
     mutating func countWrites(over found: FoundVersions) {
         for replaced in found.all where uses[replaced.index].isCounted {
             guard case .put(let value)? = uses[replaced.index].change else { continue }
-            let previous = replaced.latest.row.dropFirst(CurrentVersion.headerBytes)
-            let counted = WriteCount.value(value, after: previous, version: replaced.latest.version.timestamp)
-            uses[replaced.index].change = .put(counted[...])
+            uses[replaced.index].change = .put(WriteCount.value(value, after: replaced.latest)[...])
         }
     }
 

@@ -27,6 +27,14 @@ package enum WriteCount {
         return next
     }
 
+    static func value(_ value: ArraySlice<UInt8>, after previous: LatestVersion) -> [UInt8] {
+        self.value(
+            value,
+            after: previous.row.dropFirst(CurrentVersion.headerBytes),
+            version: previous.version.timestamp
+        )
+    }
+
     private static func number(at offset: Int, in bytes: ArraySlice<UInt8>) -> UInt64 {
         bytes.withUnsafeBytes { UInt64(bigEndian: $0.loadUnaligned(fromByteOffset: offset, as: UInt64.self)) }
     }

@@ -16,6 +16,10 @@ struct LoadSample {
     }
 
     mutating func note(_ request: PartitionRequest) {
+        if request.commitCount > 1, case .commitOnce(let shared) = request {
+            for put in shared.draft.parts.changes { note(Array(put.key)) }
+            return
+        }
         guard let batched = request.batchedKeys else { return note(request.firstKey) }
         for key in batched { note(key) }
     }

@@ -30,6 +30,9 @@ public struct Timestamp: Hashable, Comparable, Sendable, CustomStringConvertible
     /// The next timestamp.
     public var next: Timestamp { Timestamp(rawValue + 1) }
 
+    /// Returns the timestamp that is `count` positions later.
+    func advanced(byCommits count: Int) -> Timestamp { Timestamp(rawValue + UInt64(count)) }
+
     /// Returns a timestamp that is `duration` later, in whole milliseconds.
     public func advanced(by duration: Duration) -> Timestamp {
         advanced(byMilliseconds: UInt64(Swift.max(0, duration.nanoseconds / 1_000_000)))

@@ -19,6 +19,12 @@ public struct TransactionDraft: Hashable, Sendable {
     var mayUseReserve = false
     /// See ``Transaction/allowExpiryReserve()``.
     var isExpiry = false
+    /// Whether the changes are the unconditional puts of several callers, which commit at consecutive timestamps. Such a
+    /// draft has nothing else, is in key order and within one partition, and may repeat a key.
+    var isShared = false
+
+    /// The number of consecutive timestamps at which it commits.
+    var commitCount: Int { isShared ? changes.count : 1 }
 
     /// A condition on a key, evaluated at commit.
     public struct Check: Hashable, Sendable {
@@ -148,6 +154,7 @@ extension TransactionDraft {
             operations: reads.count + ranges.count + checks.count + changes.count,
             areOrdered: hasOrderedChanges
         )
+        if isShared { return try DraftParts(self).validateShared() }
         if hasOrderedChanges { return }
         var changed = Set<[UInt8]>()
         for change in changes where !changed.insert(change.key).inserted { throw DraftLimits.keyChangedTwice }

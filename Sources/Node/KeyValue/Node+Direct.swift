@@ -18,15 +18,14 @@ extension Node: DirectBackend {
         }
     }
 
-    package func put(
-        _ value: [UInt8],
-        atStored key: [UInt8],
+    package func write(
+        _ change: TransactionDraft.Change,
         timeout: Duration,
         trace: String,
         reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void
     ) {
         startRequest(trace: trace) { loop, call in
-            loop.put(value, atStored: key, timeout: timeout) { response in call.end { reply(response) } }
+            loop.write(change, timeout: timeout) { response in call.end { reply(response) } }
         } orElse: {
             reply(.failure(.outcomeUnknown))
         }

@@ -6,6 +6,8 @@ extension MetricFamily {
         let all: [(name: String, help: String, value: Int)] = [
             ("attempts", "Transaction attempts started on this node.", counts.attempts),
             ("one_round", "Attempts whose keys were all in one partition.", counts.oneRound),
+            ("shared_entries", "Log entries requested for several unconditional puts at once.", counts.sharedDrafts),
+            ("shared_puts", "Puts that committed in a shared log entry.", counts.sharedPuts),
             ("committed", "Attempts that committed.", counts.committed),
             ("conflicts", "Attempts aborted by a conflict.", counts.conflicts),
             ("refused", "Attempts whose conditions failed.", counts.refused),

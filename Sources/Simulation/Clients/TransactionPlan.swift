@@ -25,6 +25,8 @@ struct TransactionPlan {
     var timeout: Duration
     /// Computes the writes from the reads, or returns nil if there is nothing to do.
     var change: (TransactionView) -> TransactionDraft? = { _ in nil }
+    /// Called in the turn of each commit, with its timeout, for the requests of other callers that arrive with it.
+    var alongside: (StoreLoop, Duration, Scheduler) -> Void = { _, _, _ in }
 }
 
 /// The results of a transaction's reads.

@@ -339,6 +339,7 @@ final class TransactionRunner {
         let wasInDoubt = isInDoubt
         isInDoubt = true
         world.coordinatorMayDie(process)
+        if let loop = process.loop { plan.alongside(loop, requestTimeout, world.scheduler) }
         process.loop?.commit(draft, attempt, patience: requestTimeout) { [self] result in
             deliver(turn) { [self] in
                 world.trace.note(.told, process.node.rawValue, text: "\(name) by \(process.node): \(result)")

@@ -105,7 +105,11 @@ extension World {
 
     /// Adds the counters of an ending process to the totals.
     func noteCounts(of process: SimulatedProcess) {
-        if let loop = process.loop { counts.add(loop.transactionCounts) }
+        guard let loop = process.loop else { return }
+        counts.add(loop.transactionCounts)
+        if loop.transactionCounts.sharedDrafts > 0, levelInForce < .sharedPuts {
+            fail("\(process.node) has shared a log entry while level \(levelInForce) is in force")
+        }
     }
 }
 
@@ -127,6 +131,8 @@ struct WorldTransactionCounts {
             ("committed", committed), ("refused", refused), ("unknown", unknown), ("conflicts", conflicts),
             ("doubts resolved", resolvedDoubts), ("locking attempts", lockingAttempts),
             ("attempts", nodes.attempts), ("in one round", nodes.oneRound), ("commits", nodes.committed),
+            ("shared drafts", nodes.sharedDrafts), ("shared puts", nodes.sharedPuts),
+            ("separated puts", nodes.separatedPuts),
             ("waits", nodes.waits), ("deaths", nodes.deaths), ("questions", nodes.questions),
             ("resolutions", nodes.resolutions), ("retries", nodes.retries), ("timestamps", nodes.timestamps),
             ("pieces collected", nodes.collections), ("scans for subscribers", nodes.changeScans),

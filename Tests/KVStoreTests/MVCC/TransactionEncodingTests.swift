@@ -81,6 +81,10 @@ import Testing
             .describe(PartitionDescriptor(id: PartitionID(300), range: KeyRange([], [4]), epoch: 5)),
             [9, 0xAC, 2, 5, 0, 1, 4]
         ),
+        (
+            once(at: 5, term: 4, deadline: 6, KVStoreHarness.draft(.put("a", "1"), .put("a", "2")).shared),
+            [1, 0, 4] + time(5) + time(6) + [21, 0, 0, 0, 0, 2, 1, 0x61, 1, 1, 0x31, 1, 0x61, 1, 1, 0x32]
+        ),
     ]
 
     private static func command(_ step: TransactionCommand) -> Command {
@@ -89,7 +93,7 @@ import Testing
 
     private static let head: [UInt8] = [2, 2, 1] + [UInt8](repeating: 0, count: 14) + [0xAC, 2]
 
-    @Test(arguments: 0..<10)
+    @Test(arguments: samples.indices)
     func theFormatHasNotChanged(number: Int) throws {
         let (step, bytes) = Self.samples[number]
         try expectEqual(Self.command(step).encoded(), Self.head + bytes)
@@ -97,7 +101,7 @@ import Testing
         try expectEqual(Command(encoded: Self.head + bytes + [9, 1, 0]), Self.command(step))
     }
 
-    @Test(arguments: 0..<10)
+    @Test(arguments: samples.indices)
     func noInputCrashesTheDecoderAndDecodedValuesReEncodeIdentically(number: Int) throws {
         let bytes = Self.head + Self.samples[number].bytes
         forEachMutation(of: bytes, seed: UInt64(number)) { bytes in

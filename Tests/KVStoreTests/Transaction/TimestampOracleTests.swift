@@ -168,6 +168,16 @@ import Testing
         expectNil(batcher.send())
     }
 
+    @Test func aCallerGetsAllItsTimestampsFromOneBatch() {
+        var batcher = TimestampBatcher<UInt64>()
+        batcher.want(1, count: 3)
+        batcher.want(2)
+        batcher.want(3, count: TimestampOracle.maxTimestamps - 3)
+        expectEqual(batcher.send(), .init(batch: 1, count: 4))
+        expectEqual(batcher.given(40, to: 1), [.init(caller: 1, timestamp: 40), .init(caller: 2, timestamp: 43)])
+        expectEqual(batcher.send(), .init(batch: 2, count: TimestampOracle.maxTimestamps - 3))
+    }
+
     @Test func aBatchWithoutAResponseIsRetriedAndALateResponseIsIgnored() {
         var batcher = TimestampBatcher<UInt64>()
         batcher.want(1)

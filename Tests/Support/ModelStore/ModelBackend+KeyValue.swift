@@ -77,14 +77,13 @@ extension ModelBackend: DirectBackend {
         reply(result)
     }
 
-    package func put(
-        _ value: [UInt8],
-        atStored key: [UInt8],
+    package func write(
+        _ change: TransactionDraft.Change,
         timeout: Duration,
         trace: String,
         reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void
     ) {
-        let draft = TransactionDraft(changes: [.init(key: key, .put(value))])
+        let draft = TransactionDraft(changes: [change])
         _ = commit(draft, attempt(age: nil), patience: timeout, trace: trace) { result in
             reply(result.map { KeyVersion($0) }.mapError { KeyValueError($0) })
         }

@@ -7,6 +7,7 @@ import Synchronization  // impure: locks only
 ///
 /// - no revision goes back, on any node
 /// - a revision always has the same keys, until it is compacted; then it is refused
+/// - each of several concurrent puts has a revision of its own, also beside a put that a quota refuses
 /// - a report of progress is neither early nor late; see ``RevisionStream``
 final class RevisionClients: Sendable {
     private struct State {
@@ -15,12 +16,15 @@ final class RevisionClients: Sendable {
         var latest = Timestamp.zero
         var floor = Timestamp.zero
         var revisions: [Timestamp] = []
+        var puts = 0
         /// Never iterated.
         var contents: [Timestamp: [KeyRecord]] = [:]
     }
 
     static let keys = ["a/0", "a/1", "b/0", "b/1"].map { Array($0.utf8) }
     private static let name = "records"
+    /// A namespace that its first put takes over its quota.
+    private static let smallName = "small"
 
     let connection: SimulatedConnection
     private let state = Mutex(State())
@@ -40,6 +44,7 @@ final class RevisionClients: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { group in
             let pause = connection.pick([50, 200, 1_500])
             group.addTask { try await self.repeating(upTo: pause) { view, _ in try await self.write(view) } }
+            group.addTask { try await self.putRepeatedly() }
             for _ in 0..<2 {
                 group.addTask { try await self.repeating(upTo: 600) { view, _ in try await self.read(view) } }
                 group.addTask { try await self.repeating(upTo: 400) { try await RevisionStream(self, $0, $1).run() } }
@@ -53,6 +58,10 @@ final class RevisionClients: Sendable {
         try await connection.call { node in
             do {
                 _ = try await node.service.create(Self.name, hasKeyMetadata: true)
+            } catch let error as ServiceError where error.code == .namespaceExists {}
+            do {
+                let quota = ServiceLimits.quotaBytes.lowerBound
+                _ = try await node.service.create(Self.smallName, quotaBytes: quota, hasKeyMetadata: true)
             } catch let error as ServiceError where error.code == .namespaceExists {}
             let id = try await node.service.namespace(Self.name).id
             self.state.withLock { $0.namespace = id.rawValue }
@@ -92,6 +101,60 @@ final class RevisionClients: Sendable {
             return transaction.hasWrites
         }
         note(hasWrites ? timestamp : try await view.revision(at: timestamp), after: before)
+    }
+
+    private func putRepeatedly() async throws {
+        while connection.isFaultPhase {
+            try? await connection.call { node in
+                try await self.putTogether(node.service.open(Self.name), beside: node.service.open(Self.smallName))
+            }
+            try await connection.pause(upTo: 800)
+        }
+    }
+
+    /// Concurrent puts share log entries.
+    private func putTogether(_ view: NamespaceView, beside small: NamespaceView) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await self.putOverQuota(small) }
+            for _ in 0..<6 {
+                let key = connection.pick(Self.keys)
+                group.addTask { try await self.put(at: key, view) }
+            }
+            try await group.waitForAll()
+        }
+    }
+
+    private func put(at key: [UInt8], _ view: NamespaceView) async throws {
+        let before = latest
+        let value = newValue()
+        guard let revision = try await view.putWithoutReading(value, at: key) else {
+            if !view.lacksSpace { connection.cluster.fail("a put is refused although its namespace has space") }
+            return
+        }
+        note(revision, after: before)
+        let present = try await view.present()
+        let earlier = try await records(of: view, at: Timestamp(revision.rawValue - 1), present)
+        let changed = try await records(of: view, at: revision, present).filter { !earlier.contains($0) }
+        let writes = (earlier.first { $0.key == key }?.writes ?? 0) + 1
+        guard changed.count == 1, changed[0].value == value, changed[0].modified == revision,
+            changed[0].writes == writes
+        else { return connection.cluster.fail("the revision \(revision) is not that of its put alone") }
+    }
+
+    private func putOverQuota(_ small: NamespaceView) async throws {
+        let value = newValue() + [UInt8](repeating: 0, count: Int(small.namespace.quotaBytes))
+        guard try await small.putWithoutReading(value, at: Self.keys[0]) == nil else { return }
+        connection.cluster.count("puts over the quota")
+        if try await small.record(of: Self.keys[0]).record?.value == value {
+            connection.cluster.fail("a put that was refused has taken effect")
+        }
+    }
+
+    private func newValue() -> [UInt8] {
+        state.withLock { state in
+            state.puts += 1
+            return Array("put \(state.puts)".utf8)
+        }
     }
 
     private func read(_ view: NamespaceView) async throws {

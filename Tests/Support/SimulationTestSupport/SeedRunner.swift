@@ -56,7 +56,7 @@ package struct SeedRunner: Sendable {
         for seed in seeds where used.count < minimum || !missing.isEmpty {
             guard used.insert(seed).inserted else { continue }
             coverage.add(run(seed, seconds: seconds, sourceLocation: sourceLocation).coverage)
-            missing.subtract(coverage.figures.filter { $0.count > 0 }.map(\.name))
+            missing.subtract((coverage.figures + coverage.transactions).filter { $0.count > 0 }.map(\.name))
         }
         if !missing.isEmpty { Issue.record("no seed covers \(missing.sorted())", sourceLocation: sourceLocation) }
         return coverage

@@ -73,6 +73,7 @@ struct Client: Hashable {
             checks: plan.checks,
             changes: plan.changes
         )
+        draft.isShared = plan.isShared
         for key in plan.appends {
             let before: [UInt8] =
                 if case .bytes(let bytes)? = seen.last(where: { $0.key == key })?.content { bytes } else { [] }
@@ -114,7 +115,8 @@ struct Copy: Hashable {
 struct TimestampWaiter: Hashable {
     let name: String
     let requester: Requester
-    /// The timestamp, if it is minted and on its way.
+    let count: Int
+    /// The first timestamp, if it is minted and on its way.
     var minted: Timestamp?
 
     enum Requester: Hashable {

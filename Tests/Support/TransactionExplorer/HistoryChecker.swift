@@ -20,7 +20,7 @@ struct HistoryChecker {
         let seen: [Client.Seen]
         let pages: [Client.Page]
         let checks: [TransactionDraft.Check]
-        let changes: [TransactionDraft.Change]
+        var changes: [TransactionDraft.Change]
 
         enum Kind: Equatable {
             case read(at: Timestamp?)
@@ -137,7 +137,9 @@ struct HistoryChecker {
         var state = state
         for change in changes {
             switch change.kind {
-            case .put(let value): state[change.key] = .bytes(value)
+            case .put(let value):
+                if case .counter? = state[change.key] { return nil }
+                state[change.key] = .bytes(value)
             case .insert(let value):
                 guard state[change.key] == nil else { return nil }
                 state[change.key] = .bytes(value)
@@ -169,6 +171,12 @@ struct HistoryChecker {
         var placed: [(timestamp: Timestamp, isRead: Bool, operation: Operation)] = []
         for operation in operations {
             switch operation.kind {
+            case .committed(let first) where world.clients[operation.client].plan.isShared:
+                for (index, change) in operation.changes.enumerated() {
+                    var put = operation
+                    put.changes = [change]
+                    placed.append((Timestamp(first.rawValue + UInt64(index)), false, put))
+                }
             case .committed(let timestamp): placed.append((timestamp, false, operation))
             case .read(let timestamp?): placed.append((timestamp, true, operation))
             case .read(nil), .refused, .perhaps: break

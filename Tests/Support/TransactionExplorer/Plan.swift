@@ -15,6 +15,8 @@ struct Plan: Hashable {
     var appends: [[UInt8]] = []
     var checks: [TransactionDraft.Check] = []
     var changes: [TransactionDraft.Change] = []
+    /// Whether the changes are the puts of several callers, which share one attempt.
+    var isShared = false
     /// A single read of the latest version, instead of the above.
     var latest: [UInt8]?
     /// Whether that read also asks for the revision of the key's namespace.
@@ -40,6 +42,14 @@ struct Plan: Hashable {
     static func write(_ name: String, _ changes: TransactionDraft.Change...) -> Plan {
         var plan = Plan(name)
         plan.changes = changes
+        return plan
+    }
+
+    /// - Parameter puts: In key order, and in one partition.
+    static func shared(_ name: String, _ puts: TransactionDraft.Change...) -> Plan {
+        var plan = Plan(name)
+        plan.changes = puts
+        plan.isShared = true
         return plan
     }
 

@@ -11,7 +11,7 @@ extension Scenario {
             soldOut, scanAndInsert, scanAndAbsence, lockingReaders, unknownOutcome, unknownCommit, lostLeader,
             newLeader, deposedReads, abandonedWriter, failedPrepare, failedPrimary, movedPartition,
             collectedTombstone, collectedRecords, sharedConfirmation,
-        ] + primaryCommits + revisionReads
+        ] + primaryCommits + revisionReads + sharedPuts
     }
 
     static func named(_ name: String) -> Scenario? { all.first { $0.name == name } }

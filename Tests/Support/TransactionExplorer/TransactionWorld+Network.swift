@@ -90,7 +90,8 @@ extension TransactionWorld {
             }
         case .fetchTimestamp(let number):
             let requester = TimestampWaiter.Requester.leader(site: site, term: leader.participant.term, number: number)
-            want("\(leader.label(number))\(isDeposed ? ", deposed" : "")", requester)
+            let count = leader.participant.timestampCount(for: number)
+            want("\(leader.label(number))\(isDeposed ? ", deposed" : "")", requester, count: count)
         case .propose(let number, let proposal):
             // A deposed leader's proposals never commit.
             guard !isDeposed else { return }
@@ -160,15 +161,15 @@ extension TransactionWorld {
 
     // MARK: Timestamps
 
-    mutating func want(_ name: String, _ requester: TimestampWaiter.Requester) {
-        let want = TimestampWaiter(name: name, requester: requester)
+    mutating func want(_ name: String, _ requester: TimestampWaiter.Requester, count: Int = 1) {
+        let want = TimestampWaiter(name: name, requester: requester, count: count)
         wants.insert(want, at: wants.firstIndex { $0.name > name } ?? wants.count)
     }
 
     mutating func mint(_ want: TimestampWaiter) {
         guard let place = wants.firstIndex(of: want) else { return }
-        lastTimestamp = lastTimestamp.next
-        wants[place].minted = lastTimestamp
+        wants[place].minted = lastTimestamp.next
+        lastTimestamp = lastTimestamp.advanced(byCommits: want.count)
         if case .client(let client, _) = want.requester { noteBegin(client) }
         if case .leader = want.requester, scenario.granularity.delaysTimestamps { return }
         hand(wants[place])

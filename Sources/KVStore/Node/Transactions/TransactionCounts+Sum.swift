@@ -6,6 +6,9 @@ extension TransactionCounts {
     public static func += (total: inout TransactionCounts, other: TransactionCounts) {
         total.attempts += other.attempts
         total.oneRound += other.oneRound
+        total.sharedDrafts += other.sharedDrafts
+        total.sharedPuts += other.sharedPuts
+        total.separatedPuts += other.separatedPuts
         total.committed += other.committed
         total.conflicts += other.conflicts
         total.refused += other.refused

@@ -4,6 +4,8 @@ import Raft
 final class RunningAttempt {
     let number: UInt64
     var coordinator: Coordinator
+    /// See ``TransactionDraft/commitCount``.
+    let commitCount: Int
     /// The caller's deadline.
     let lastTick: Int
     /// The deadline for notifying participants of the outcome.
@@ -13,12 +15,14 @@ final class RunningAttempt {
     init(
         _ number: UInt64,
         _ coordinator: Coordinator,
+        commitCount: Int,
         lastTick: Int,
         cleanupDeadlineTick: Int,
         reply: @escaping (Result<Timestamp, TransactionError>) -> Void
     ) {
         self.number = number
         self.coordinator = coordinator
+        self.commitCount = commitCount
         self.lastTick = lastTick
         self.cleanupDeadlineTick = cleanupDeadlineTick
         self.reply = reply
@@ -51,6 +55,17 @@ extension Transactions {
         timeoutTicks: Int,
         reply: @escaping (Result<Timestamp, TransactionError>) -> Void
     ) {
+        if queuesPut(draft, attempt, timeoutTicks: timeoutTicks, reply: reply) { return }
+        start(draft, attempt, timeoutTicks: timeoutTicks, reply: reply)
+    }
+
+    /// Gives a draft a coordinator of its own.
+    func start(
+        _ draft: TransactionDraft,
+        _ attempt: TransactionAttempt,
+        timeoutTicks: Int,
+        reply: @escaping (Result<Timestamp, TransactionError>) -> Void
+    ) {
         do throws(FieldError) { try draft.validate() } catch { return reply(.failure(.invalid(error))) }
         guard !loop.isEnding else { return reply(.failure(.stopping)) }
         guard running.count < options.maxAttempts else { return reply(.failure(.overloaded)) }
@@ -58,12 +73,13 @@ extension Transactions {
             abandon(attempt)
             return loop.refuseForFullDisks(reply)
         }
-        counts.attempts += 1
+        counts.attempts += draft.commitCount
         let lastTick = loop.ticks + max(1, timeoutTicks)
         lastRunning += 1
         let execution = RunningAttempt(
             lastRunning,
             Coordinator(draft, attempt),
+            commitCount: draft.commitCount,
             lastTick: lastTick,
             cleanupDeadlineTick: lastTick + options.owedTicks,
             reply: reply
@@ -89,12 +105,14 @@ extension Transactions {
         guard clock.isSet, let shares = loop.routing.shares(of: draft, attempt), !shares.isEmpty,
             let home = home(of: draft, attempt, shares), let mintedAt = mintingIndex(of: shares[0].partition)
         else {
+            // A split could part the keys of a shared draft while it waits, so its puts wait alone.
+            if draft.isShared { return carryOut(execution) { $0.timeOut() } }
             guard loop.ticks < execution.lastTick else {
                 return carryOut(execution) { $0.timeOut(why: .noLeader) }
             }
             return nextTick { [unowned self] in begin(execution, draft, attempt) }
         }
-        if shares.count == 1, attempt.primary == nil { counts.oneRound += 1 }
+        if shares.count == 1, attempt.primary == nil { counts.oneRound += execution.commitCount }
         let now = currentTime.cluster
         let expires = now.advanced(byMilliseconds: timeToLiveMilliseconds)
         let deadline = now.advanced(byMilliseconds: milliseconds(ofTicks: execution.lastTick - loop.ticks))
@@ -149,7 +167,7 @@ extension Transactions {
             case .fetchTimestamp:
                 wantTimestamp(for: .attempt(execution, trace: loop.trace))
             case .finish(let verdict):
-                count(verdict, rounds: execution.coordinator.rounds)
+                count(verdict, of: execution)
                 execution.reply(verdict.result)
             case .end:
                 running[execution.number] = nil
@@ -177,13 +195,14 @@ extension Transactions {
 
     private static var settlementTicks: Int { 10 }
 
-    private func count(_ verdict: Coordinator.Outcome, rounds: Int) {
-        counts.rounds += rounds
+    private func count(_ verdict: Coordinator.Outcome, of execution: RunningAttempt) {
+        let commits = execution.commitCount
+        counts.rounds += commits * execution.coordinator.rounds
         switch verdict {
-        case .committed: counts.committed += 1
-        case .failed(.conflict): counts.conflicts += 1
-        case .failed(.refused): counts.refused += 1
-        case .failed(.unknown): counts.unknown += 1
+        case .committed: counts.committed += commits
+        case .failed(.conflict): counts.conflicts += commits
+        case .failed(.refused): counts.refused += commits
+        case .failed(.unknown): counts.unknown += commits
         case .failed: break
         }
     }

@@ -13,7 +13,7 @@ extension Transactions {
         guard let leadership = served[partition], let contents = contents(of: partition) else {
             return respond(requester, .moved(to: loop.store.leader(of: partition), mayHappen: false))
         }
-        leadership.requests += request.batchedKeys?.count ?? 1
+        leadership.requests += request.batchedKeys?.count ?? request.commitCount
         if request.isBulkWrite { leadership.repartition.bulkWrites.note(request) }
         if leadership.repartition.load.since != nil { leadership.repartition.load.note(request) }
         if case .timestamps(let count, let clock, let hasTime, let term) = request {
@@ -103,7 +103,11 @@ extension Transactions {
         case .confirm(let number) where leadership.participant.sharesConfirmation(number):
             confirmWithoutRound(number, leadership)
         case .confirm(let number): confirm(number, leadership)
-        case .fetchTimestamp(let number): wantTimestamp(for: .participant(leadership, number))
+        case .fetchTimestamp(let number):
+            wantTimestamp(
+                for: .participant(leadership, number),
+                count: leadership.participant.timestampCount(for: number)
+            )
         case .propose(let number, let proposal):
             if !queuesResolution(proposal.command, number, leadership) { admitCopies(of: proposal, number, leadership) }
         case .ask(let holder, let key): ask(about: holder, at: key, leadership)

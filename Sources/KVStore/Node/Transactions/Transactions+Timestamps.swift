@@ -30,9 +30,9 @@ extension Transactions {
         }
     }
 
-    func wantTimestamp(for caller: TimestampCaller) {
-        counts.timestamps += 1
-        batcher.want(caller)
+    func wantTimestamp(for caller: TimestampCaller, count: Int = 1) {
+        counts.timestamps += count
+        batcher.want(caller, count: count)
         sendNextBatch()
     }
 
@@ -89,7 +89,7 @@ extension Transactions {
             }
             loop.store.journal.setFloors(first, requestedAfter: resets)
             let given = batcher.given(first, to: batchRequest.batch)
-            if let last = given.last { observe(last.timestamp) }
+            if !given.isEmpty { observe(first.advanced(byCommits: batchRequest.count - 1)) }
             for given in given { give(given.timestamp, to: given.caller) }
             sendNextBatch()
         }

@@ -52,6 +52,8 @@ final class Transactions {
     /// At most one for each running attempt.
     var settlements: [Settlement] = []
     var lastAttempt: UInt64 = 0
+    /// The unconditional puts of this round of the executor, in order of arrival.
+    var queuedPuts: [QueuedPut] = []
     /// The leaderships that have queued resolutions in this round of the executor.
     var resolving: [ServedPartition] = []
 
@@ -196,6 +198,7 @@ final class Transactions {
 
     /// Fails all pending transactions and requests at shutdown.
     func end() {
+        commitQueuedPuts()
         for number in running.keys.sorted() {
             if let own = running[number] { carryOut(own) { $0.giveUp() } }
         }
@@ -264,12 +267,18 @@ final class ServedPartition {
     }
 }
 
-/// A node's transaction counters since it started.
+/// A node's transaction counters since it started. Each put of a shared draft counts as an attempt.
 public struct TransactionCounts: Hashable, Sendable {
     /// Attempts started.
     public internal(set) var attempts = 0
     /// Attempts whose keys were all in one partition.
     public internal(set) var oneRound = 0
+    /// Shared drafts started.
+    package internal(set) var sharedDrafts = 0
+    /// Puts that committed in a shared draft.
+    package internal(set) var sharedPuts = 0
+    /// Puts that were sent alone after their shared draft had failed.
+    package internal(set) var separatedPuts = 0
     /// Attempts that committed.
     public internal(set) var committed = 0
     /// Attempts that failed with a conflict.

@@ -75,7 +75,10 @@ extension EntryApplier {
     /// Returns its whole size.
     mutating func keepWhole(_ found: LatestVersion, of key: ArraySlice<UInt8>) -> RowSize? {
         precondition(replacedValues.uncopied.isEmpty, "cut values must be copied before the entry's writes")
-        if !replacedValues.cut.isEmpty, let cut = replacedValues.cut[Array(key)] { return cut.size }
+        // In a shared draft, `found` may be a later version than the one that was cut.
+        if !replacedValues.cut.isEmpty, let cut = replacedValues.cut[Array(key)], cut.start.version == found.version {
+            return cut.size
+        }
         keep(found, of: key)
         return RowSize(found)
     }

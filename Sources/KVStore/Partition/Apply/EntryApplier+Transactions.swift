@@ -84,6 +84,9 @@ extension EntryApplier {
         guard commit.term == term else { return .wrongTerm }
         guard owns(footprint, epoch: commit.epoch) else { return .wrongPartition(epoch: facts.epoch) }
         guard timestamp <= commit.deadline, commit.deadline >= facts.records else { return .tooLate }
+        if footprint.isShared, commit.deadline.rawValue - timestamp.rawValue < footprint.uses.count - 1 {
+            return .tooLate
+        }
         if let start = footprint.start, start < facts.safePoint { return .tooOld }
         guard timestamp > facts.safePoint, timestamp > footprint.start ?? .zero else {
             return .needsNewerTimestamp(key: footprint.anchor)
@@ -97,10 +100,14 @@ extension EntryApplier {
         }
         if let obstacle = try obstacle(to: footprint, found, of: id, at: timestamp) { return obstacle }
         try copyCutValues()
-        footprint.countWrites(over: found)
-        for useIndex in footprint.uses.indices {
-            guard let change = footprint.uses[useIndex].change else { continue }
-            try write(change, of: footprint.uses[useIndex].key, over: found[useIndex], at: timestamp)
+        if footprint.isShared {
+            try writeShared(footprint.uses, over: found, from: timestamp)
+        } else {
+            footprint.countWrites(over: found)
+            for useIndex in footprint.uses.indices {
+                guard let change = footprint.uses[useIndex].change else { continue }
+                try write(change, of: footprint.uses[useIndex].key, over: found[useIndex], at: timestamp)
+            }
         }
         let anchor = footprint.anchorPart
         if !anchor.isEmpty {

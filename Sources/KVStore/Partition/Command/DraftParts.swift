@@ -9,6 +9,7 @@ struct DraftParts {
     let origin: DraftOrigin?
     let mayUseReserve: Bool
     let isExpiry: Bool
+    let isShared: Bool
     /// Whether the changes' keys are strictly ascending, which rules out duplicates.
     private(set) var hasOrderedChanges = true
 
@@ -22,6 +23,7 @@ struct DraftParts {
         origin = draft.origin
         mayUseReserve = draft.mayUseReserve
         isExpiry = draft.isExpiry
+        isShared = draft.isShared
         start = draft.start
         reads = draft.reads.map { $0[...] }
         ranges = draft.ranges
@@ -39,6 +41,7 @@ struct DraftParts {
         let bytesBefore = reader.remaining
         mayUseReserve = reader.skip(TransactionDraft.reserveTag)
         isExpiry = reader.skip(TransactionDraft.expiryTag)
+        isShared = reader.skip(TransactionDraft.sharedTag)
         origin = try DraftOrigin(from: &reader)
         start = try reader.flag("start") ? try reader.timestamp("start") : nil
         for _ in 0..<(try reader.count("reads", upTo: limit)) { reads.append(try reader.keyPart("reads")) }
@@ -87,9 +90,24 @@ struct DraftParts {
             operations: reads.count + ranges.count + checks.count + changes.count,
             areOrdered: hasOrderedChanges
         )
+        if isShared { return try validateShared() }
         if hasOrderedChanges { return }
         var changed = Set<ArraySlice<UInt8>>()
         for change in changes where !changed.insert(change.key).inserted { throw DraftLimits.keyChangedTwice }
+    }
+
+    /// Checks the rules of ``TransactionDraft/isShared``.
+    func validateShared() throws(FieldError) {
+        guard start == nil, checks.isEmpty, origin == nil, !mayUseReserve, !isExpiry, changes.count > 1 else {
+            throw FieldError("shared draft", "must have two or more puts and nothing else")
+        }
+        for index in changes.indices {
+            guard case .put? = changes[index].change else { throw FieldError("shared draft", "must have only puts") }
+            if hasOrderedChanges || index == 0 { continue }
+            guard KeyOrder.compare(changes[index - 1].key, changes[index].key) <= 0 else {
+                throw FieldError("shared draft", "must be in key order")
+            }
+        }
     }
 
     private func checkBytes(_ common: DraftLimits) throws(FieldError) {

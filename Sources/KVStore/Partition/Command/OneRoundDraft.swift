@@ -30,6 +30,14 @@ final class OneRoundDraft: Sendable {
         }
     }
 
+    /// See ``TransactionDraft/commitCount``.
+    var commitCount: Int {
+        switch form {
+        case .written(let draft): draft.commitCount
+        case .encoded(_, let parts): parts.isShared ? parts.changes.count : 1
+        }
+    }
+
     /// Appends the validated encoding for a log entry, which replicas can no longer reject.
     func encode(into bytes: inout [UInt8]) throws(FieldError) {
         switch form {

@@ -274,6 +274,7 @@ extension TransactionPrepare {
             deadline: deadline,
             draft: try TransactionDraft(from: &reader)
         )
+        if draft.isShared { throw FieldError("shared draft", "must commit in one round") }
     }
 }
 

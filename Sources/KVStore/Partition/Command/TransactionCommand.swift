@@ -52,7 +52,7 @@ public struct OneRoundCommit: Hashable, Sendable {
     /// The term of the leader that fetched the timestamp. In any other term, a read may already have been served above
     /// the timestamp.
     public var term: Term
-    /// The commit timestamp.
+    /// The commit timestamp; for a shared draft, that of its first put.
     public var timestamp: Timestamp
     /// The latest allowed commit timestamp.
     public var deadline: Timestamp

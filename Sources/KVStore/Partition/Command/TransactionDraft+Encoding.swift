@@ -2,6 +2,7 @@
 ///
 ///     8: only if it may use the disk reserve
 ///     20: only if it ends a lease
+///     21: only if it is shared, from feature level 9 on; see ``isShared``
 ///     origin: only in a restore; see ``DraftOrigin``
 ///     start: 0, or 1 and a timestamp │ how many reads │ key … │ how many ranges │ lower upper …
 ///     how many checks │ key condition … │ how many changes │ key change …
@@ -14,6 +15,7 @@
 extension TransactionDraft {
     static let reserveTag: UInt8 = 8
     static let expiryTag: UInt8 = 20
+    static let sharedTag: UInt8 = 21
 
     func encode(into bytes: inout [UInt8]) throws(FieldError) {
         try validate()
@@ -24,6 +26,7 @@ extension TransactionDraft {
     func write(into bytes: inout [UInt8]) {
         if mayUseReserve { bytes.append(Self.reserveTag) }
         if isExpiry { bytes.append(Self.expiryTag) }
+        if isShared { bytes.append(Self.sharedTag) }
         origin?.write(into: &bytes)
         bytes.append(start == nil ? 0 : 1)
         if let start { bytes.appendTimestamp(start) }
@@ -91,6 +94,7 @@ extension TransactionDraft {
         origin = parts.origin
         mayUseReserve = parts.mayUseReserve
         isExpiry = parts.isExpiry
+        isShared = parts.isShared
     }
 }
 

@@ -228,6 +228,10 @@ struct Coordinator: Hashable {
             return report(.failed(failure(of: response))) + finished()
         case .expired:
             return report(.failed(.unknown)) + finished()
+        case .died:
+            // The lock may be gone long before the deadline, and a duplicate could then commit on a restarted node.
+            tentativeError = failure(of: response)
+            return fence()
         default:
             if isCertain { return report(.failed(failure(of: response))) + finished() }
             tentativeError = failure(of: response)

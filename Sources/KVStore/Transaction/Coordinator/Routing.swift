@@ -14,8 +14,8 @@ extension PartitionRouting {
     /// Returns nil if the partition of any key is unknown.
     func shares(of draft: TransactionDraft, _ attempt: TransactionAttempt) -> [Coordinator.Part]? {
         if let whole = onlyShare(of: draft, attempt) { return [whole] }
-        // Intents cannot carry the versions of a restore.
-        guard draft.origin == nil else { return nil }
+        // Intents cannot carry the versions of a restore or of a shared draft.
+        guard draft.origin == nil, !draft.isShared else { return nil }
         var shares: [PartitionID: Share] = [:]
         func share(_ descriptor: PartitionDescriptor, _ key: [UInt8], _ body: (inout TransactionDraft) -> Void) {
             body(&shares[descriptor.id, default: Share(descriptor.epoch, anchor: key, of: draft)].draft)

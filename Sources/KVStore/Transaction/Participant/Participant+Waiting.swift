@@ -26,6 +26,8 @@ extension Participant {
         request.key = key
         // A one-round transaction holds nothing while it waits, so it cannot deadlock.
         request.mayDie = mayDie && request.body.mayHoldIntents
+        // The puts of a shared draft must not wait long for the key of one of them. Each is then sent alone.
+        if request.body.commitCount > 1 { request.mayDie = true }
         requests[number] = request
         if !queue.holds(number) { queue.acquire(claims, for: number) }
         nextDeadline = min(nextDeadline, deadlineTick(request))

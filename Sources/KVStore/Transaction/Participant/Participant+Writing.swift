@@ -31,10 +31,13 @@ extension Participant {
         return otherAge < age
     }
 
-    /// Handles the timestamp for a one-round commit.
+    /// The number of consecutive timestamps to fetch for a one-round commit.
+    func timestampCount(for number: UInt64) -> Int { requests[number]?.body.commitCount ?? 1 }
+
+    /// Handles the first of the timestamps for a one-round commit.
     mutating func fetched(_ timestamp: Timestamp, for number: UInt64) {
         guard requests[number]?.stage == .fetching else { return }
-        saw(timestamp)
+        saw(timestamp.advanced(byCommits: timestampCount(for: number) - 1))
         propose(number, timestamp)
     }
 

@@ -65,7 +65,7 @@ struct Participant {
     enum Action: Hashable {
         /// Confirm that this replica is still the leader, then call ``Participant/confirmed(_:now:contents:)``.
         case confirm(UInt64)
-        /// Fetch a timestamp, then call ``Participant/fetched(_:for:)``.
+        /// Fetch ``Participant/timestampCount(for:)`` timestamps, then call ``Participant/fetched(_:for:)``.
         case fetchTimestamp(UInt64)
         /// Propose this, then call ``Participant/applied(_:outcome:now:contents:)`` or
         /// ``Participant/lost(_:now:contents:)``.
@@ -363,7 +363,8 @@ struct ParticipantOptions: Hashable, Sendable {
     var maxRequests = 20_000
     /// The timeout of a request.
     var timeoutTicks = 500
-    /// How long a prepare or a primary commit waits for an older transaction before it is aborted.
+    /// How long a prepare or a primary commit waits for an older transaction, and a shared draft for any, before it is
+    /// aborted.
     var waitDieTicks = 5
     /// The delay before querying an expired transaction's primary, and between queries.
     var queryTicks = 3

@@ -25,7 +25,11 @@ struct WrittenData {
     /// The prefix of its namespace, or else of its key space. Nil for the site's ordinary writes, which are never slowed.
     var writer: [UInt8]? {
         if key.first == KeySpace.domain, !isBulk { return nil }
-        return Array(key.prefix(key.first == KeySpace.namespaces ? Timeline.namespaceBytes : 1))
+        return Array(Self.writer(of: key))
+    }
+
+    static func writer(of key: [UInt8]) -> ArraySlice<UInt8> {
+        key.prefix(key.first == KeySpace.namespaces ? Timeline.namespaceBytes : 1)
     }
 }
 
@@ -37,6 +41,11 @@ extension PartitionRequest {
         case .prepare(let prepare): prepare.draft.expectedBytes
         default: 0
         }
+    }
+
+    /// The number of puts if the request has a shared draft; otherwise one.
+    var commitCount: Int {
+        if case .commitOnce(let commit) = self { commit.draft.commitCount } else { 1 }
     }
 
     var isBulkWrite: Bool { draftBytes >= 64 << 10 }

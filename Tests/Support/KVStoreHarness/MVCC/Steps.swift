@@ -36,6 +36,15 @@ func draft(
     )
 }
 
+extension TransactionDraft {
+    /// The draft as the puts of several callers.
+    var shared: TransactionDraft {
+        var draft = self
+        draft.isShared = true
+        return draft
+    }
+}
+
 /// Later than any timestamp in a test, but still possible to exceed.
 let farAway: UInt64 = 1 << 40
 

@@ -1,6 +1,25 @@
 package import KVStore
 
+/// Puts without a lease that need no read. The store lets the unconditional ones share log entries.
 extension NamespaceView {
+    /// Starts an unconditional put without a task. Keep the permit until `reply` is called.
+    ///
+    /// - Returns: Nil, without calling `reply`, unless the put is allowed and can be admitted at once.
+    package func beginPut(
+        _ value: [UInt8],
+        at key: [UInt8],
+        timeout: Duration,
+        trace: String,
+        reply: @escaping @Sendable (Result<KeyVersion, KeyValueError>) -> Void
+    ) -> Permit? {
+        guard let direct = runtime.shared.direct, !lacksSpace, value.count <= maxValueBytes,
+            let put = try? scope.put(value, at: scope.stored(key)), let permit = runtime.admitNow(bytes: value.count)
+        else { return nil }
+        countPut(value, at: key)
+        direct.write(put, timeout: timeout, trace: trace, reply: reply)
+        return permit
+    }
+
     /// Puts a key with metadata, and without a lease, in one round trip. The partition completes the metadata, so
     /// unconditional puts to one key never conflict.
     ///
@@ -21,11 +40,16 @@ extension NamespaceView {
                     if let condition { transaction.check(row, condition) }
                     transaction.putCounted(envelope, at: row)
                 }
-                runtime.countWritten(rows: 1, bytes: key.count + envelope.count)
+                countPut(value, at: key)
                 return committed.timestamp
             } catch TransactionError.refused {
                 return nil
             }
         }
+    }
+
+    private func countPut(_ value: [UInt8], at key: [UInt8]) {
+        let envelopeBytes = scope.hasEnvelopes ? KeyRecord.envelopeBytes : 0
+        runtime.countWritten(rows: 1, bytes: key.count + envelopeBytes + value.count)
     }
 }
