@@ -63,10 +63,9 @@ package final class EtcdAPI: Sendable {
     func reply(to call: Call, _ body: Body) async throws -> Reply {
         try checkOrigin(of: call)
         switch call.endpoint {
-        case .range: return try await range(call, body)
-        case .put: return try await run(.put(body.read { try PutRequest(&$0) }), call, body)
-        case .deleteRange: return try await deleteRange(call, body)
-        case .transaction: return try await run(.conditional(body.read { try Conditional(&$0) }), call, body)
+        case .range, .put, .deleteRange, .transaction:
+            guard let step = try Step(call, body) else { preconditionFailure("a call on keys must have a step") }
+            return try await reply(to: step, call, body)
         case .compact: return Reply(answer: try await compact(call, body))
         case .grant: return Reply(answer: try await grant(call, body))
         case .keepAlive: return Reply(answer: try await keepAlive(call, [body])[0])

@@ -76,10 +76,15 @@ package final class NamespaceService: Sendable {
     }
 
     /// Like ``open(_:)``, but returns nil instead of waiting.
-    package func cached(_ name: String) -> NamespaceView? {
+    package func cached(_ name: String) -> NamespaceView? { trustedView { $0.byName[name] } }
+
+    /// Like ``open(id:)``, but returns nil instead of waiting.
+    package func cached(id: NamespaceID) -> NamespaceView? { trustedView { $0.byID[id] } }
+
+    private func trustedView(_ find: (borrowing Cache) -> NamespaceView?) -> NamespaceView? {
         let now = database.now
         let recoveredAt = shared.recoveredAt
-        return cache.withLock { now < $0.trustedUntil && $0.catalog.epoch >= recoveredAt ? $0.byName[name] : nil }
+        return cache.withLock { now < $0.trustedUntil && $0.catalog.epoch >= recoveredAt ? find($0) : nil }
     }
 
     /// Returns all namespaces, by name.

@@ -36,7 +36,8 @@ struct AttemptLimit {
 }
 
 extension TransactionError {
-    fileprivate var isContention: Bool {
+    /// Whether the store has refused a request because of other requests.
+    var isContention: Bool {
         switch self {
         case .conflict, .overloaded: true
         default: false

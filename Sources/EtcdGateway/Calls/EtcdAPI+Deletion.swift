@@ -4,11 +4,9 @@ import KVStore
 
 extension EtcdAPI {
     /// Deletes in one commit if the keys fit, and otherwise in batches.
-    func deleteRange(_ call: Call, _ body: Body) async throws -> Reply {
-        let request = try body.read { try DeleteRequest(&$0) }
-        if request.span.isOneKey { return try await run(.delete(request), call, body) }
+    func deleteRange(_ request: DeleteRequest, _ call: Call, _ body: Body) async throws -> Reply {
         try Step.delete(request).validate()
-        let view = try await open(call, for: request.returnsPrevious ? [.read, .write] : [.write]).view
+        let view = try await open(call, for: Step.delete(request).scopes).view
         let began = try await retryingDuringContention { try await service.database.snapshot() }
         do {
             return try await run(.delete(request), call, body)
@@ -42,8 +40,7 @@ extension EtcdAPI {
                 count: count,
                 previous: previous.filter { deleted.contains($0.key) }
             )
-            let result = StepResult(content: content, followsWrite: true)
-            return Reply(answer: result.answer(header: header(revision), revision: revision), memory: holding.memory)
+            return Reply(answer: answer(content, committedAt: revision), memory: holding.memory)
         } catch _ where deletion.mayHaveDeleted {
             // Any other error would imply that nothing has changed.
             throw EtcdError.timedOut

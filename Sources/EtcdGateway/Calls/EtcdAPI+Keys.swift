@@ -3,8 +3,27 @@ import KVService
 import KVStore
 
 extension EtcdAPI {
-    func range(_ call: Call, _ body: Body) async throws -> Reply {
-        let request = try body.read { try RangeRequest(&$0) }
+    /// Serves a call on keys, whose `body` has been decoded as `step`.
+    func reply(to step: Step, _ call: Call, _ body: Body) async throws -> Reply {
+        switch step {
+        case .range(let request): try await range(request, call, body)
+        case .delete(let request) where !request.span.isOneKey: try await deleteRange(request, call, body)
+        default: try await run(step, call, body)
+        }
+    }
+
+    /// Returns the response to a request for which ``RangeRequest/readsOneValue`` holds.
+    func reply(to request: RangeRequest, record: KeyRecord?, revision: Timestamp, _ holding: Holding) throws -> Reply {
+        let found = try RangeResult(ofOneKey: record, request, holding, ownRevision: .max)
+        return Reply(answer: found.answer(after: header(revision)), memory: holding.memory)
+    }
+
+    /// Returns the response to a step that has committed a write.
+    func answer(_ content: StepResult.Content, committedAt revision: Timestamp) -> Answer {
+        StepResult(content: content, followsWrite: true).answer(header: header(revision), revision: revision)
+    }
+
+    private func range(_ request: RangeRequest, _ call: Call, _ body: Body) async throws -> Reply {
         try Step.range(request).validate()
         let view = try await open(call, for: [.read]).view
         return try await retryingDuringContention {
@@ -18,10 +37,9 @@ extension EtcdAPI {
         in view: NamespaceView,
         holding: Holding
     ) async throws -> Reply {
-        if request.span.isOneKey, request.revision == nil, request.content == .values {
+        if request.readsOneValue {
             let (record, revision) = try await view.record(of: request.span.key)
-            let found = try RangeResult(ofOneKey: record, request, holding, ownRevision: .max)
-            return Reply(answer: found.answer(after: header(revision)), memory: holding.memory)
+            return try reply(to: request, record: record, revision: revision, holding)
         }
         return try await view.read(at: request.revision) { source, revision in
             guard let snapshot = source.snapshot else { preconditionFailure("a read must have a snapshot") }
@@ -38,7 +56,7 @@ extension EtcdAPI {
 
     func run(_ step: Step, _ call: Call, _ body: Body) async throws -> Reply {
         try step.validate()
-        let view = try await open(call, for: (step.reads ? [.read] : []) + (step.writes ? [.write] : [])).view
+        let view = try await open(call, for: step.scopes).view
         if let answer = try await retryingDuringContention({ try await putWithoutReading(step, in: view) }) {
             return Reply(answer: answer)
         }
@@ -67,7 +85,7 @@ extension EtcdAPI {
     ///
     /// - Returns: Nil if nothing has changed, and the step must be evaluated.
     private func putWithoutReading(_ step: Step, in view: NamespaceView) async throws -> Answer? {
-        var result = StepResult(content: .put(previous: nil), followsWrite: true)
+        var content = StepResult.Content.put(previous: nil)
         let revision: Timestamp?
         switch step {
         case .put(let put) where put.isPlain: revision = try await view.putWithoutReading(put.value, at: put.key)
@@ -76,10 +94,10 @@ extension EtcdAPI {
                 let condition = txn.comparisons[0].condition(on: put.key)
             else { return nil }
             revision = try await view.putWithoutReading(put.value, at: put.key, if: condition)
-            result = StepResult(content: .conditional(succeeded: true, [result]), followsWrite: true)
+            content = .conditional(succeeded: true, [StepResult(content: content, followsWrite: true)])
         default: return nil
         }
-        return revision.map { result.answer(header: header($0), revision: $0) }
+        return revision.map { answer(content, committedAt: $0) }
     }
 
     private func evaluateInTurn(_ step: Step, in view: NamespaceView, bytes: Int) async throws -> StepOutcome {

@@ -23,20 +23,44 @@ extension EtcdAPI {
         try checkOrigin(of: call)
         try checkNotRestoring()
         let (view, caller) = try await identify(call)
+        try admit(call, of: caller, to: view, for: scopes)
+        return (view.queueing(), caller)
+    }
+
+    /// Like ``open(_:for:)``, but returns nil unless this node's caches identify the caller and the namespace.
+    func openWithoutWaiting(_ call: Call, for scopes: [APIKeyScope]) throws -> NamespaceView? {
+        try checkOrigin(of: call)
+        try checkNotRestoring()
+        guard let (view, caller) = try identifyFromCaches(call) else { return nil }
+        try admit(call, of: caller, to: view, for: scopes)
+        return view
+    }
+
+    private func admit(_ call: Call, of caller: Caller?, to view: NamespaceView, for scopes: [APIKeyScope]) throws {
         if let caller, caller.key?.scopes.isSuperset(of: scopes) != true { throw EtcdError.permissionDenied }
         do {
             try call.peer.enter(view)
         } catch _ where call.endpoint == .keepAlive {
             // A lease must not end because its namespace has too many connections.
         }
-        return (view.queueing(), caller)
+    }
+
+    private func identifyFromCaches(_ call: Call) throws -> (NamespaceView, Caller?)? {
+        if let name = options.namespace { return try service.cached(name).map { (try Self.withMetadata($0), nil) } }
+        guard let caller = knownCaller(of: call), let key = caller.key, let id = key.namespace,
+            let view = service.cached(id: NamespaceID(id))
+        else { return nil }
+        return (try Self.withMetadata(view).limited(to: key.prefix), caller)
+    }
+
+    private func knownCaller(of call: Call) -> Caller? {
+        if let secret = call.secret { return authentication.known(key: secret) }
+        return call.peer.loggedInKey.flatMap { authentication.known(certified: CertifiedKey(id: $0)) }
     }
 
     private func identify(_ call: Call) async throws -> (NamespaceView, Caller?) {
         if let name = options.namespace { return (try Self.withMetadata(await service.open(name)), nil) }
-        if let token = call.token, !token.isEmpty {
-            let scheme = "Bearer "
-            let secret = token.hasPrefix(scheme) ? String(token.dropFirst(scheme.count)) : token
+        if let secret = call.secret {
             return try await open(else: .invalidToken) {
                 try await authentication.caller(key: secret, from: call.peer.address)
             }
@@ -90,5 +114,14 @@ extension EtcdAPI {
             galactl namespace create NAME --key-metadata
             """
         )
+    }
+}
+
+extension EtcdAPI.Call {
+    /// The API key in the call's token, or nil if it has no token.
+    fileprivate var secret: String? {
+        guard let token, !token.isEmpty else { return nil }
+        let scheme = "Bearer "
+        return token.hasPrefix(scheme) ? String(token.dropFirst(scheme.count)) : token
     }
 }

@@ -30,6 +30,13 @@ final class Holding {
     /// Creates a holding that fails instead of waiting.
     init(_ view: NamespaceView) { shares = view.shares }
 
+    /// Creates a holding that takes the credit which is free now, and fails if that is not enough.
+    static func withFreeCredit(in view: NamespaceView) -> Holding {
+        let holding = Holding(view)
+        holding.creditBytes = 0
+        return holding
+    }
+
     /// Runs `build`, and again after each wait for credit. It must have changed nothing when the holding throws.
     static func waiting<Value>(in view: NamespaceView, _ build: (Holding) async throws -> Value) async throws -> Value {
         var bytes = 0

@@ -86,6 +86,8 @@ struct RangeRequest {
     }
 
     var content: RecordSource.Content { omitsValues || onlyCounts ? .metadata : .values }
+    /// Whether it reads the present value of one key.
+    var readsOneValue: Bool { span.isOneKey && revision == nil && content == .values }
     var isInKeyOrder: Bool { target == .key && order != .descending }
     var hasFilters: Bool { created != (0, 0) || modified != (0, 0) }
 

@@ -1,3 +1,4 @@
+import DomainAPIKeys
 import KVService
 import KVStore
 
@@ -119,6 +120,27 @@ enum Step {
             try message.message(4, "request_txn") { Step.conditional(try Conditional(&$0)) },
         ]
         self = steps.compactMap { $0 }.first ?? .missing
+    }
+
+    /// Decodes the request of a call. Returns nil unless it is a call on keys.
+    init?(_ call: EtcdAPI.Call, _ body: Body) throws {
+        switch call.endpoint {
+        case .range: self = .range(try body.read { try RangeRequest(&$0) })
+        case .put: self = .put(try body.read { try PutRequest(&$0) })
+        case .deleteRange: self = .delete(try body.read { try DeleteRequest(&$0) })
+        case .transaction: self = .conditional(try body.read { try Conditional(&$0) })
+        default: return nil
+        }
+    }
+
+    /// The scopes that the caller's API key must have.
+    var scopes: [APIKeyScope] {
+        switch (reads, writes) {
+        case (true, true): [.read, .write]
+        case (true, false): [.read]
+        case (false, true): [.write]
+        case (false, false): []
+        }
     }
 
     /// Whether the response tells anything about the keys' contents.

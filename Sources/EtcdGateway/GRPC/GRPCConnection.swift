@@ -5,7 +5,7 @@ import NIOHTTP2
 
 /// Serves the gRPC calls of one connection.
 ///
-///     socket ─ TLS ─ FrameWriter ─ NIOHTTP2Handler ─ GRPCConnection ─ GRPCStream ─ task ─ EtcdAPI
+///     socket ─ TLS ─ FrameWriter ─ NIOHTTP2Handler ─ GRPCConnection ─ GRPCStream ─ GRPCResponder ─ EtcdAPI
 ///
 /// It handles frames itself, because most calls are too short to be worth a channel. All calls share one timer, and the
 /// responses of one turn of the event loop share a flush.

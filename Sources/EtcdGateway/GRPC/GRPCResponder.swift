@@ -3,17 +3,30 @@ import DomainAPIKeys
 import KVService
 import NIOCore
 
-/// The task of one call: it passes the requests to the etcd gateway, and the responses to the stream's event loop.
+/// Passes the requests of one call to the etcd gateway, and the responses to the stream's event loop.
 struct GRPCResponder: Sendable {
     let etcd: EtcdAPI
     let call: EtcdAPI.Call
     let stream: NIOLoopBound<GRPCStream>
 
+    /// Starts a call on keys without a task. See ``EtcdAPI/begin(_:_:completion:)``.
+    func begin(_ step: Step, _ body: Body) throws -> Permit? {
+        try etcd.begin(step, call) { result in
+            switch result {
+            case .success(let reply?): complete(.success(GRPC.message(reply.answer)), keeping: reply.memory)
+            case .success(nil): onLoop { $0.serveInTask(body, step) }
+            case .failure(let error): complete(.failure(error))
+            }
+        }
+    }
+
     /// Serves a unary call.
-    func serve(_ body: Body) async {
+    ///
+    /// - Parameter step: The decoded body, if it is a call on keys.
+    func serve(_ body: Body, _ step: Step?) async {
         do {
             try Task.checkCancellation()
-            guard let remainder = try await respond(to: body) else { return }
+            guard let remainder = try await respond(to: body, step) else { return }
             try await remainder.send { try await send($0) }
             complete(.success(nil))
         } catch {
@@ -77,8 +90,9 @@ struct GRPCResponder: Sendable {
     }
 
     /// Completes the call, or else sends the first keys of its response, frees them, and returns the remainder.
-    private func respond(to body: Body) async throws -> RangeRemainder? {
-        let reply = try await etcd.reply(to: call, body)
+    private func respond(to body: Body, _ step: Step?) async throws -> RangeRemainder? {
+        let reply =
+            if let step { try await etcd.reply(to: step, call, body) } else { try await etcd.reply(to: call, body) }
         let message = GRPC.message(reply.answer, followingBytes: reply.remainder?.sizeBytes ?? 0)
         guard let remainder = reply.remainder else {
             complete(.success(message), keeping: reply.memory)

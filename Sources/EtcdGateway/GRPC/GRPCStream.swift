@@ -7,14 +7,15 @@ import NIOHTTP2
 
 /// The state of one call, on its connection's event loop.
 ///
-/// A unary call starts only when its request is complete, so a malformed one changes nothing. Its task is cancelled when
-/// the client resets the stream or its deadline passes. A call may also be a ``JSONExchange``.
+/// A unary call starts only when its request is complete, so a malformed one changes nothing. Its task, if it needs one,
+/// is cancelled when the client resets the stream or its deadline passes. A call may also be a ``JSONExchange``.
 final class GRPCStream {
     private enum State {
         case receiving
         /// The request is large, and waits for its window.
         case queued
-        case running(Task<Void, Never>, Inbox?)
+        /// A call without a task waits for a callback from the store.
+        case running(Task<Void, Never>?, Inbox?)
         /// The trailers are written, or the stream is closed.
         case finished
     }
@@ -33,6 +34,8 @@ final class GRPCStream {
     /// Waits for ``requestCredit``.
     private var admission: Task<Void, Never>?
     private var requestCredit: Share?
+    /// The permit of a call without a task. It is kept until the store replies, even if the client has given up.
+    private var permit: Permit?
     private var responseMemory: [Share] = []
     /// Nil once they are written.
     private var headers: HPACKHeaders? = GRPC.responseHeaders
@@ -117,10 +120,29 @@ final class GRPCStream {
             guard let body = try? GRPC.readMessage(from: &request, limit: GRPCLimits.requestBytes) else {
                 return finish(.notOneMessage)
             }
-            let responder = makeResponder()
-            connection.runningCalls += 1
-            state = .running(Task(executorPreference: connection.executor) { await responder.serve(body) }, nil)
+            serve(body)
         }
+    }
+
+    private func serve(_ body: Body) {
+        connection.runningCalls += 1
+        state = .running(nil, nil)
+        do {
+            let step = try Step(call, body)
+            guard let step, let permit = try makeResponder().begin(step, body) else { return serveInTask(body, step) }
+            // The store may have replied already.
+            if case .running(nil, _) = state { self.permit = permit }
+        } catch {
+            complete(.failure(EtcdError(error)), keeping: [])
+        }
+    }
+
+    /// Continues a unary call that has had no effect so far.
+    func serveInTask(_ body: Body, _ step: Step?) {
+        guard case .running = state else { return complete(.failure(.cancelled), keeping: []) }
+        permit = nil
+        let responder = makeResponder()
+        state = .running(Task(executorPreference: connection.executor) { await responder.serve(body, step) }, nil)
     }
 
     private func serve(_ json: JSONExchange) {
@@ -209,11 +231,12 @@ final class GRPCStream {
         connection.write(.headers(.init(headers: headers)), on: id)
     }
 
-    /// Called once, when the task ends.
+    /// Called once, when the task ends or the store replies.
     ///
     /// - Parameter memory: That of the last message. It is kept until the stream closes.
     func complete(_ result: Result<ByteBuffer?, EtcdError>, keeping memory: [Share]) {
         connection.runningCalls -= 1
+        permit = nil
         guard case .running = state else { return }
         request = ByteBuffer()
         reservations = []
@@ -288,7 +311,7 @@ final class GRPCStream {
     private func stop(because error: EtcdError?) -> Bool {
         switch exchange(&state, with: .finished) {
         case .finished: return false
-        case .running(let task, _): if error != nil { task.cancel() }
+        case .running(let task, _): if error != nil { task?.cancel() }
         case .receiving, .queued:
             request = ByteBuffer()
             reservations = []

@@ -35,6 +35,9 @@ final class Peer: Sendable {
     /// Whether the namespace has too many connections, so that this one must close after its responses.
     var isRefused: Bool { state.withLock { $0.isRefused } }
 
+    /// The API key of the client's certificate, once a call has logged in with it.
+    var loggedInKey: UInt64? { isLoginRecorded.load(ordering: .relaxed) ? certificate?.apiKey : nil }
+
     /// Reserves the memory for a part of a request.
     func reserve(for part: ByteBuffer) -> MemoryBudget.Reservation? {
         let bytes = part.readableBytes + 64

@@ -122,6 +122,7 @@ extension EtcdError {
         case let error as EtcdError: self = error
         case let error as ServiceError: self.init(rejection: error)
         case let error as TransactionError: self.init(store: error)
+        case let error as KeyValueError: self.init(put: error)
         case is CompactedError: self = .compacted
         case is FutureRevisionError: self = .futureRevision
         case is CancellationError: self = .stopped
@@ -141,6 +142,18 @@ extension EtcdError {
         case .cursorExpired: self = .compacted
         case .leaseNotFound: self = .leaseNotFound
         default: self.init(.internal, "gala: \(rejection.code.rawValue) \(rejection.detail)")
+        }
+    }
+
+    private init(put error: KeyValueError) {
+        switch error {
+        case .invalid(let field, let rule): self = .invalid(field, rule)
+        case .noLeader: self = .noLeader
+        case .outcomeUnknown: self = .timedOut
+        case .overloaded: self = .tooManyRequests
+        case .diskFull: self = .noSpace
+        case .stopping: self = .stopped
+        case .conditionFailed, .wrongType, .snapshotTooOld, .unreadable: self.init(.internal, "gala: \(error)")
         }
     }
 

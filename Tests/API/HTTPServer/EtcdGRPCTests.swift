@@ -83,6 +83,44 @@ import Testing
 
     // MARK: Keys
 
+    @Test func getsAndPutsWithoutATaskCheckScopePrefixSpaceAndRevocation() async throws {
+        try await NamespaceScene.runWithEtcd { scene, etcd in
+            let backend = scene.server.backend
+            let key = try await scene.key("read", "write", prefix: "a/", of: "etcd")
+            let reader = try await scene.key("read", of: "etcd")
+            let writer = try await scene.key("write", of: "etcd")
+            try await scene.serve(etcd) { port, _ in
+                try await GRPCTestClient.with(port: port) { client in
+                    func end(_ method: String, _ name: String, as key: TestAPIKey) async throws -> EtcdError? {
+                        client.token = key.secret
+                        return try await client.end(of: client.start(method, .key(name)))
+                    }
+                    // A key's first call needs a task.
+                    for key in [key, reader, writer] { _ = try await end("KV/Range", "a/1", as: key) }
+                    try await scene.server.readRevocations()
+                    let direct = backend.directCommits
+                    try await expectNil(end("KV/Put", "a/1", as: key))
+                    expectEqual(backend.directCommits, direct + 1)
+                    let refused = [
+                        ("KV/Put", "b", key), ("KV/Range", "b", key), ("KV/DeleteRange", "b", key),
+                        ("KV/Put", "a/1", reader), ("KV/DeleteRange", "a/1", reader), ("KV/Range", "a/1", writer),
+                    ]
+                    for (method, name, key) in refused {
+                        try await expectEqual(end(method, name, as: key), .permissionDenied, "\(method) \(name)")
+                    }
+                    backend.pressure = NodePressure(tightRanges: [KeyRange([0x00], [0xFF])])
+                    try await expectEqual(end("KV/Put", "a/1", as: key), .noSpace)
+                    backend.pressure = NodePressure()
+                    try await scene.revoke(key)
+                    for method in ["KV/Put", "KV/Range"] {
+                        try await expectEqual(end(method, "a/1", as: key), .invalidToken)
+                    }
+                    expectEqual(backend.directCommits, direct + 1)
+                }
+            }
+        }
+    }
+
     @Test func aLargeResponseIsStreamedFromOneRevision() async throws {
         try await NamespaceScene.runWithEtcd(namespace: "etcd") { scene, etcd in
             try await scene.serve(etcd) { port, _ in

@@ -42,6 +42,12 @@ final class APIKeyVerifier: Sendable {
             && verdict(on: key) == .holds
     }
 
+    /// Returns the caller of a certificate's key if that is known to be valid, without waiting.
+    func known(certified id: APIKeyID, now: Int64) -> Caller? {
+        guard let caller = certified.withLockedValue({ $0[id] }), let key = caller.key else { return nil }
+        return holds(key, now: now) ? caller : nil
+    }
+
     /// - Throws: 401, 403 if the creator has lost their rights, 429, or a store error.
     func caller(_ text: String, from address: String, now: Int64) async throws -> Caller {
         // An expired key stays in the cache, so that it is refused without a read.

@@ -27,6 +27,14 @@ extension Authentication {
         return try await keys.caller(secret, from: address, now: tokens.now())
     }
 
+    /// Like ``caller(certified:)``, but returns nil instead of waiting or throwing.
+    package func known(certified key: CertifiedKey) -> Caller? {
+        keys?.known(certified: APIKeyID(key.id), now: tokens.now())
+    }
+
+    /// Like ``caller(key:from:)``, but returns nil instead of waiting or throwing.
+    package func known(key secret: String) -> Caller? { keys?.verified.known(secret, now: .min).flatMap { known($0) } }
+
     /// Runs a route for an API key, if the route declares one of the key's scopes.
     ///
     /// A namespace's routes compare the namespace themselves. An organization in the path is compared here, and one that
