@@ -25,7 +25,6 @@ package final class DirectDonationHandler: Sendable {
     private let budget: MemoryBudget
     private let series: RequestMetrics.Series
     private let path = Array(DonationRoutes.path.utf8)
-    private let contentType = Array("application/json".utf8)
 
     package init(
         donations: Donations,
@@ -52,8 +51,7 @@ package final class DirectDonationHandler: Sendable {
         let head = request.head
         guard request.has(path, at: head.target),
             1...RequestKey.keyBytesLimit ~= head.idempotencyKey.count,
-            head.contentType.isEmpty || request.has(contentType, at: head.contentType)
-                || BodyMembers.isJSON(request.text(head.contentType)),
+            request.mayBeJSON,
             let caller = client.caller(request, authentication), let donor = caller.user
         else { return nil }
         let start = WallClock.monotonicNanoseconds()
@@ -113,7 +111,7 @@ package final class DirectDonationHandler: Sendable {
         let bytes = request.bytes
         if let plain = PlainGift.read(bytes.readableBytesUInt8Span.extracting(request.bodyRange)) { return plain }
         var errors = ValidationErrors()
-        guard let json = try? JSONParser.parse(ByteBuffer(bytes: request.body)),
+        guard let json = request.json,
             let gift = Body.read(json, &errors, GiftRequest.read), case .wallet = gift.source
         else { return nil }
         return (gift, BodyDigest.of(json))

@@ -13,19 +13,22 @@ import NIOCore
 /// logs are the same on both paths. Any request that is not trivial is declined without side effects.
 package struct DirectHandler: Sendable {
     package let keys: DirectKeyValueHandler
+    /// Nil on a node without namespaces.
+    let locks: DirectLockHandler?
     /// Nil on a node without donations.
     package let gifts: DirectDonationHandler?
     let positions: DirectPositionHandler?
     package let responseWriter: DirectResponseWriter
     let proxies: TrustedProxies
-    /// If set, donations and positions take the router path, and thus ``ConfigurationGate``, until it has read the
-    /// configuration.
+    /// If set, donations, positions and requests for locks take the router path, and thus ``ConfigurationGate``, until
+    /// it has read the configuration.
     private let poller: ConfigurationPoller?
     /// While it is closed, all requests take the router path, and thus ``RestoreMiddleware``.
     private let gate: RestoreGate?
 
     package init(
         keys: DirectKeyValueHandler,
+        locks: DirectLockHandler?,
         gifts: DirectDonationHandler?,
         positions: DirectPositionHandler?,
         responseWriter: DirectResponseWriter,
@@ -34,6 +37,7 @@ package struct DirectHandler: Sendable {
         gate: RestoreGate?
     ) {
         self.keys = keys
+        self.locks = locks
         self.gifts = gifts
         self.positions = positions
         self.responseWriter = responseWriter
@@ -56,7 +60,10 @@ package struct DirectHandler: Sendable {
         case .put:
             keys.begin(request, of: &client, reply)
                 ?? (poller?.isLoaded == false ? nil : positions?.begin(request, of: &client, reply))
-        case .post: poller?.isLoaded == false ? nil : gifts?.begin(request, of: &client, reply)
+        case .post:
+            poller?.isLoaded == false
+                ? nil : gifts?.begin(request, of: &client, reply) ?? locks?.beginLock(request, of: &client, reply)
+        case .delete: locks?.beginUnlock(request, of: &client, reply)
         case .other: nil
         }
     }
@@ -64,6 +71,8 @@ package struct DirectHandler: Sendable {
 
 /// A completely received request whose headers are unambiguous.
 struct DirectRequest {
+    private static let jsonType = Array("application/json".utf8)
+
     let head: PlainHead
     /// The connection's buffer, starting at the request's first byte.
     let bytes: ByteBuffer
@@ -80,6 +89,20 @@ struct DirectRequest {
     var bodyRange: Range<Int> { head.end..<head.length }
 
     var body: [UInt8] { withBytes(bodyRange) { Array($0) } }
+
+    /// The body as JSON, or nil if it is malformed or its `Content-Type` is another one.
+    var json: JSONInput? {
+        guard mayBeJSON, let body = bytes.getSlice(at: bytes.readerIndex + head.end, length: bodyRange.count) else {
+            return nil
+        }
+        return try? JSONParser.parse(body)
+    }
+
+    /// Whether the `Content-Type` is that of JSON, or absent.
+    var mayBeJSON: Bool {
+        head.contentType.isEmpty || has(Self.jsonType, at: head.contentType)
+            || BodyMembers.isJSON(text(head.contentType))
+    }
 
     /// Returns whether the bytes in `range` equal `text`.
     func has(_ text: [UInt8], at range: Range<Int>) -> Bool {

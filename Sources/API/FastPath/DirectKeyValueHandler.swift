@@ -21,7 +21,6 @@ package final class DirectKeyValueHandler: Sendable {
     private let operatorSeries: (reads: RequestMetrics.Series, writes: RequestMetrics.Series)
     private let namespaceSeries: (reads: RequestMetrics.Series, writes: RequestMetrics.Series)
     private let operatorRoot = Array("\(KeyInPath.root)/".utf8)
-    private let namespaceRoot = Array("/v1/namespaces/".utf8)
     private let keysSegment = Array("/kv/".utf8)
 
     package init(
@@ -56,7 +55,7 @@ package final class DirectKeyValueHandler: Sendable {
             let key = try? KeyInPath.key(encoded: target.path[target.keyStart...]),
             let caller = client.caller(request, authentication)
         else { return nil }
-        let view = target.namespace.flatMap { self.view(of: $0, for: caller, isRead: isRead) }
+        let view = target.namespace.flatMap { namespaces?.cached($0, for: caller, needing: isRead ? .read : .write) }
         guard
             target.namespace == nil ? caller.session == nil && caller.key == nil && caller.role == .admin : view != nil
         else { return nil }
@@ -100,14 +99,6 @@ package final class DirectKeyValueHandler: Sendable {
         )
     }
 
-    /// Returns nil unless the caller is an API key of this namespace, with the scope.
-    private func view(of name: String, for caller: Caller, isRead: Bool) -> NamespaceView? {
-        guard let key = caller.key, key.scopes.contains(isRead ? .read : .write), let view = namespaces?.cached(name),
-            view.namespace.id.rawValue == key.namespace
-        else { return nil }
-        return view.limited(to: key.prefix)
-    }
-
     /// Returns nil if the path is not that of a key. `namespace` is nil for `/v1/kv`. The key begins at `keyStart` in
     /// `path`, and is still percent-encoded.
     private func target(_ request: DirectRequest) -> (path: [UInt8], namespace: String?, keyStart: Int)? {
@@ -115,16 +106,8 @@ package final class DirectKeyValueHandler: Sendable {
             if path.count > operatorRoot.count, path.starts(with: operatorRoot) {
                 return (Array(path), nil, operatorRoot.count)
             }
-            let slash = UInt8(ascii: "/")
-            guard path.starts(with: namespaceRoot), let end = path[namespaceRoot.count...].firstIndex(of: slash),
-                path[end...].starts(with: keysSegment),
-                path[(end + keysSegment.count)...].contains(where: { $0 != slash })
-            else { return nil }
-            let name = String(
-                decoding: UnsafeRawBufferPointer(rebasing: path[namespaceRoot.count..<end]),
-                as: UTF8.self
-            )
-            return (Array(path), name, end + keysSegment.count)
+            guard let named = NamespacedPath(path, collection: keysSegment) else { return nil }
+            return (Array(path), named.namespace, named.nameStart)
         }
     }
 }

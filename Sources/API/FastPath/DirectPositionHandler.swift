@@ -2,7 +2,6 @@ import APIPositions
 package import APIRequestHandling
 package import DomainPositions
 import HTTPTypes
-import NIOCore
 
 /// Handles position reports on the fast path, entirely on the connection's event loop. See ``DirectHandler``.
 ///
@@ -13,7 +12,6 @@ package final class DirectPositionHandler: Sendable {
     private let limiter: RateLimiter
     private let series: RequestMetrics.Series
     private let path = Array(PositionRoutes.endpoint.path.utf8)
-    private let contentType = Array("application/json".utf8)
 
     package init(
         positions: Positions,
@@ -29,10 +27,7 @@ package final class DirectPositionHandler: Sendable {
 
     /// Starts handling a `PUT`. See ``DirectHandler/begin(_:of:_:)``.
     func begin(_ request: DirectRequest, of client: inout DirectClient, _ reply: DirectReply) -> DirectReceipt? {
-        let head = request.head
-        guard request.has(path, at: head.target), request.bodyRange.count <= PositionRoutes.bodyBytesLimit,
-            head.contentType.isEmpty || request.has(contentType, at: head.contentType)
-                || BodyMembers.isJSON(request.text(head.contentType)),
+        guard request.has(path, at: request.head.target), request.bodyRange.count <= PositionRoutes.bodyBytesLimit,
             let caller = client.caller(request, authentication), let user = caller.user
         else { return nil }
         let start = WallClock.monotonicNanoseconds()
@@ -54,11 +49,7 @@ package final class DirectPositionHandler: Sendable {
     }
 
     private static func read(_ request: DirectRequest) -> PositionReport? {
-        let bytes = request.bytes
         var errors = ValidationErrors()
-        guard let body = bytes.getSlice(at: bytes.readerIndex + request.head.end, length: request.bodyRange.count),
-            let json = try? JSONParser.parse(body)
-        else { return nil }
-        return Body.read(json, &errors, PositionReport.read)
+        return request.json.flatMap { Body.read($0, &errors, PositionReport.read) }
     }
 }

@@ -1,6 +1,6 @@
-import APIRequestHandling
+package import APIRequestHandling
 package import APISiteServices
-import KVService
+package import KVService
 package import KVStore
 import NIOCore
 
@@ -30,8 +30,11 @@ package enum DirectOutcome: Sendable {
     case written(Result<KeyVersion, KeyValueError>)
     /// The result of a donation.
     case given(Result<IdempotentResult, any Error>, Donations.Begun)
+    /// A lock that the caller now holds.
+    case granted(LockRequest)
     /// Success without a body.
     case noContent
+    case failed(Problem)
 }
 
 /// Delivers a request's outcome to its connection from any thread.
@@ -42,7 +45,12 @@ struct DirectReply: Sendable {
         self.connection = NIOLoopBound(connection, eventLoop: eventLoop)
     }
 
-    /// Must be called exactly once.
+    /// Hands a request that has had no effect to the router path, instead of ``give(_:)``.
+    func decline(_ request: DirectRequest) {
+        connection.eventLoop.execute { connection.value.route(request) }
+    }
+
+    /// Must be called exactly once, unless the request is declined.
     func give(_ outcome: DirectOutcome) {
         let eventLoop = connection.eventLoop
         // Outcomes usually arrive in batches on the connection's event loop. One that arrives synchronously must be

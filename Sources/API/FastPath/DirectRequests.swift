@@ -3,9 +3,10 @@ import APISiteServices
 package import NIOCore
 
 /// The fast path: serves the most frequent authenticated requests directly on the connection's event loop. These are
-/// unconditional `GET` and `PUT` of a single key, donations from a wallet, and positions. The request is parsed from
-/// the connection's bytes and the response is written as bytes, bypassing the HTTP parser, tasks and the router, which
-/// would dominate its cost. ``PlainHead`` defines which requests qualify, and ``DirectHandler`` handles them.
+/// unconditional `GET` and `PUT` of a single key, uncontended locks, donations from a wallet, and positions. The request
+/// is parsed from the connection's bytes and the response is written as bytes, bypassing the HTTP parser, tasks and the
+/// router, which would dominate its cost. ``PlainHead`` defines which requests qualify, and ``DirectHandler`` handles
+/// them.
 ///
 /// All other requests take the router path: their bytes are forwarded unchanged to the HTTP parser and the routes. So
 /// does a request that does not arrive in one read, or that exceeds the memory budget. The response is the same on both
@@ -257,6 +258,21 @@ package final class DirectRequests: ChannelDuplexHandler, RemovableChannelHandle
             // The client may have disconnected.
             if let context { write(head, body, context) }
         }
+        endResponse()
+    }
+
+    /// Puts the request in flight back before the unread input, from where it takes the router path.
+    func route(_ request: DirectRequest) {
+        guard receipt.take() != nil else { return }
+        var bytes = request.bytes
+        bytes.moveWriterIndex(to: bytes.readerIndex + request.head.length)
+        bytes.writeBuffer(&unread)
+        unread = bytes
+        framing = .forwarding(request.head.length)
+        endResponse()
+    }
+
+    private func endResponse() {
         guard let context else { return }
         isResponding = false
         connection.endDirectResponse()

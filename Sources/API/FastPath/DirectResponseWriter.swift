@@ -1,5 +1,6 @@
 package import APIRequestHandling
 import APISiteServices
+import APIStore
 import HTTPTypes
 import Hummingbird
 package import Logging
@@ -11,6 +12,12 @@ import NIOHTTP1
 ///
 /// A class, because it is large and shared by all connections.
 package final class DirectResponseWriter: Sendable {
+    /// The precomputed headers of a lock's grant.
+    private static let grantHeaders = ByteWriter.array { text in
+        for field in Caching.never.headers { text.appendField(field.name, field.value) }
+        text.appendField(.contentType, "application/json")
+    }
+
     package let budget: MemoryBudget
     private let logger: Logger
     /// Precomputed status lines for 200 through 204.
@@ -57,9 +64,14 @@ package final class DirectResponseWriter: Sendable {
         case .read(let result): return write(result, request, client, &head)
         case .written(let result): return write(result, request, client, &head)
         case .given(let result, let begun): return write(result, begun, request, client, &head)
+        case .granted(let grant):
+            let body = Array(NamespaceRoutes.grant.text(grant).readableBytesView)
+            writeHead(200, request, client, &head, bodyBytes: body.count) { $0.append(Self.grantHeaders) }
+            return Body(bytes: body)
         case .noContent:
             writeHead(204, request, client, &head) { _ in }
             return Body()
+        case .failed(let problem): return write(problem, request, client, &head)
         }
     }
 

@@ -7,7 +7,7 @@ import Glibc
 /// closes or upgrades the connection.
 struct PlainHead {
     enum Method {
-        case get, put, post, other
+        case get, put, post, delete, other
     }
 
     /// The reason why parsing failed.
@@ -58,9 +58,9 @@ struct PlainHead {
         guard end <= Self.bytesLimit, !isChunked || bodyBytes == nil else { throw .unclear }
     }
 
-    /// Whether the request may take the fast path: it is a `GET`, `PUT` or `POST` with an `Authorization` header,
-    /// without a query, and without a header that requires special handling. The token is not checked here.
-    var isSimple: Bool { isOrdinary && !hasQuery && !authorization.isEmpty && method != .other }
+    /// Whether the request may take the fast path: it is a `GET`, `PUT` or `POST` without a query, or a `DELETE`.
+    /// It has an `Authorization` header, and none that requires special handling. The token is not checked here.
+    var isSimple: Bool { isOrdinary && (!hasQuery || method == .delete) && !authorization.isEmpty && method != .other }
 
     /// The length of the whole request, unless it is chunked.
     var length: Int { end + (bodyBytes ?? 0) }
@@ -91,7 +91,9 @@ struct PlainHead {
             method = .post
             try skip("POST ", bytes)
         case (UInt8(ascii: "P"), _): try skip("PATCH ", bytes)
-        case (UInt8(ascii: "D"), _): try skip("DELETE ", bytes)
+        case (UInt8(ascii: "D"), _):
+            method = .delete
+            try skip("DELETE ", bytes)
         case (UInt8(ascii: "H"), _): try skip("HEAD ", bytes)
         case (UInt8(ascii: "O"), _): try skip("OPTIONS ", bytes)
         default: throw .unclear

@@ -10,7 +10,7 @@ struct HandlerBuilder {
     /// The names of the router's wildcards in metrics and logs.
     private static let routeLabels = [
         KeyValueRoutes.pattern: "/v1/kv/{key}", NamespaceRoutes.keyPattern: "/v1/namespaces/{namespace}/kv/{key}",
-        "/v1/namespaces/{namespace}/locks/**": "/v1/namespaces/{namespace}/locks/{lock}",
+        NamespaceRoutes.lockPattern: "/v1/namespaces/{namespace}/locks/{lock}",
     ]
 
     private let services: APIServices
@@ -144,7 +144,7 @@ struct HandlerBuilder {
         return pageServices
     }
 
-    /// Returns the handler that serves keys, gifts and positions without the router.
+    /// Returns the handler that serves keys, locks, gifts and positions without the router.
     func directHandler(serverName: String, logger: Logger) -> DirectHandler {
         let site = options.hasSite ? platform : nil
         return DirectHandler(
@@ -157,6 +157,14 @@ struct HandlerBuilder {
                 writeTimeout: options.writeTimeout,
                 observation: observation
             ),
+            locks: platform.map { platform in
+                DirectLockHandler(
+                    namespaces: platform.namespaces,
+                    authentication: sessions.authentication,
+                    limits: userLimit,
+                    observation: observation
+                )
+            },
             gifts: site.map { platform in
                 DirectDonationHandler(
                     donations: platform.donations,

@@ -10,6 +10,9 @@ struct LockPosition {
 
 /// The assumptions under which one commit grants a free lock. The commit validates them.
 struct LockVacancy {
+    /// An older guess is more often wrong, and costs the replicas more to validate.
+    static let maxAge = Duration.seconds(2)
+
     /// All slots but the first were empty at this timestamp.
     let since: Timestamp
     /// Whether the lease has an attachment to the lock, from an earlier request.
@@ -34,8 +37,6 @@ struct LockContender {
         }
     }
 
-    /// An older guess is more often wrong, and costs the replicas more to validate.
-    private static let maxVacancyAge = Duration.seconds(2)
     /// How often a waiter checks that it is still queued and authorized.
     private static let checkInterval = Duration.seconds(2)
 
@@ -77,10 +78,11 @@ struct LockContender {
     private func attemptToJoin(_ willQueue: () async throws -> Void) async throws -> LockPosition {
         let attempt = try await database.transact { try await takeIfFree(in: $0) }
         guard let queue = attempt.value else {
-            let entry = StoredEntry(.bytes(content), version: attempt.timestamp)
-            let request = LockRequest(EntryPage.Entry(key: row(slot: 0), entry: entry))
-            cache.noteHolder(request, isAlone: true)
-            return LockPosition(request: request, predecessor: nil, timestamp: attempt.timestamp)
+            return LockPosition(
+                request: noteTaken(at: attempt.timestamp),
+                predecessor: nil,
+                timestamp: attempt.timestamp
+            )
         }
         if let position = queue.position { return position }
         try await willQueue()
@@ -92,12 +94,35 @@ struct LockContender {
         }
     }
 
+    /// Takes a lock that this node expects to be free; see ``NamespaceView/beginGuess(trace:_:reply:)``.
+    func beginTaking(trace: String, reply: @escaping NamespaceView.GuessReply<LockRequest>) -> Permit? {
+        guard let (vacancy, lease) = try? guessVacancy() else { return nil }
+        return view.beginGuess(trace: trace) { transaction in
+            try take(vacancy, for: lease, in: transaction)
+        } reply: { result in
+            reply(result.map { $0.map(noteTaken) })
+        }
+    }
+
+    private func guessVacancy() throws -> (LockVacancy, Lease)? {
+        guard let vacancy = cache.takeVacancy(of: name, for: id, view.runtime.leases),
+            vacancy.since > database.estimatedNow.retreated(by: LockVacancy.maxAge),
+            let lease = try view.cachedLease(id), !view.lacksSpace
+        else { return nil }
+        return (vacancy, lease)
+    }
+
+    /// Returns the request that has taken the free lock in a commit.
+    private func noteTaken(at timestamp: Timestamp) -> LockRequest {
+        let entry = StoredEntry(.bytes(content), version: timestamp)
+        let request = LockRequest(EntryPage.Entry(key: row(slot: 0), entry: entry))
+        cache.noteHolder(request, isAlone: true)
+        return request
+    }
+
     /// Returns nil if the transaction takes the lock, and otherwise the queue.
     private func takeIfFree(in transaction: Transaction) async throws -> Queue? {
-        if let vacancy = cache.takeVacancy(of: name, for: id, view.runtime.leases),
-            vacancy.since > database.estimatedNow.retreated(by: Self.maxVacancyAge),
-            let lease = try view.cachedLease(id), (try? view.checkSpace()) != nil
-        {
+        if let (vacancy, lease) = try guessVacancy() {
             try take(vacancy, for: lease, in: transaction)
             return nil
         }

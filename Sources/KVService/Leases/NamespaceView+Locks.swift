@@ -19,6 +19,14 @@ package struct LockRequest: Hashable, Sendable {
         row = item.key
     }
 
+    /// Deletes the request's row, and refuses the transaction if it is gone. The attachment stays, until the lease asks
+    /// for the lock again or is pruned.
+    fileprivate func delete(in transaction: Transaction) {
+        transaction.check(row, .hasVersion(token))
+        transaction.delete(row)
+        transaction.allowExpiryReserve()
+    }
+
     static func inOrderOfArrival(_ rows: [EntryPage.Entry]) -> [LockRequest] {
         rows.map(LockRequest.init).sorted { $0.token < $1.token }
     }
@@ -51,13 +59,8 @@ extension NamespaceView {
         staysQueued: Bool = false,
         isRevoked: () async -> Bool = { false }
     ) async throws -> LockRequest {
-        try scope.check(lockName: name)
-        guard value.count <= ServiceLimits.lockValueBytes else {
-            throw ServiceError.invalid("value", "must be at most \(ServiceLimits.lockValueBytes) bytes")
-        }
-        try checkNotWaiting()
+        let contender = try contender(for: name, lease: id, value: value)
         let deadline = database.now + wait
-        let contender = LockContender(view: self, name: name, id: id, value: value)
         var permit: Permit?
         defer { withExtendedLifetime(permit) {} }
         var position = try await keys.admitted {
@@ -85,10 +88,37 @@ extension NamespaceView {
         } catch is TransactionError {
             throw TransactionError.unknown
         }
+        return try grant(position.request)
+    }
+
+    /// Takes a lock without a task, if this node expects it to be free. See ``beginGuess(trace:_:reply:)``.
+    package func beginLock(
+        _ name: [UInt8],
+        lease id: LeaseID,
+        value: [UInt8],
+        trace: String,
+        reply: @escaping GuessReply<LockRequest>
+    ) -> Permit? {
+        try? contender(for: name, lease: id, value: value).beginTaking(trace: trace) { [self] result in
+            // If the epoch has ended, the repeated request reports that.
+            reply(result.map { request in request.flatMap { try? grant($0) } })
+        }
+    }
+
+    private func contender(for name: [UInt8], lease id: LeaseID, value: [UInt8]) throws -> LockContender {
+        try scope.check(lockName: name)
+        guard value.count <= ServiceLimits.lockValueBytes else {
+            throw ServiceError.invalid("value", "must be at most \(ServiceLimits.lockValueBytes) bytes")
+        }
+        try checkNotWaiting()
+        return LockContender(view: self, name: name, id: id, value: value)
+    }
+
+    private func grant(_ request: LockRequest) throws -> LockRequest {
         try runtime.checkCurrent(epoch: namespace.epoch, or: .leaseNotFound)
-        runtime.locks.noteHolder(position.request)
+        runtime.locks.noteHolder(request)
         runtime.count { $0.lockGrants += 1 }
-        return position.request
+        return request
     }
 
     /// Returns the holder of a lock, or nil if it is free.
@@ -134,6 +164,23 @@ extension NamespaceView {
         return try await unlock(name) { queue in queue.first.flatMap { $0.token == token ? $0 : nil } }
     }
 
+    /// Releases a lock without a task, if this node knows the token's grant. See ``beginGuess(trace:_:reply:)``.
+    package func beginUnlock(
+        _ name: [UInt8],
+        token: Timestamp,
+        trace: String,
+        reply: @escaping GuessReply<Timestamp>
+    ) -> Permit? {
+        guard (try? scope.check(lockName: name)) != nil, let granted = runtime.locks.holder(of: name, token: token)
+        else { return nil }
+        return beginGuess(trace: trace) { transaction in
+            granted.delete(in: transaction)
+        } reply: { [runtime] result in
+            if case .success(_?) = result { runtime.locks.noteRelease(of: granted) }
+            reply(result)
+        }
+    }
+
     /// Releases a lease's lock, or ends its wait.
     @discardableResult
     package func unlock(_ name: [UInt8], lease: LeaseID) async throws -> Bool {
@@ -171,14 +218,11 @@ extension NamespaceView {
         }
     }
 
-    /// The attachment stays, until the lease asks for the lock again or is pruned.
     private func delete(_ request: LockRequest, _ addChecks: (Transaction) -> Void) async throws -> Bool {
         do {
             _ = try await database.transact { transaction in
                 addChecks(transaction)
-                transaction.check(request.row, .hasVersion(request.token))
-                transaction.delete(request.row)
-                transaction.allowExpiryReserve()
+                request.delete(in: transaction)
             }
             runtime.locks.noteRelease(of: request)
             return true

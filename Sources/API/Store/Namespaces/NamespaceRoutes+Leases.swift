@@ -1,8 +1,8 @@
-import APIRequestHandling
+package import APIRequestHandling
 import APISharedServices
 import HTTPTypes
 import Hummingbird
-import KVService
+package import KVService
 import KVStore
 import ServiceLifecycle
 
@@ -138,48 +138,11 @@ extension NamespaceRoutes {
         ]
     }
 
-    private static let grant = ResponseSchema<LockRequest>("LockGrant", members(of: { $0 }))
+    package static let grant = ResponseSchema<LockRequest>("LockGrant", members(of: { $0 }))
     private static let lock = ResponseSchema<LockState>(
         "Lock",
         members(of: { $0.holder }) + [.integer("waiters") { Int64($0.waiters) }]
     )
-
-    private struct LockBody {
-        let lease: LeaseID
-        let value: [UInt8]
-        let wait: Duration
-        let staysQueued: Bool
-
-        init(_ body: inout Body) {
-            lease = body.required("lease", LeaseRule(), "The lock is released when it ends.")
-            value = body.optional("value", Base64Rule(), or: [], "Shown to others, such as a leader's address.")
-            let seconds = body.optional("waitSeconds", IntegerRule.integer(0...ServiceLimits.waitSeconds))
-            wait = .seconds(seconds ?? 0)
-            staysQueued = body.optional("stayQueued", .rareFlag, or: false, "Keeps the place in the queue after a 409.")
-        }
-    }
-
-    private struct LeaseRule: Rule {
-        var schema: Schema { KeySchemas.number }
-        var example: JSONInput { .string("471859200000000001") }
-
-        func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> LeaseID? {
-            if case .string(let text) = input, let id = LeaseID(text) { return id }
-            errors.add("must be the id of a lease, as a string")
-            return nil
-        }
-    }
-
-    private struct Base64Rule: Rule {
-        var schema: Schema { KeySchemas.base64 }
-        var example: JSONInput { .string("MTAuMC4wLjc=") }
-
-        func read(_ input: JSONInput, _ errors: inout ValidationErrors) -> [UInt8]? {
-            if case .string(let text) = input, let bytes = Base64.decodePadded(text) { return bytes }
-            errors.add("must be base64 with padding")
-            return nil
-        }
-    }
 
     /// Waits for a lock for up to `body.wait`. The wait ends early if the caller's access token or API key ends.
     private func waitForLock(_ name: [UInt8], _ body: LockBody, _ context: APIContext) async throws -> LockRequest {
@@ -219,6 +182,7 @@ extension NamespaceRoutes {
                 """,
             for: .admins,
             texts: Self.lockTexts,
+            bodyBytesLimit: LockBody.bytesLimit,
             body: LockBody.init,
             reply: .value(Self.grant)
         ) { call in

@@ -32,6 +32,8 @@ package struct NamespaceRoutes: CoreRouteGroup {
     static let root = "/v1/namespaces/{namespace}"
     /// The router's pattern of a key's path.
     package static let keyPattern = root + "/kv/**"
+    /// The router's pattern of a lock's path.
+    package static let lockPattern = root + "/locks/**"
 
     let service: NamespaceService
     let sessions: Sessions
