@@ -57,7 +57,7 @@ SETS = {
     "indexes": Set("index upkeep and backfills", "Indexes/*.patch", "galasim run --workload indexes", 500),
     "namespaces": Set("watches, leases and locks", "Namespaces/*.patch", "galasim run --workload namespaces", 300),
     "progress": Set("their deadlines", "Progress/*.patch", "galasim run --workload progress", 50),
-    "leases": Set("the ages of leases after a restart", "Leases/*.patch", TESTS, None),
+    "leases": Set("the ages of leases, and etcd's mutexes", "Leases/*.patch", TESTS, None),
     "payment-gateway": Set("the budget of gateway calls", "PaymentGateway/*.patch", TESTS, None),
     "gaps": Set("lost payments and renewals", "Gaps/*.patch", TESTS, None),
     "background": Set("pacing and shared commits of jobs", "Background/*.patch", TESTS, None),

@@ -12,12 +12,18 @@ extension EtcdAPI {
     private enum DirectCall {
         case get(RangeRequest)
         case put(PutRequest)
+        case delete(key: [UInt8])
+        case lock(MutexRequest)
 
         init?(_ step: Step) {
             switch step {
             case .range(let request) where request.readsOneValue: self = .get(request)
             case .put(let request) where request.isPlain: self = .put(request)
-            default: return nil
+            case .delete(let request) where request.span.isOneKey && !request.returnsPrevious:
+                self = .delete(key: request.span.key)
+            default:
+                guard let request = MutexRequest(step) else { return nil }
+                self = .lock(request)
             }
         }
     }
@@ -38,6 +44,8 @@ extension EtcdAPI {
         switch direct {
         case .get(let request): return beginGet(request, in: view, completion)
         case .put(let request): return beginPut(request, in: view, completion)
+        case .delete(let key): return beginDelete(key, in: view, completion)
+        case .lock(let request): return beginLock(request, in: view, completion)
         }
     }
 
@@ -71,6 +79,38 @@ extension EtcdAPI {
                 completion(.success(Reply(answer: answer(.put(previous: nil), committedAt: revision))))
             case .failure(.overloaded): completion(.success(nil))
             case .failure(let error): completion(.failure(EtcdError(error)))
+            }
+        }
+    }
+
+    private func beginDelete(
+        _ key: [UInt8],
+        in view: NamespaceView,
+        _ completion: @escaping DirectCompletion
+    ) -> Permit? {
+        view.beginDelete(key, trace: Self.noTrace) { [self] result in
+            switch result {
+            case .success(let revision?):
+                completion(.success(Reply(answer: answer(.delete(count: 1, previous: []), committedAt: revision))))
+            case .success(nil): completion(.success(nil))
+            case .failure(let error): completion(Self.result(after: error))
+            }
+        }
+    }
+
+    private func beginLock(
+        _ request: MutexRequest,
+        in view: NamespaceView,
+        _ completion: @escaping DirectCompletion
+    ) -> Permit? {
+        view.beginRetaking(request.key, among: request.contenders, lease: request.lease, trace: Self.noTrace) {
+            [self] result in
+            switch result {
+            case .success(let record?):
+                let content = MutexRequest.result(ofSoleContender: record)
+                completion(.success(Reply(answer: answer(content, committedAt: record.modified))))
+            case .success(nil): completion(.success(nil))
+            case .failure(let error): completion(Self.result(after: error))
             }
         }
     }

@@ -64,6 +64,7 @@ extension EtcdAPI {
         let bytes = body.sizeBytes + 256 * step.size
         var outcome = try await evaluateInTurn(deferred?.transaction ?? step, in: view, bytes: bytes)
         try await deferred?.complete(&outcome, in: view)
+        MutexRequest(step)?.note(outcome, in: view)
         let result = outcome.result
         let timestamp = outcome.timestamp
         let revision = result.followsWrite ? timestamp : try await view.revision(at: timestamp)

@@ -44,6 +44,11 @@ extension NamespaceView {
     /// Makes a key that the transaction writes end with a lease that it requires.
     func attach(key row: [UInt8], to lease: Lease, in transaction: Transaction) async throws {
         let isNew = try await transaction.get(layout.attachment(of: row, to: lease.id)) == nil
+        try attach(key: row, to: lease, isNew: isNew, in: transaction)
+    }
+
+    /// Like ``attach(key:to:in:)``, for a caller that knows whether the attachment exists at the commit.
+    func attach(key row: [UInt8], to lease: Lease, isNew: Bool, in transaction: Transaction) throws {
         try attach(row, to: lease, isNew: isNew, in: transaction)
         transaction.put([], at: layout.key(.marks, row[NamespaceKeys.headerBytes...]))
     }

@@ -94,6 +94,7 @@ final class NamespaceRuntime: Sendable {
     let renewals: RenewalBatcher
     let leases = LeaseCache()
     let locks = LockCache()
+    let mutexes = MutexCache()
     private let state = Mutex(State())
     /// Counts the requests that have succeeded after ``waitForAdmission(bytes:reading:)``.
     private let successes = Atomic(0)

@@ -171,9 +171,9 @@ public final class Transaction {
     }
 
     /// Makes the transaction commit only if nothing in a range was written after a timestamp, as if it had scanned the
-    /// range then. That timestamp becomes its snapshot, so it must not have read anything.
+    /// range then. That timestamp becomes its snapshot, so it must not have another one.
     package func require(_ range: KeyRange, unchangedSince timestamp: Timestamp) {
-        precondition(snapshot == nil, "a transaction has only one snapshot")
+        precondition(snapshot == nil || snapshot?.timestamp == timestamp, "a transaction has only one snapshot")
         snapshot = Snapshot(backend, at: timestamp)
         ranges.append(range)
     }
