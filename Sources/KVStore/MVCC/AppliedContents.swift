@@ -24,9 +24,7 @@ struct AppliedContents: PartitionContents {
 
     /// The read at a timestamp that follows a failure meets the error again, and reports it.
     func lastCommits(in range: KeyRange) -> CommitBounds? {
-        guard let namespace = Timeline.namespace(of: range) else { return nil }
-        let request = ChangesRequest(range: range, after: .max, through: .max, limit: ScanLimit())
-        return try? cacheOnly { try machine.reader.commits(of: namespace, for: request, machine.facts) }
+        try? cacheOnly { try machine.lastCommits(in: range) }
     }
 
     func holder(against claims: Claims, except attempt: TransactionID?) -> (holder: IntentHolder, key: [UInt8])? {

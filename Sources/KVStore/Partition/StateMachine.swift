@@ -30,6 +30,8 @@ public final class StateMachine {
     private(set) var hasMissed = false
     /// Whether the last batch has ended within the large values of an entry.
     private(set) var hasPaused = false
+    /// The last result of ``lastCommits(in:)``. It is valid until another entry is applied.
+    var knownCommits: (range: KeyRange, applied: LogPosition, bounds: CommitBounds?)?
     /// Whether the in-memory state matches the engine.
     var matchesEngine: Bool { !isOutdated }
 

@@ -74,6 +74,18 @@ extension Database {
     }
 }
 
+extension StateMachine {
+    /// Returns the bounds after all applied commits to a namespace's keys and locks. Nil unless the timeline is complete.
+    func lastCommits(in range: KeyRange) throws(StateMachineError) -> CommitBounds? {
+        if let known = knownCommits, known.applied == state.position, known.range == range { return known.bounds }
+        guard let namespace = Timeline.namespace(of: range) else { return nil }
+        let request = ChangesRequest(range: range, after: .max, through: .max, limit: ScanLimit())
+        let bounds = try reader.commits(of: namespace, for: request, facts)
+        knownCommits = (range, state.position, bounds)
+        return bounds
+    }
+}
+
 extension PartitionReader {
     /// Returns nil unless the timeline is complete. All commits up to the snapshot must be applied.
     func commits(
