@@ -26,6 +26,29 @@ struct RevisionTests {
         try await expectEqual(shop.present().revision, deleted)
     }
 
+    /// Returns nil if the read cannot begin without a task.
+    private func recordWithoutTask(of key: String, _ view: NamespaceView) throws -> CurrentRecord? {
+        let result = Mutex<Result<CurrentRecord, any Error>?>(nil)
+        _ = view.beginRecordRead(of: b(key)) { found in result.withLock { $0 = found } }
+        return try result.withLock { $0 }?.get()
+    }
+
+    @Test func aReadWithoutATaskHasTheRevisionOnceTheNodeKnowsTheHistory() async throws {
+        let (earlier, created) = try await make()
+        let written = try await created.put("a")
+        let last = try await created.put("b")
+        let world = World(earlier.model)
+        let shop = try await world.shop
+        try expectNil(recordWithoutTask(of: "a", shop))
+        try await expectEqual(shop.record(of: b("a")).revision, last)
+        let found = try require(try recordWithoutTask(of: "a", shop))
+        expectEqual(found.record?.modified, written)
+        expectEqual(found.revision, last)
+        try expectNil(recordWithoutTask(of: "a", shop.limited(to: b("b"))))
+        try await world.service.delete("shop")
+        expectThrows(ServiceError(.namespaceNotFound)) { try recordWithoutTask(of: "a", shop) }
+    }
+
     /// Returns a namespace without its ``HistoryRecord``, as stored below level 6, on a node that has just started.
     private func makeWithoutHistoryRecord() async throws -> (World, NamespaceView) {
         let (earlier, shop) = try await make()
@@ -59,6 +82,7 @@ struct RevisionTests {
         let shop = try await world.after(kind).shop
         let revision = try await shop.present().revision
         expectComparison(revision, >, put)
+        try await expectEqual(shop.record(of: b("a")).revision, revision)
         await expectThrows(CompactedError(floor: revision)) { try await shop.value(at: put) }
         try await shop.put("a", "2")
         try await expectEqual(shop.value(at: revision), "1")

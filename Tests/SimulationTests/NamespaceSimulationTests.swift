@@ -13,6 +13,8 @@ import Testing
         let required: Set = [
             "events", "cursors expired", "large transactions", "reverse listings", "transactions repeated", "renewals",
             "fenced writes", "released tokens refused", "tokens of ended leases refused", "clocks confirmed",
+            "reads without a timestamp", "reads with a timestamp", "shared reads", "repeated reads",
+            "declined reads", "waits for a revision",
             "partitions: split", "partitions: merge", "partitions: abandoned split", "compactions", "progress reports",
             "usages compared", "shared puts", "puts over the quota",
         ]

@@ -24,7 +24,13 @@ import Testing
         for kind in coverage.kinds where kind.name != "phase" {
             expectComparison(kind.count, >, 0, "\(kind.name) never happened")
         }
-        for count in coverage.transactions { expectComparison(count.count, >, 0, "\(count.name): none") }
+        // Only a namespace has a revision, so `NamespaceSimulationTests` requires these.
+        let ofRevisions = [
+            "reads without a timestamp", "reads with a timestamp", "declined reads", "waits for a revision",
+        ]
+        for count in coverage.transactions where !ofRevisions.contains(count.name) {
+            expectComparison(count.count, >, 0, "\(count.name): none")
+        }
         expectComparison(coverage.answered, >, 20_000)
         expectComparison(coverage.unknown, >, 100)
         expectComparison(coverage.refused, >, 10)

@@ -15,6 +15,7 @@ struct FuzzRequests: FuzzTarget {
         checks: [.init(key: [4], .isAbsent)],
         changes: [.init(key: [5], .put([6])), .init(key: [7], .add(.init(-1, floor: -5, ceiling: 5)))]
     )
+    private static let namespace = [KeySpace.namespaces] + [UInt8](repeating: 1, count: 8)
     private static let age = TransactionAge(milliseconds: 1, tieBreak: 2)
 
     static func seeds() throws -> [[UInt8]] {
@@ -73,6 +74,7 @@ struct FuzzRequests: FuzzTarget {
             .read(keys: [[1]], at: Timestamp(8), attempt: nil, valueBytes: 25),
             .scan(KeyRange([1], [9]), at: Timestamp(8), limit: ScanLimit(entries: 10, valueBytes: 25)),
             .scan(KeyRange([1], [9]), at: Timestamp(8), limit: .counting),
+            .revisionRead(RevisionRead(keys: [namespace + [1, 7], namespace + [2, 8]], floor: Timestamp(6))),
             .commitOnce(once), .prepare(prepare), .commit(commit),
             .resolve(id, anchor: [5], .committed(Timestamp(9))), .resolve(id, anchor: [5], .rolledBack),
             .decide(id, primary: [5], mustEnd: true), .settle(id, primary: [5]), .changes(changes),
@@ -93,6 +95,7 @@ struct FuzzRequests: FuzzTarget {
             .bounds(bounds), .sizes(SizeChangePage(difference: sizes, through: Timestamp(9))),
             .timestamps(first: Timestamp(7)), .entries([value, nil, counter]), .page(page), .outcome(.done),
             .entries([value.truncated(to: 1)]), .page(page.projected(by: .counting)),
+            .revised(RevisedEntries(revision: Timestamp(6), entries: [value, nil])), .needsTimestamp,
             .expired, .moved(to: NodeID(2), mayHappen: true), .moved(to: nil, mayHappen: false), .died(key: [1]),
             .timedOut(key: [1, 2]), .overloaded, .diskFull, .invalid(FieldError("a field", "has a rule")), .tooOld,
             .unreadable("a row is damaged"),

@@ -8,7 +8,7 @@ struct TransactionPlan {
         case snapshot
         /// Reads keys and ranges at an earlier timestamp.
         case historicalRead(Timestamp)
-        /// Reads the latest value of one key.
+        /// Reads the latest value of the first key. Reads of the other keys only arrive in the same round.
         case latest
         /// Reads, then commits the draft returned by ``TransactionPlan/change``.
         case change

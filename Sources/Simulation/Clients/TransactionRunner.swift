@@ -133,6 +133,7 @@ final class TransactionRunner {
         world.trace.note(.asked, process.node.rawValue, text: "\(name) sends to \(process.node), attempt \(turn)")
         switch plan.mode {
         case .latest:
+            for key in plan.reads.dropFirst() { loop.latest(of: key, patience: requestTimeout) { _ in } }
             loop.latest(of: plan.reads[0], patience: requestTimeout) { [self] result in
                 deliver(turn) { [self] in
                     switch result {

@@ -33,7 +33,8 @@ final class TransactionRegisterWorkload: TransactionWorkload {
         writes += 1
         let value = "v\(writes)"
         switch chance.below(100) {
-        case 0..<40: return get(name, chance.percent(70) ? .latest : .snapshot, timeout)
+        case 0..<12: return get(name, .latest, beside: names, timeout)
+        case 12..<40: return get(name, chance.percent(60) ? .latest : .snapshot, timeout)
         case 40..<55: return put(name, value, beside: [], timeout)
         case 55..<65: return put(name, value, beside: (0..<chance.from(1...3)).map { _ in chance.pick(names) }, timeout)
         case 65..<75: return delete(name, timeout)
@@ -61,8 +62,17 @@ final class TransactionRegisterWorkload: TransactionWorkload {
 
     // MARK: Jobs
 
-    private func get(_ name: String, _ mode: TransactionPlan.Mode, _ timeout: Duration) -> TransactionJob {
-        let plan = TransactionPlan(mode: mode, reads: [TransactionKeys.key(name)], timeout: timeout)
+    private func get(
+        _ name: String,
+        _ mode: TransactionPlan.Mode,
+        beside others: [String] = [],
+        _ timeout: Duration
+    ) -> TransactionJob {
+        let plan = TransactionPlan(
+            mode: mode,
+            reads: ([name] + others).map { TransactionKeys.key($0) },
+            timeout: timeout
+        )
         return job(plan, name, .get) { [unowned self] verdict in
             guard case .committed(_, let view) = verdict else { return nil }
             if let entry = view.entries[0], let value = Self.text(entry) { note(value, at: entry.version) }

@@ -136,6 +136,10 @@ struct WorldTransactionCounts {
             ("waits", nodes.waits), ("deaths", nodes.deaths), ("questions", nodes.questions),
             ("resolutions", nodes.resolutions), ("retries", nodes.retries), ("timestamps", nodes.timestamps),
             ("pieces collected", nodes.collections), ("scans for subscribers", nodes.changeScans),
+            ("shared reads", nodes.sharedReads), ("repeated reads", nodes.repeatedReads),
+            ("rerouted reads", nodes.reroutedReads), ("reads without a timestamp", nodes.readsWithoutTimestamp),
+            ("declined reads", nodes.declinedReads), ("reads with a timestamp", nodes.readsWithTimestamp),
+            ("waits for a revision", nodes.revisionWaits),
         ]
     }
 }

@@ -47,6 +47,7 @@ final class RevisionClients: Sendable {
             group.addTask { try await self.putRepeatedly() }
             for _ in 0..<2 {
                 group.addTask { try await self.repeating(upTo: 600) { view, _ in try await self.read(view) } }
+                group.addTask { try await self.repeating(upTo: 300) { view, _ in try await self.readSingleKeys(view) } }
                 group.addTask { try await self.repeating(upTo: 400) { try await RevisionStream(self, $0, $1).run() } }
             }
             group.addTask { try await self.repeating(upTo: 2_500) { view, _ in try await self.compact(view) } }
@@ -161,14 +162,13 @@ final class RevisionClients: Sendable {
         let present = try await present(of: view)
         _ = try await records(of: view, at: present.revision, present)
         _ = try await records(of: view, at: pastRevision(upTo: present), present)
-        if connection.percent(25) { try await readSingleKeys(view) }
     }
 
-    /// Concurrent reads share one request.
+    /// Concurrent reads share one request. It needs no timestamp while the namespace is in one partition.
     private func readSingleKeys(_ view: NamespaceView) async throws {
         let before = latest
         try await withThrowingTaskGroup(of: Void.self) { group in
-            for key in Self.keys {
+            for key in Self.keys where connection.percent(50) {
                 group.addTask { [self] in
                     let (record, revision) = try await view.record(of: key)
                     note(revision, after: before)
