@@ -13,6 +13,15 @@ import Testing
         expectEqual(PercentEncoding.encode("Az09-_".utf8), "Az09-_")
     }
 
+    /// Otherwise the parser derives the name by reflection at each start, which nearly doubles the time of a command.
+    @Test func everyCommandStatesItsName() {
+        var commands: [any ParsableCommand.Type] = [Galactl.self]
+        while let command = commands.popLast() {
+            expect(command.configuration.commandName != nil, "\(command)")
+            commands += command.configuration.subcommands
+        }
+    }
+
     @Test func tablesAreAsWideAsTheirCells() {
         let table = Table(["NODE", "STATE"], [["1", "up"], ["100000", "down"]])
         expectEqual(table.text, "NODE    STATE\n1       up\n100000  down\n")

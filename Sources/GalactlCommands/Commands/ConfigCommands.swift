@@ -37,6 +37,7 @@ struct ConfigCommands: AsyncParsableCommand {
 
     struct Get: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "get",
             abstract: "Show one setting, those that are set for the cluster, or all.",
             discussion: "EXAMPLES\n  galactl config get\n  galactl config get --all\n  galactl config get log.level"
         )
@@ -128,6 +129,7 @@ struct ConfigCommands: AsyncParsableCommand {
 
     struct Unset: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "unset",
             abstract: "Remove a setting's stored value. Nodes return to their own value, or to the default.",
             discussion: "EXAMPLE\n  galactl config unset log.level"
         )
@@ -148,6 +150,7 @@ struct ConfigCommands: AsyncParsableCommand {
 
     struct History: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "history",
             abstract: "List the changes, newest first.",
             discussion: "EXAMPLES\n  galactl config history\n  galactl config history log.level --limit 5"
         )
@@ -174,6 +177,7 @@ struct ConfigCommands: AsyncParsableCommand {
 
     struct Rollback: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "rollback",
             abstract: "Restore all values as they were after a version.",
             discussion: """
                 The rollback is a new version, so it can be rolled back too. It neither holds nor releases effects.

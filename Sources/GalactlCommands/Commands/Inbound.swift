@@ -7,6 +7,7 @@ import NIOHTTP1
 /// The delivery command of a mail server. Its exit codes are those of `sysexits.h`, which Postfix and Exim interpret.
 struct Inbound: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "inbound",
         abstract: "Sign the mail on standard input and forward it to the cluster.",
         discussion: """
             For a pipe in a mail server's aliases. It needs a copy of the nodes' inbound.secrets file, and no token. \

@@ -41,6 +41,7 @@ struct JobCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List dead or waiting jobs.",
             discussion: """
                 A job is dead after many failed attempts. Check its last error, fix the cause and replay it.
@@ -77,6 +78,7 @@ struct JobCommands: AsyncParsableCommand {
 
     struct Replay: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "replay",
             abstract: "Run one job, or all dead jobs, now.",
             discussion: """
                 EXAMPLES
@@ -106,6 +108,7 @@ struct JobCommands: AsyncParsableCommand {
             """
 
         static let configuration = CommandConfiguration(
+            commandName: "drop",
             abstract: "Remove one job, or all dead jobs, without running them.",
             discussion: """
                 \(consequences)

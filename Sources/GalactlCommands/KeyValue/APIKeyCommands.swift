@@ -50,6 +50,7 @@ struct APIKeyCommands: AsyncParsableCommand {
 
     struct Create: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "create",
             abstract: "Create an API key and print its secret, which is shown only once.",
             discussion: """
                 A namespace's scopes are read and write. An organization's are gifts:read, tickets:read, gifts:record \
@@ -94,6 +95,7 @@ struct APIKeyCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List API keys, without their secrets.",
             discussion: "EXAMPLE\n  galactl api-key list --namespace shop"
         )
@@ -112,6 +114,7 @@ struct APIKeyCommands: AsyncParsableCommand {
 
     struct Revoke: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "revoke",
             abstract: "Revoke an API key, which also ends its watches and its waits for locks.",
             discussion: "EXAMPLE\n  galactl api-key revoke 7043512345"
         )

@@ -37,6 +37,7 @@ struct LeaseCommands: AsyncParsableCommand {
 
     struct Grant: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "grant",
             abstract: "Create a lease and print its ID.",
             discussion: """
                 EXAMPLE
@@ -63,6 +64,7 @@ struct LeaseCommands: AsyncParsableCommand {
 
     struct Renew: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "renew",
             abstract: "Restart a lease's TTL.",
             discussion: "EXAMPLE\n  galactl lease renew 7043512345 --namespace shop --keep-alive"
         )
@@ -85,6 +87,7 @@ struct LeaseCommands: AsyncParsableCommand {
 
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show a lease and its keys.",
             discussion: "EXAMPLE\n  galactl lease show 7043512345 --namespace shop"
         )
@@ -104,6 +107,7 @@ struct LeaseCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the leases, oldest first.",
             discussion: "EXAMPLE\n  galactl lease list --namespace shop"
         )
@@ -122,6 +126,7 @@ struct LeaseCommands: AsyncParsableCommand {
 
     struct Revoke: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "revoke",
             abstract: "End a lease now, and delete its keys and locks.",
             discussion: """
                 Its holder finds out only at the next renewal.

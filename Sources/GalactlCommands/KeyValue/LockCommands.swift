@@ -42,6 +42,7 @@ struct LockCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the locks that are held.",
             discussion: "EXAMPLE\n  galactl locks list --namespace shop"
         )
@@ -60,6 +61,7 @@ struct LockCommands: AsyncParsableCommand {
 
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show a lock's holder. Exit with 1 if it is free.",
             discussion: "EXAMPLE\n  galactl locks show nightly-report --namespace shop"
         )
@@ -71,6 +73,7 @@ struct LockCommands: AsyncParsableCommand {
 
     struct Release: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "release",
             abstract: "Take a lock from its holder.",
             discussion: """
                 The next waiter begins at once, while the holder may still run. Only the fencing token keeps them apart.

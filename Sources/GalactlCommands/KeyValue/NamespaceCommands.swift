@@ -70,6 +70,7 @@ struct NamespaceCommands: AsyncParsableCommand {
 
     struct Create: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "create",
             abstract: "Create a namespace.",
             discussion: "EXAMPLE\n  galactl namespace create shop --quota-bytes 100000000"
         )
@@ -88,6 +89,7 @@ struct NamespaceCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the namespaces with their usage, which is measured in the background.",
             discussion: "EXAMPLE\n  galactl namespace list"
         )
@@ -102,6 +104,7 @@ struct NamespaceCommands: AsyncParsableCommand {
 
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show a namespace's limits and usage.",
             discussion: "EXAMPLE\n  galactl namespace show shop --output json"
         )
@@ -132,6 +135,7 @@ struct NamespaceCommands: AsyncParsableCommand {
 
     struct Delete: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "delete",
             abstract: "Delete a namespace with its keys, leases and locks. This cannot be undone.",
             discussion: "Its API keys stop working.\n\nEXAMPLE\n  galactl namespace delete staging --yes"
         )
@@ -148,6 +152,7 @@ struct NamespaceCommands: AsyncParsableCommand {
 
     struct Resume: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "resume",
             abstract: "End a namespace's wait after a restore or recovery.",
             discussion: """
                 Until its maximum TTL has passed, a restored namespace grants no lease or lock, because earlier holders \

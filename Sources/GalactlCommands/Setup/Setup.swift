@@ -5,6 +5,7 @@ import NIOHTTP1
 
 struct Setup: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "setup",
         abstract: "Turn the installed package into a site with HTTPS, mail, payments and backups.",
         discussion: """
             Asks for what the options leave open, tries each answer, writes the files, restarts the node, and prints \

@@ -5,6 +5,7 @@ import GalaCertificates
 extension CertificateCommands {
     struct Install: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "install",
             abstract: "Give this machine's node a new certificate or ca.pem, after trying them on its peers.",
             discussion: """
                 Replaces the files of node.certificate, node.key and node.authority, and the copy of ca.pem that the \

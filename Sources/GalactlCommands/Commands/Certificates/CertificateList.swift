@@ -5,6 +5,7 @@ import GalaCertificates
 extension CertificateCommands {
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the certificates in a directory with their expiry and state.",
             discussion: """
                 States: good; ending (expires within a month); expired; early (not yet valid); foreign (not signed by \

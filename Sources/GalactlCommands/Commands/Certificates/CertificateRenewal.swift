@@ -21,6 +21,7 @@ extension CertificateCommands {
 
     struct Renew: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "renew",
             abstract: "Renew the nodes' certificates that expire soon, with the names and keys that they have.",
             discussion: """
                 Finds node-N.pem, N/node.pem and node.pem in the directory, and prints those that it has renewed. The \

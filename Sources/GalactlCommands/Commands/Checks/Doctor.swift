@@ -5,6 +5,7 @@ import NIOHTTP1
 
 struct Doctor: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "doctor",
         abstract: "Check every node's health and certificates, and its set-up for real payments and mail.",
         discussion: """
             Exits with 1 if a check fails (!!), or while nodes or replicas are changing. A warning marks what is \

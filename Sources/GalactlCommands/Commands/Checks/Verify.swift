@@ -4,6 +4,7 @@ import NIOHTTP1
 
 struct Verify: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "verify",
         abstract: "Check that all accounts, transfers and histories are consistent.",
         discussion: """
             Reads a consistent snapshot while the cluster keeps running. Lists any violations and exits with 1. Exits \

@@ -15,6 +15,7 @@ struct ClockCommands: AsyncParsableCommand {
 
     struct Confirm: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "confirm",
             abstract: "Confirm today's date, so that cluster time steps to the nodes' clocks. This is irreversible.",
             discussion: """
                 Needed after the cluster was off for longer than store.maxClockStepSeconds, a day by default. The site \

@@ -11,6 +11,7 @@ struct LeaderCommands: AsyncParsableCommand {
 
     struct Transfer: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "transfer",
             abstract: "Transfer a partition's leadership to another node.",
             discussion: "EXAMPLE\n  galactl leader transfer 1 --to 3"
         )

@@ -10,6 +10,7 @@ struct NodeCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the nodes of the cluster.",
             discussion: "EXAMPLE\n  galactl node list"
         )
@@ -25,6 +26,7 @@ struct NodeCommands: AsyncParsableCommand {
 
     struct Drain: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "drain",
             abstract: "Transfer all leaderships away from a node and keep it from taking new ones.",
             discussion: "EXAMPLE\n  galactl node drain 2 && systemctl restart gala && galactl node undrain 2"
         )
@@ -41,6 +43,7 @@ struct NodeCommands: AsyncParsableCommand {
 
     struct Undrain: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "undrain",
             abstract: "Let a drained node lead again.",
             discussion: "EXAMPLE\n  galactl node undrain 2"
         )

@@ -4,6 +4,7 @@ import NIOHTTP1
 extension NodeCommands {
     struct Decommission: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "decommission",
             abstract: "Move a node's replicas to the others, and remove it for good.",
             discussion: """
                 Waits until the node is gone; its process then ends. The cluster continues if the command is \

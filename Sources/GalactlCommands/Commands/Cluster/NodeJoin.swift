@@ -4,6 +4,7 @@ import NIOHTTP1
 extension NodeCommands {
     struct Join: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "join",
             abstract: "Give a number to a new node, and write the files that it starts from.",
             discussion: """
                 Start the node with `cd DIRECTORY && gala --config node.json`. It then receives its share of the replicas; \
@@ -54,6 +55,7 @@ extension NodeCommands {
 
     struct Replace: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "replace",
             abstract: "Give up a node whose data is lost, and write the files of a new node in its place.",
             discussion: """
                 The old node must be stopped. It is gone afterwards, and can never start again. The new node has a new \

@@ -3,6 +3,7 @@ import NIOHTTP1
 
 struct Status: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "status",
         abstract: "Show nodes and partitions as one node sees them.",
         discussion: "EXAMPLE\n  galactl status --endpoint http://127.0.0.1:7002 --output json"
     )

@@ -4,6 +4,7 @@ import NIOHTTP1
 
 struct Top: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
+        commandName: "top",
         abstract: "Show the size and load of nodes and partitions, and the moves under way.",
         discussion: """
             On a terminal, it refreshes until Ctrl-C. Otherwise it prints once. Sizes are estimates of flushed, \

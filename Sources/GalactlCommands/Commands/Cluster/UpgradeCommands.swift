@@ -21,6 +21,7 @@ struct UpgradeCommands: AsyncParsableCommand {
 
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "status",
             abstract: "Show the cluster's feature level, the level each node supports, blockers and progress.",
             discussion: "EXAMPLE\n  galactl upgrade status --output json"
         )

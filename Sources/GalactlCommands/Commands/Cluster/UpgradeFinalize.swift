@@ -5,6 +5,7 @@ extension UpgradeCommands {
     /// Raises the feature level and waits until it is active. Safe to repeat after an interruption.
     struct Finalize: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "finalize",
             abstract: "Raise the cluster to the newest feature level. This is irreversible.",
             discussion: """
                 Every node must be up and support the level; otherwise nothing changes and the command exits with 1. \

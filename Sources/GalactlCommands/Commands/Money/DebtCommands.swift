@@ -27,6 +27,7 @@ struct DebtCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List all debts.",
             discussion: "EXAMPLE\n  galactl debt list"
         )
@@ -48,6 +49,7 @@ struct DebtCommands: AsyncParsableCommand {
 
     struct WriteOff: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "write-off",
             abstract: "Let the platform bear a debt: book it to dispute-loss.",
             discussion: "EXAMPLE\n  galactl debt write-off --user 7043512345 --reason \"A stolen card.\""
         )
@@ -59,6 +61,7 @@ struct DebtCommands: AsyncParsableCommand {
 
     struct Repay: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "repay",
             abstract: "Record that a debt was repaid to the platform's bank account.",
             discussion: "EXAMPLE\n  galactl debt repay --event 7043512345 --amount 120.50 --reason \"Transfer 0042\""
         )

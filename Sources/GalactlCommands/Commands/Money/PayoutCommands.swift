@@ -87,6 +87,7 @@ struct PayoutCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List payouts, newest first.",
             discussion: """
                 EXAMPLES
@@ -129,6 +130,7 @@ struct PayoutCommands: AsyncParsableCommand {
 
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show a payout with its bank account and warnings.",
             discussion: "EXAMPLE\n  galactl payout show 7043512345"
         )
@@ -143,6 +145,7 @@ struct PayoutCommands: AsyncParsableCommand {
 
     struct Approve: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "approve",
             abstract: "Approve a payout that somebody else requested.",
             discussion: "EXAMPLE\n  galactl payout show 7043512345 && galactl payout approve 7043512345"
         )
@@ -155,6 +158,7 @@ struct PayoutCommands: AsyncParsableCommand {
 
     struct Reject: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "reject",
             abstract: "Reject a requested payout, and return the money to its event.",
             discussion: "EXAMPLE\n  galactl payout reject 7043512345 --reason \"The account is not the organizer's.\""
         )
@@ -167,6 +171,7 @@ struct PayoutCommands: AsyncParsableCommand {
 
     struct Pay: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "pay",
             abstract: "Record that the bank has transferred an approved payout.",
             discussion: "EXAMPLE\n  galactl payout pay 7043512345 --reference SEPA-2031-0042"
         )
@@ -184,6 +189,7 @@ struct PayoutCommands: AsyncParsableCommand {
 
     struct Fail: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "fail",
             abstract: "Record that an approved payout was not transferred, and return the money to its event.",
             discussion: "EXAMPLE\n  galactl payout fail 7043512345 --reason \"The account is closed.\""
         )

@@ -4,6 +4,7 @@ import NIOHTTP1
 extension PartitionCommands {
     struct Abandon: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "abandon",
             abstract: "Abandon a split or merge that is under way.",
             discussion: """
                 The partitions keep the keys that they had before the order. It is too late once a split's new \

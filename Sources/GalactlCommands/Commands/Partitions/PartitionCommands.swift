@@ -12,6 +12,7 @@ struct PartitionCommands: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "list",
             abstract: "List the partitions with their leaders and key ranges.",
             discussion: """
                 A key's first byte is its namespace: 01 for operator keys, 10 for application data. Text is quoted; \
@@ -33,6 +34,7 @@ struct PartitionCommands: AsyncParsableCommand {
 
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show a partition as seen by each reachable node.",
             discussion: "EXAMPLE\n  galactl partition show 6"
         )

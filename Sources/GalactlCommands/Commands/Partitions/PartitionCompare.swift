@@ -5,6 +5,7 @@ import NIOHTTP1
 extension PartitionCommands {
     struct Compare: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "compare",
             abstract: "Compare the checksums of every partition's replicas.",
             discussion: """
                 The cluster does this by itself once a day. Each node reads all its data at about 12 MiB a second, \

@@ -3,6 +3,7 @@ import ArgumentParser
 extension PartitionCommands {
     struct Merge: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "merge",
             abstract: "Merge a partition with the one that has the next keys.",
             discussion: """
                 The named partition gets the keys of its right neighbour, which may have at most 64 MiB. Requests for \

@@ -4,6 +4,7 @@ import NIOHTTP1
 extension PartitionCommands {
     struct Move: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "move",
             abstract: "Move a partition's replica to another node.",
             discussion: """
                 Waits until the replica has moved. The cluster continues if the command is interrupted, and repeating \

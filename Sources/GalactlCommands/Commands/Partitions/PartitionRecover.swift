@@ -3,6 +3,7 @@ import ArgumentParser
 extension PartitionCommands {
     struct Recover: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "recover",
             abstract: "Go on with the surviving nodes after a majority is lost for good. This can lose writes.",
             discussion: """
                 Without --confirm, it only reports each affected partition's best survivor and what may be missing. \

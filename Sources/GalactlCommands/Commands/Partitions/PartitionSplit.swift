@@ -3,6 +3,7 @@ import ArgumentParser
 extension PartitionCommands {
     struct Split: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "split",
             abstract: "Split a partition in two.",
             discussion: """
                 The partition keeps the keys below the cut, and a new one on the same nodes gets the others. Without \

@@ -16,6 +16,7 @@ struct UserSecondFactor: AsyncParsableCommand {
 
     struct Show: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "show",
             abstract: "Show whether a user has a second factor.",
             discussion: "EXAMPLE\n  galactl user second-factor show amelie"
         )
@@ -37,6 +38,7 @@ struct UserSecondFactor: AsyncParsableCommand {
 
     struct Reset: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "reset",
             abstract: "Remove the second factor of a user who has lost it.",
             discussion: """
                 Ends the user's sessions and tells them by mail. Their password alone then signs them in, so make sure \
