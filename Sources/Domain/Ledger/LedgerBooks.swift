@@ -86,7 +86,10 @@ public struct LedgerBooks: Sendable {
                 places.append(Array(item.key.dropFirst()) + [0])
                 if items.count == page.limit { return Page(items: items, places: places, next: places.last) }
             }
-            guard let next = found.next else { return Page(items: items, places: places, next: nil) }
+            // One organization's bucket can have millions of rows of other tables.
+            guard let next = found.next.flatMap(Table.transfers.firstPossibleKey) else {
+                return Page(items: items, places: places, next: nil)
+            }
             range = KeyRange(next, range.upper)
         }
         return Page(items: items, places: places, next: Array(range.lower.dropFirst()))

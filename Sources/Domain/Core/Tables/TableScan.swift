@@ -21,23 +21,26 @@ package struct TableScan: Sendable {
             guard let start = cursor else { break }
             let page = try await snapshot.scan(KeyRange(start, DomainKey.everything.upper), limit: Self.rowsPerRead)
             rows += page.entries.filter { (try? KeyReader($0.key)).map(table.contains) ?? false }
-            cursor = page.next.flatMap(firstPossibleKey)
+            cursor = page.next.flatMap { table.table.firstPossibleKey(from: $0) }
         }
         return rows
-    }
-
-    private func firstPossibleKey(from key: [UInt8]) -> [UInt8]? {
-        guard key.first == DomainKey.space else { return nil }
-        let bucket = Self.bucket(of: key)
-        let range = DomainKey(table.table, in: bucket).range
-        if key.lexicographicallyPrecedes(range.lower) { return range.lower }
-        if key.lexicographicallyPrecedes(range.upper) { return key }
-        return bucket.rawValue == .max ? nil : DomainKey(table.table, in: Bucket(bucket.rawValue + 1)).bytes
     }
 
     /// A cursor may be a partition's boundary, which is shorter than a key.
     static func bucket(of cursor: [UInt8]) -> Bucket {
         let padded = cursor + [0, 0, 0]
         return Bucket(UInt16(padded[1]) << 8 | UInt16(padded[2]))
+    }
+}
+
+extension Table {
+    /// Returns the first key from `key` on that can belong to this table, or nil if there is none.
+    package func firstPossibleKey(from key: [UInt8]) -> [UInt8]? {
+        guard key.first == DomainKey.space else { return nil }
+        let bucket = TableScan.bucket(of: key)
+        let range = DomainKey(self, in: bucket).range
+        if key.lexicographicallyPrecedes(range.lower) { return range.lower }
+        if key.lexicographicallyPrecedes(range.upper) { return key }
+        return bucket.rawValue == .max ? nil : DomainKey(self, in: Bucket(bucket.rawValue + 1)).bytes
     }
 }

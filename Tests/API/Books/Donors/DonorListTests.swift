@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import ModelStore
 import TestAssertions
 import Testing
 
@@ -117,6 +118,19 @@ import Testing
             let expected = (1...540).sorted { ($0 % 20, $0) > ($1 % 20, $1) }
                 .map { ["2024-01-\(10 + $0 % 20)", "Donor \($0 % 7)", "\($0).00"] }
             try await expectEqual(scene.get(scene.root + "/gifts.csv").columns("Date", "Name", "Amount"), expected)
+        }
+    }
+
+    @Test func theLedgersExportSkipsImportedGifts() async throws {
+        try await DonorScene.run { scene in
+            let id = try await scene.give(77, by: scene.client.user("amelie"))
+            let rows = (1...540).map { "Ada,ada@example.org,\($0),2024-01-10" }
+            try await scene.importLines("Name,Email,Amount,Date", rows.joined(separator: "\n"))
+            let store = scene.server.backend
+            let before = store.rowsRead
+            let page = try await scene.client.send(.get, "/v1/ledger/transfers").json
+            expectComparison(store.rowsRead - before, <, store.contents.count - rows.count)
+            expectEqual(page["items"].array?.count { $0["id"].string == id }, 1)
         }
     }
 
