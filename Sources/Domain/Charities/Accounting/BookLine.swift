@@ -38,7 +38,10 @@ package enum BookAccount: UInt64, Hashable, Sendable, CaseIterable {
     /// The cost of promo codes for orders.
     case discounts = 25
 
-    package var name: String { "\(self)" }
+    /// An export names two accounts in each line, and reflection is slow.
+    private static let names = Dictionary(uniqueKeysWithValues: allCases.map { ($0, "\($0)") })
+
+    package var name: String { Self.names[self, default: ""] }
 
     /// Whether the account's balance is carried from one period to the next. The other assets are not carried, because
     /// Gala sees only a part of their movements.
@@ -75,7 +78,9 @@ package struct BookLine: Record, Hashable {
         case helperPayout = 29
         case walletRepayment = 30
 
-        package var name: String { "\(self)" }
+        private static let names = Dictionary(uniqueKeysWithValues: allCases.map { ($0, "\($0)") })
+
+        package var name: String { Self.names[self, default: ""] }
 
         /// The counter-account to the line's asset.
         package var account: BookAccount {

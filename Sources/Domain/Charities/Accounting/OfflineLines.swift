@@ -79,7 +79,7 @@ struct OfflineLines: Sendable {
             }
         }
         try await snapshot.forEachOfflineGift(to: events, of: organization, days: days) { gifts in
-            let bookings = try await snapshot.entries(
+            let bookings = try await snapshot.neighboringEntries(
                 at: gifts.map { BookKeys.booking($0.id.rawValue, of: organization) }
             )
             for (gift, booking) in zip(gifts, bookings) where booking == nil {

@@ -20,11 +20,8 @@ extension Snapshot {
         }
     }
 
-    /// Like ``optionalRecords(at:)``, for keys that often have few other keys between them, such as those of a page of
-    /// gifts. A scan reads an entry several times faster than a lookup, and spends nothing on a missing one. So one
-    /// scan of at most as many entries comes first, and only the keys after its end are looked up.
+    /// Like ``optionalRecords(at:)``, but reads as ``neighboringEntries(at:)`` does.
     package func neighboringRecords<R: Record>(at keys: [DomainKey]) async throws(TransactionError) -> [R?] {
-        guard keys.count >= Self.minScannedKeys else { return try await optionalRecords(at: keys) }
         var records: [R?] = []
         records.reserveCapacity(keys.count)
         let found = try await neighboringEntries(at: keys)
@@ -41,7 +38,12 @@ extension Snapshot {
     /// For fewer keys, a scan cannot save more than its own round trip costs.
     private static let minScannedKeys = 200
 
-    private func neighboringEntries(at keys: [DomainKey]) async throws(TransactionError) -> [StoredEntry?] {
+    /// Like ``entries(at:)``, for keys that often have few other keys between them, such as those of a page of gifts.
+    ///
+    /// A scan reads an entry several times faster than a lookup, and spends nothing on a missing one. So one scan of at
+    /// most as many entries comes first, and only the keys after its end are looked up.
+    package func neighboringEntries(at keys: [DomainKey]) async throws(TransactionError) -> [StoredEntry?] {
+        guard keys.count >= Self.minScannedKeys else { return try await entries(at: keys) }
         let order = keys.indices.sorted { KeyOrder.compare(keys[$0].bytes, keys[$1].bytes) < 0 }
         let range = KeyRange(keys[order[0]].bytes, keys[order[order.count - 1]].bytes + [0])
         let page = try await scan(range, limit: keys.count)

@@ -91,13 +91,9 @@ struct GiftTimeline {
     private func offlineGifts(_ page: PageRequest) async throws -> Page<ReceivedGift> {
         let found = try await snapshot.merged(offlineLists, page)
         let kept = try found.items.map { try DonorKeys.listed($0.key) }.prefix { $0.date >= filter.from ?? $0.date }
-        let gifts: [OfflineGift?] =
-            try await snapshot.neighboringRecords(at: kept.map { DonorKeys.gift($0.gift, of: reader.organization) })
+        let gifts = try await snapshot.listedOfflineGifts(kept.map(\.gift), of: reader.organization)
         return Page(
-            items: try gifts.map { gift in
-                guard let gift else { throw TransactionError.unreadable("an offline gift is listed but missing") }
-                return reader.row(.offline(gift))
-            },
+            items: gifts.map { reader.row(.offline($0)) },
             places: Array(found.places.prefix(kept.count)),
             next: kept.count < found.items.count ? nil : found.next
         )

@@ -115,9 +115,19 @@ extension Snapshot {
             )
         }
         try await forEachPage(in: ranges) { entries in
-            let keys = try entries.map { DonorKeys.gift(try DonorKeys.listed($0.key).gift, of: organization) }
-            let gifts: [Stored<OfflineGift>] = try await records(at: keys)
-            try await body(gifts.map(\.record))
+            try await body(listedOfflineGifts(entries.map { try DonorKeys.listed($0.key).gift }, of: organization))
+        }
+    }
+
+    /// Returns the gifts that a page of an index lists, in order.
+    package func listedOfflineGifts(
+        _ ids: [OfflineGiftID],
+        of organization: OrganizationID
+    ) async throws -> [OfflineGift] {
+        let found: [OfflineGift?] = try await neighboringRecords(at: ids.map { DonorKeys.gift($0, of: organization) })
+        return try found.map { gift in
+            guard let gift else { throw TransactionError.unreadable("an offline gift is listed but missing") }
+            return gift
         }
     }
 }
