@@ -49,6 +49,11 @@ extension RecordView {
         try await record(at: OrganizationProfile.key(id))?.record
     }
 
+    /// Returns the day on which the organization's year begins.
+    package func yearStart(of id: OrganizationID) async throws(TransactionError) -> TaxYearStart {
+        try await profile(of: id)?.taxYearStart ?? .january
+    }
+
     /// Returns all members, in the order of their ids. Their roles decide no access: see `staff(of:atLeast:for:)`.
     package func members(of id: OrganizationID) async throws(TransactionError) -> [Membership] {
         try await allRecords(under: .members(id)).map(\.record)

@@ -1,4 +1,5 @@
 package import DomainCore
+package import KVStore
 
 /// The keys of offline gifts, contacts and messages. Each key is in the bucket of its organization.
 package enum DonorKeys {
@@ -17,6 +18,15 @@ package enum DonorKeys {
 
     package static func gifts(to event: EventID, of organization: OrganizationID) -> DomainKey {
         rows(.offlineGiftIndexes, of: organization).appending(byte: 0).appending(event)
+    }
+
+    /// The part of an event's index that lists the gifts of some days since 1970.
+    package static func gifts(to event: EventID, of organization: OrganizationID, days: ClosedRange<Int>) -> KeyRange {
+        let list = gifts(to: event, of: organization)
+        return KeyRange(
+            list.appendingNewestFirst(UInt64(days.upperBound)).bytes,
+            list.appendingNewestFirst(UInt64(days.lowerBound)).range.upper
+        )
     }
 
     package static func gifts(from contact: DonorID, of organization: OrganizationID) -> DomainKey {

@@ -17,6 +17,8 @@ package struct QueryScope: Hashable, Sendable {
     package var timeZone: String?
     /// Adds rows of earlier periods, if the query refers to `:from`.
     package var lateEntries: LateEntries?
+    /// Whether the run also reads the rows before the period, for the opening balance of a statement.
+    package var sumsOpeningBalance = false
 
     package init(organization: OrganizationID, from: Instant? = nil, to: Instant? = nil, timeZone: String? = "UTC") {
         self.organization = organization
@@ -119,7 +121,7 @@ package struct Queries: Sendable {
             at: snapshot.timestamp,
             columns: plan.columns,
             rows: rows,
-            warnings: plan.warnings(from: scope.from, to: scope.to),
+            warnings: plan.warnings(from: scope.from, to: scope.to) + run.warnings,
             formatter: run.formatter
         )
     }

@@ -14,8 +14,8 @@ import DomainDonors
 /// ``Queries`` runs a query for a waiting caller, within a time limit. `DomainReports` runs longer ones in jobs. A
 /// query that exceeds a limit fails with a ``QueryLimitError``, and its result is never truncated.
 ///
-/// A query cannot read another organization's data, because every key is derived from the organization and none from
-/// the query's text. Hidden values, such as an anonymous donor, are null before any clause is evaluated.
+/// A query cannot read another organization's data, because every key is derived from the organization. The query's
+/// text can only narrow the period. Hidden values, such as an anonymous donor, are null before any clause is evaluated.
 package enum QueriesCapability: CarryOverProvider {
     package static let tables: [any DeclaredTables] = []
 

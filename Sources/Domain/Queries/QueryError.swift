@@ -50,18 +50,30 @@ package struct QueryLimits: Hashable, Sendable {
     /// The maximum number of groups, of values in aggregates with `distinct`, and of rows before `order by` or
     /// `offset`.
     package var groups: Int
+    /// Replaces ``groups`` for a query whose groups have at most ``narrowGroupValues`` values each. Such groups take no
+    /// more memory than ``groups`` wide ones.
+    package var narrowGroups: Int
     /// The maximum number of entries that one scan returns.
     package var scanEntries = 2_000
     /// The maximum number of an event's refunds that are kept in memory to skip the gifts without one.
     package var cachedRefunds = 10_000
 
-    package init(rows: Int, groups: Int) {
+    private static let narrowGroupValues = 20
+
+    package init(rows: Int, groups: Int, narrowGroups: Int? = nil) {
         self.rows = rows
         self.groups = groups
+        self.narrowGroups = narrowGroups ?? groups
+    }
+
+    /// Returns the limit on a query's groups, distinct values and rows to sort.
+    func capacity(for plan: QueryPlan) -> Int {
+        let values = plan.fields.count + plan.groups.count + plan.aggregates.count + plan.order.count
+        return plan.isGrouped && values <= Self.narrowGroupValues ? narrowGroups : groups
     }
 
     /// For a query whose caller waits for the result.
-    package static let interactive = QueryLimits(rows: 1_000, groups: 10_000)
+    package static let interactive = QueryLimits(rows: 1_000, groups: 10_000, narrowGroups: 50_000)
     /// For a report in CSV or JSON. A spreadsheet holds about this many rows.
     package static let report = QueryLimits(rows: 1_000_000, groups: 100_000)
     package static let pdf = QueryLimits(rows: 10_000, groups: 100_000)

@@ -1,3 +1,4 @@
+package import DomainAccounts
 import DomainCalendar
 package import DomainCore
 
@@ -6,17 +7,26 @@ package enum QueryPeriod: String, Hashable, Sendable, CaseIterable {
     case day, week, month, quarter, year
 
     /// Returns the first day of the period that contains a date, or of one that many periods later.
-    package func start(containing date: CalendarDate, advancedBy count: Int = 0) -> CalendarDate {
+    ///
+    /// - Parameter yearStart: The start of the organization's year. Quarters are always those of the calendar.
+    package func start(
+        containing date: CalendarDate,
+        advancedBy count: Int = 0,
+        yearStart: TaxYearStart
+    ) -> CalendarDate {
         switch self {
         case .day: date.adding(days: count)
         case .week: date.start(of: .week).adding(count, .week)
         case .month: date.start(of: .month).adding(count, .month)
         case .quarter: date.start(of: .month).adding(3 * count - (date.month - 1) % 3, .month)
-        case .year: date.start(of: .year).adding(count, .year)
+        case .year:
+            date.start(of: .year).adding(yearStart.year(of: date) - date.year + count, .year)
+                .adding(yearStart.month - 1, .month).adding(days: yearStart.day - 1)
         }
     }
 
-    /// Returns the value of the function with this name. The values sort in the order of time.
+    /// Returns the value of the function with this name. The values sort in the order of time, and a year is a calendar
+    /// year.
     func text(containing date: CalendarDate) -> String {
         switch self {
         case .day: date.description

@@ -139,7 +139,8 @@ package struct Report: Record, Hashable {
     package var warnings: [QueryWarning] {
         // A schedule for all time sets `to`, but its owner has chosen no period.
         let isAllTime = schedule != nil && from == nil
-        return (try? QueryPlan(content.query))?.warnings(from: from, to: isAllTime ? nil : to) ?? []
+        let warnings = (try? content.plan())?.warnings(from: from, to: isAllTime ? nil : to) ?? []
+        return warnings + (status == .ready ? progress.warnings : []).map { .init(code: .impossibleValue, detail: $0) }
     }
 
     /// The period in local time, such as `2027-03-01 to 2027-03-31`. It omits a bound that the query ignores.
@@ -163,7 +164,7 @@ package struct Report: Record, Hashable {
 
     /// The local start and end of the period, as far as the query uses them.
     var periodEnds: (first: String?, last: String?) {
-        let (from, to) = (try? QueryPlan(content.query))?.usedBounds(from: from, to: to) ?? (from, to)
+        let (from, to) = (try? content.plan())?.usedBounds(from: from, to: to) ?? (from, to)
         let zone = NamedTimeZone(storedOrUTC: timeZone)
         let start = from.map(zone.localTime(at:))
         let end = to.map(zone.localTime(at:))
@@ -190,6 +191,8 @@ package struct ReportProgress: Record, Hashable {
     package internal(set) var percent = 0
     /// Nil at the beginning, and for a PDF file, which is stored only once all rows are read.
     var cursor: QueryCursor?
+    /// The details of `QueryRun.warnings`.
+    var warnings: [String] = []
     package var unknownFields = UnknownFields()
 
     init() {}
@@ -200,6 +203,7 @@ package struct ReportProgress: Record, Hashable {
         rows = try reader.tally(3)
         percent = try reader.tally(4)
         cursor = try reader.record(ifPresent: 5)
+        warnings = try reader.texts(6)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -208,6 +212,7 @@ package struct ReportProgress: Record, Hashable {
         writer.tally(3, rows)
         writer.tally(4, percent)
         writer.record(5, cursor)
+        writer.texts(6, warnings)
     }
 }
 

@@ -29,7 +29,17 @@ package enum ReportSource: Hashable, Sendable {
         }
     }
 
-    package var query: String? { if case .query(let text) = self { text } else { nil } }
+    /// The query as users see it; nil for a default report or a definition.
+    package var query: String? { storedQuery.map(QueryPlan.migrated) }
+
+    var storedQuery: String? { if case .query(let text) = self { text } else { nil } }
+
+    /// Checks a source that a user has sent, unlike one that is stored.
+    ///
+    /// - Throws: `QueryError`, or `upgrade-not-finished`.
+    func requireStorable(in txn: Transaction) throws {
+        if let storedQuery { try QueryPlan.requireStorable(storedQuery, at: txn.level) }
+    }
 
     /// Looks up the query's text.
     ///
@@ -44,7 +54,12 @@ package enum ReportSource: Hashable, Sendable {
             guard let found = try await txn.record(ReportDefinition.self, at: ReportKeys.definition(id))?.record,
                 found.organization == organization
             else { throw DomainError.unknownReport }
-            return ReportContent(title: found.name, query: found.query, reference: reference, version: found.version)
+            return ReportContent(
+                title: found.name,
+                query: found.storedQuery,
+                reference: reference,
+                version: found.version
+            )
         }
     }
 }
@@ -55,7 +70,7 @@ package struct ReportContent: Record, Hashable {
     package static let untitled = "Custom report"
 
     package let title: String
-    package let query: String
+    private let storedQuery: String
     /// See ``ReportSource/reference``.
     package let reference: String?
     /// The version of the definition, if there is one.
@@ -64,28 +79,33 @@ package struct ReportContent: Record, Hashable {
 
     init(title: String, query: String, reference: String?, version: UInt64? = nil) {
         self.title = title
-        self.query = query
+        storedQuery = query
         self.reference = reference
         self.version = version
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
         title = try reader.text(1)
-        query = try reader.text(2)
+        storedQuery = try reader.text(2)
         reference = try reader.text(ifPresent: 3)
         version = try reader.number(ifPresent: 4)
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.text(1, title)
-        writer.text(2, query)
+        writer.text(2, storedQuery)
         writer.text(3, reference)
         writer.number(4, version)
     }
 
+    /// The query as users see it.
+    package var query: String { QueryPlan.migrated(storedQuery) }
+
+    func plan() throws(QueryError) -> QueryPlan { try QueryPlan(stored: storedQuery) }
+
     /// - Throws: `QueryError`, or `invalid` if the result does not fit the format.
     func validate(for format: ReportFormat) throws {
-        guard format.fits(try QueryPlan(query)) else {
+        guard format.fits(try plan()) else {
             throw DomainError.invalid(
                 "/format",
                 ReportFailure.tooManyColumns.rawValue,

@@ -35,7 +35,8 @@ extension Reports {
         let deadline = max(services.now, snapshot.timestamp.instant).advanced(by: Queries.interactiveTimeout)
         try await access.requireOrganizer(user, of: scope.organization, in: snapshot)
         let plan = try QueryPlan(query)
-        let limits = QueryLimits(rows: QueryLimits.report.rows, groups: QueryLimits.interactive.groups)
+        var limits = QueryLimits.interactive
+        limits.rows = QueryLimits.report.rows
         var run = try queries.start(plan, scope, in: snapshot, limits: limits)
         var rows: [[QueryValue]] = []
         while rows.count <= limit, let batch = try await run.next() {
@@ -46,7 +47,7 @@ extension Reports {
         return ReportPreview(
             columns: plan.columns,
             rows: texts,
-            warnings: plan.warnings(from: scope.from, to: scope.to),
+            warnings: plan.warnings(from: scope.from, to: scope.to) + run.warnings,
             isPartial: rows.count > limit
         )
     }

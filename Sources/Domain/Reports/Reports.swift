@@ -74,6 +74,7 @@ package final class Reports: Sendable {
                 in: txn
             )
             let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
+            try draft.source.requireStorable(in: txn)
             let content = try await draft.source.resolve(for: organization, in: txn)
             try content.validate(for: draft.format)
             try await quotas.requireStorage(1, for: user, in: txn)

@@ -26,7 +26,10 @@ import Testing
         syntax | select ^median(amount) from gifts | avg
         syntax | select id as ^'x' from gifts | a name
         syntax | select id from gifts; ^drop table gifts | the end
-        syntax | select id from gifts where amount > ^12.50 | minor units
+        syntax | select id from gifts where amount > ^12.5000 | three decimals
+        syntax | select id from gifts where amount > ^£1000 | without “£”
+        syntax | select id from gifts where amount > 1.00 ^\u{200B} | U+200B
+        syntax | select id from gifts where amount > 1.00 ^§ | “§”
         syntax | select id from gifts where amount > ^99999999999999999999 | too large
         syntax | select id from gifts where at > ^2027-03-28 | single quotes
         syntax | select id from gifts where currency = ^"EUR" | single quotes
@@ -37,7 +40,7 @@ import Testing
         syntax | select id from gifts where day(at) ^'x' | !=
         syntax | select id from gifts where at > ^:now | :from
         syntax | select id from gifts where (amount = 1 ^limit 1 | “)”
-        syntax | select id from gifts where message = '🎉ü' ^€ | U+20AC
+        syntax | select id from gifts where message = '🎉ü' ^€ | “€”
         syntax | select id from gifts order by ^2 | from 1 to 1
         syntax | select id from gifts limit ^-1 | number of rows
         syntax | select id from gifts limit 1 ^order by id | the end
@@ -50,9 +53,25 @@ import Testing
         unknown-column | select sum(amount) from gifts group by ^curency | currency
         wrong-type | select sum(^donor) from gifts | needs money
         wrong-type | select day(^amount) from gifts | needs a time
-        wrong-type | select id from gifts where amount = ^'12' | minor units
+        wrong-type | select id from gifts where amount = ^'12' | such as 12.50
+        wrong-type | select id from gifts where amount >= ^1000 | 1000.00 for major units such as pounds
+        wrong-type | select id from gifts where ^1000 <= amount | write 10.00, or minor(1000)
+        wrong-type | select id from gifts where amount between 0 and ^-5 | write -0.05
+        wrong-type | select id from gifts where amount in (0, 1.00, ^7) | 7.00
+        wrong-type | select amount + ^500 from gifts | 500.00
+        wrong-type | select ^500 - amount from gifts | 500.00
+        wrong-type | select amount % ^100 from gifts | 100.00
+        wrong-type | select id from gifts where amount > ^10 * 100 | minor(10 * 100)
+        wrong-type | select currency, sum(amount) as given from gifts group by currency having given > ^9 | 9.00
+        wrong-type | select currency from gifts group by currency having ^count(*) < sum(amount) | minor(count(*))
+        wrong-type | select amount * ^0.25 from gifts | * 25 / 100
+        wrong-type | select ^1.00 from gifts | compared with money
+        wrong-type | select ^minor(1) from gifts | compared with money
+        wrong-type | select id from gifts where amount > minor(^returned) | whole number
+        wrong-type | select id from orders where minutes > ^1.5 | whole number
+        wrong-type | select id from orders where amount in (^minor(minutes)) | such as 12.50
         wrong-type | select id from gifts where eventId = ^12 | single quotes
-        wrong-type | select id from gifts where amount in (1, ^true) | minor units
+        wrong-type | select id from gifts where amount in (1.00, ^true) | such as 12.50
         wrong-type | select id from gifts where at < ^'2027-02-30' | local time
         wrong-type | select id from gifts where donor = ^:from | text
         wrong-type | select id from gifts where ^amount contains '1' | needs text
@@ -63,19 +82,19 @@ import Testing
         wrong-type | select id from gifts where amount > ^at | a time
         wrong-type | select max(^count(*)) from gifts | many rows
         not-grouped | select distinct event from gifts order by ^at | distinct
-        not-grouped | select event from gifts group by event having ^amount > 1 | group by
+        not-grouped | select event from gifts group by event having ^amount > 1.00 | group by
         mixed-currencies | select 100 * ^sum(returned) / sum(amount) from gifts | mix
-        mixed-currencies | select event from gifts group by event having ^sum(amount) > 1 | mix
+        mixed-currencies | select event from gifts group by event having ^sum(amount) > 1.00 | mix
         not-grouped | select ^event, count(*) from gifts | group by
         not-grouped | select event, ^day(at) from gifts group by event, month(at) | group by
         not-grouped | select count(*) from gifts group by event order by ^at | group by
         mixed-currencies | select ^sum(amount) from gifts | currency = 'EUR'
         mixed-currencies | select event, ^max(returned) from gifts group by event | group by
-        mixed-currencies | select ^avg(amount) from gifts where currency = 'EUR' or amount > 1 | mix
+        mixed-currencies | select ^avg(amount) from gifts where currency = 'EUR' or amount > 1.00 | mix
         mixed-currencies | select ^min(amount) from gifts where not currency = 'EUR' | mix
         mixed-currencies | select ^sum(amount) from gifts where currency = 'EUR' or currency = 'USD' | mix
         mixed-currencies | select ^sum(amount) from gifts where currency in ('EUR', 'USD') | mix
-        mixed-currencies | select ^sum(amount) from gifts where not (currency != 'EUR' and amount > 1) | mix
+        mixed-currencies | select ^sum(amount) from gifts where not (currency != 'EUR' and amount > 1.00) | mix
         mixed-currencies | select event from gifts group by event order by ^sum(amount) | mix
         """
 
@@ -102,25 +121,25 @@ import Testing
     }
 
     @Test(arguments: [
-        "SELECT EventID FROM Gifts WHERE amount<-5 Or at>=:FROM LIMIT 0",
+        "SELECT EventID FROM Gifts WHERE amount<-5.00 Or at>=:FROM LIMIT 0",
         "select\u{A0}id from gifts where currency = ‘EUR’ and message = 'Ada’s'",
         "select id from gifts where at >= '2027-03-28 10:00:30' and year(at) = 2027",
-        "select sum(amount) from gifts where amount > 1 and (currency = 'EUR' and at < :to)",
-        "select sum(amount) from gifts where currency = 'EUR' and amount < 5 or currency in ('EUR')",
-        "select sum(amount) from gifts where not (currency != 'EUR' or amount > 1)",
+        "select sum(amount) from gifts where amount > 1.00 and (currency = 'EUR' and at < :to)",
+        "select sum(amount) from gifts where currency = 'EUR' and amount < 5.00 or currency in ('EUR')",
+        "select sum(amount) from gifts where not (currency != 'EUR' or amount > 1.00)",
         "select min(at), max(donor), count(*) from gifts",
         "select day(at) as Größe from gifts group by at order by größe desc, COUNT( * )",
         "select id as distinct, at as asc, donor as having, event as nulls from gifts order by asc desc, having, nulls",
-        "select id from gifts where amount in (-9223372036854775808, -1) and message = '--'",
+        "select id from gifts where amount in (minor(-9223372036854775808), -1.0) and message = '--'",
     ])
     func ordinaryQueriesAreAccepted(text: String) throws { _ = try QueryPlan(text) }
 
     @Test(arguments: [
-        "distinct id from gifts", "id from gifts;", "id from gifts -- all", "amount-1 from gifts", "(id) from gifts",
+        "distinct id from gifts", "id from gifts;", "id from gifts -- all", "amount-1.00 from gifts", "(id) from gifts",
         "1 from gifts", "count(id) from gifts", "quarter(at) from gifts", "attendee from answers",
         "id as a from gifts group by a", "id from gifts order by 1", "id from gifts order by id asc",
-        "id from gifts where amount <> 1", "id from gifts where amount > returned", "id from gifts where :to > at",
-        "id from gifts where amount not in (1)", "id from gifts where day(at) is null",
+        "id from gifts where amount <> 1.00", "id from gifts where amount > returned", "id from gifts where :to > at",
+        "id from gifts where amount not in (1.00)", "id from gifts where day(at) is null",
     ])
     func lessCommonSyntaxIsAccepted(text: String) throws { _ = try QueryPlan("select " + text) }
 

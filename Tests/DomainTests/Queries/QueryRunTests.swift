@@ -80,9 +80,12 @@ import Testing
             expectEqual(rows, (try await world.batches(text, in: before).flatMap(\.rows)), "\(text)")
             expect(!rows.joined().contains { $0 == .text("Secret") || $0 == .text(other.description) }, "\(text)")
         }
-        try await expectEqual(world.cells("select amount, returned from gifts where amount = 40"), [["0.40", "0.05"]])
         try await expectEqual(
-            world.column("select amount from refunds where amount != 33 and event = 'Well'"),
+            world.cells("select amount, returned from gifts where amount = 0.40"),
+            [["0.40", "0.05"]]
+        )
+        try await expectEqual(
+            world.column("select amount from refunds where amount != 0.33 and event = 'Well'"),
             ["0.05"]
         )
         await expectThrows(DomainError.forbidden) {
@@ -97,7 +100,7 @@ import Testing
         try await world.give([(events[0], 1)])
         let texts =
             QueryTable.allCases.map(\.selectAll) + [
-                "select id from gifts where amount > 100 limit 6",
+                "select id from gifts where amount > minor(100) limit 6",
                 "select id, donor from gifts order by donor desc limit 9",
                 "select day(at), count(*) from movements group by day(at)",
                 "select distinct donor, source from gifts limit 5 offset 1",
@@ -171,6 +174,11 @@ import Testing
         )
         try await expectEqual(outcome("select id from gifts group by id", rows: 5, groups: 4), "too-many-groups")
         try await expectEqual(outcome("select count(*) from gifts", rows: 1, groups: 1), "1")
+        let top =
+            "select donorId, donor, sum(net) as given from all_gifts where currency = 'EUR' group by donorId, donor"
+        try expectEqual(QueryLimits.interactive.capacity(for: QueryPlan(top + " order by given desc limit 10")), 50_000)
+        let wide = (1...20).map { "count(*) + \($0)" }.joined(separator: ", ")
+        try expectEqual(QueryLimits.interactive.capacity(for: QueryPlan(top + " order by " + wide)), 10_000)
         try await expectEqual(outcome("select count(distinct id) from gifts", rows: 1, groups: 4), "too-many-groups")
         try await expectEqual(outcome("select amount * \(Int64.max) from gifts", rows: 5, groups: 1), "sum-too-large")
     }

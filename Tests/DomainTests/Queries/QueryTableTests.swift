@@ -114,7 +114,7 @@ import Testing
         }
         let kinds = try await world.column("select kind from movements group by kind order by kind")
         expectEqual(kinds, ["dispute", "dispute-won", "donation", "payout", "refund", "ticket-sale"])
-        let disputed = try await world.cells("select amount, returned from gifts where amount in (67, 33, 90)")
+        let disputed = try await world.cells("select amount, returned from gifts where amount in (0.67, 0.33, 0.90)")
         expectEqual(disputed, [["0.67", "0.67"], ["0.90", "0.00"], ["0.33", "0.33"]])
     }
 

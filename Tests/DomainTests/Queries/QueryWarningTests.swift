@@ -40,6 +40,24 @@ import Testing
         expectEqual(plan.warnings.map(\.code), [.dateIsMidnight])
     }
 
+    @Test func aNameThatNoEventHasGetsAWarning() async throws {
+        let world = try await QueryFixture()
+        _ = try await world.event("General fund")
+        let cases = [
+            ("event = 'General fund'", []), ("event like 'general fund'", []),
+            ("event = 'general fund'", ["No event is named 'general fund'. “=” is exact: write 'General fund'."]),
+            ("event not in ('General fund', 'Roof')", ["No event is named 'Roof'. To match a part, use “contains”."]),
+        ]
+        for (test, details) in cases {
+            let query = "select id from all_gifts where \(test)"
+            let result = try await world.queries.run(query, world.scope, by: world.owner)
+            expectEqual(result.warnings.map(\.detail), details, "\(test)")
+            let report = try await world.request(query)
+            try await world.runReportJobs()
+            try await expectEqual(world.report(report).warnings.map(\.detail), details, "\(test)")
+        }
+    }
+
     @Test func noStoredValueGetsAWarning() async throws {
         let world = try await QueryFixture()
         try await world.fill()

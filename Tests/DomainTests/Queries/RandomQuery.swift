@@ -147,7 +147,11 @@ struct RandomQuery {
         func known(_ value: Value, _ text: String, _ holds: @escaping (QueryValue) -> Bool) -> Test {
             Test(text: "\(value.text) \(text)") { value.of([$0]) == .null ? 1 : holds(value.of([$0])) ? 2 : 0 }
         }
-        func isEqual(_ a: QueryValue, _ b: QueryValue) -> Bool { !Self.precedes(a, b) && !Self.precedes(b, a) }
+        func isLess(_ a: QueryValue, _ b: QueryValue) -> Bool {
+            guard case (.money(let left), .money(let right)) = (a, b) else { return Self.precedes(a, b) }
+            return Self.majorUnits(left) < Self.majorUnits(right)
+        }
+        func isEqual(_ a: QueryValue, _ b: QueryValue) -> Bool { !isLess(a, b) && !isLess(b, a) }
         switch draw(6) {
         case 0:
             let value = column()
@@ -173,7 +177,7 @@ struct RandomQuery {
             let right = literal(for: value)
             return known(value, "\(symbol) \(right.text)") { left in
                 if isEqual(left, right.value) { return symbol != "!=" && symbol.contains("=") }
-                return symbol == "!=" || symbol.contains(Self.precedes(left, right.value) ? "<" : ">")
+                return symbol == "!=" || symbol.contains(isLess(left, right.value) ? "<" : ">")
             }
         }
     }
@@ -181,7 +185,9 @@ struct RandomQuery {
     private mutating func literal(for value: Value) -> (text: String, value: QueryValue) {
         switch (value.of([pick(samples)]), value.type) {
         case (.text(let text), _): return ("'\(text.replacing("'", with: "''"))'", .text(text))
-        case (.money(let money), _): return (String(money.amount), .money(money))
+        case (.money(let money), _):
+            guard draw(3) > 0 else { return ("minor(\(money.amount))", .integer(money.amount)) }
+            return (String(format: "%.2f", Self.majorUnits(money)), .money(money))
         case (.time(let instant), _):
             let minute = Instant(milliseconds: instant.milliseconds / 60_000 * 60_000)
             return ("'\(Self.wallClock(minute).description.prefix(16).replacing("T", with: " "))'", .time(minute))
@@ -190,6 +196,10 @@ struct RandomQuery {
         case (_, .time): return (":to", .time(.latest))
         default: return ("'nobody'", .text("nobody"))
         }
+    }
+
+    private static func majorUnits(_ money: Money) -> Double {
+        Double(money.amount) / (money.currency == QueryFixture.yen ? 1 : 100)
     }
 
     /// Removes case and accents. It knows only the letters that ``QueryFixture`` and the generator use.

@@ -303,7 +303,7 @@ import Testing
     ])
     func aPeriodIsTheLastWholeOneBeforeTheSlot(period: ReportPeriod, from: String, to: String) throws {
         let slot = try require(LocalDateTime("2027-04-01T00:00"))
-        let bounds = period.bounds(at: slot, in: NamedTimeZone(storedOrUTC: "Europe/Berlin"))
+        let bounds = period.bounds(at: slot, in: NamedTimeZone(storedOrUTC: "Europe/Berlin"), yearStart: .january)
         expectEqual(bounds.from, Instant(rfc3339: from))
         expectEqual(bounds.to, Instant(rfc3339: to))
     }

@@ -4,6 +4,7 @@
 
 SQLite gets the same text as Gala, plus the parts in «». Those convert local times and state Gala's order of texts and
 nulls. The calendar functions come from Python's `zoneinfo`, and `avg` is replaced by one that rounds down.
+SQLite has money in minor units, so `minor` returns its argument.
 """
 
 import datetime
@@ -24,6 +25,11 @@ PERIODS = {
 }
 COMPARISONS = ["=", "==", "!=", "<>", "<", "<=", ">", ">="]
 DIRECTIONS = ["« nulls last»", " asc« nulls last»", " desc« nulls first»", " asc nulls first", " desc nulls last"]
+
+
+def spelled(number, kind):
+    """Returns a number that can be compared with a value of this type."""
+    return f"minor({number})" if kind == "money" else str(number)
 
 
 def compare_alphabetically(*texts):
@@ -53,6 +59,7 @@ class Database:
         for name, text in PERIODS.items():
             self.sqlite.create_function(name, 1, lambda time, text=text: time and text(self.local(time).date()))
         self.sqlite.create_function("utc", 1, self.utc)
+        self.sqlite.create_function("minor", 1, lambda number: number)
         self.sqlite.create_aggregate("avg", 1, FlooredAverage)
         self.sqlite.create_collation("alphabetical", compare_alphabetically)
 
@@ -89,20 +96,20 @@ class Generator:
     def column(self, *types):
         return self.pick(*(column for column in self.columns if column[1] in types))
 
-    def arithmetic(self, leaf, depth=2):
+    def arithmetic(self, leaf, kind, depth=2):
         """Omits most parentheses, so that precedence matters."""
         if depth == 0 or self.chance(30):
             return leaf()
-        a, b = self.arithmetic(leaf, depth - 1), self.arithmetic(leaf, depth - 1)
+        a, b = self.arithmetic(leaf, kind, depth - 1), self.arithmetic(leaf, kind, depth - 1)
         n = self.pick(0, 2, 3, 7, 100, -3)
         return self.pick(
-            f"{a} + {b}", f"{a} - {b}", f"{a} - ({b})", f"{a} * {n}", f"{n} * ({a})", f"{a} / {n}", f"({a}) % {n}",
-            f"-({a})", f"{a}-150",
+            f"{a} + {b}", f"{a} - {b}", f"{a} - ({b})", f"{a} * {n}", f"{n} * ({a})", f"{a} / {n}",
+            f"({a}) % {spelled(n, kind)}", f"-({a})", f"{a}-{spelled(150, kind)}",
         )
 
     def number(self):
         kind = self.column("money", "integer")[1]
-        text = self.arithmetic(lambda: self.column(kind)[0])
+        text = self.arithmetic(lambda: self.column(kind)[0], kind)
         return (f"100 * ({text}) / {self.column(kind)[0]}", "integer") if self.chance(15) else (text, kind)
 
     def scalar(self):
@@ -111,16 +118,16 @@ class Generator:
         return self.number() if self.has_money and self.chance(40) else self.column("text", "time")
 
     def total(self):
-        argument = self.arithmetic(lambda: self.column("money")[0], 1)
+        argument = self.arithmetic(lambda: self.column("money")[0], "money", 1)
         return f"{self.pick('sum', 'avg', 'min', 'max')}({self.pick('', '', 'distinct ')}{argument})"
 
     def aggregate(self):
         by_currency = "currency" in self.groups
         if by_currency and self.chance(50):
-            return self.arithmetic(self.total, 1) + self.pick("", "", " / count(*)"), "money"
+            return self.arithmetic(self.total, "money", 1) + self.pick("", "", " / count(*)"), "money"
         text, kind = self.scalar()
         if kind == "money" and not by_currency:
-            return self.arithmetic(lambda: "count(*)", 1), "integer"
+            return self.arithmetic(lambda: "count(*)", "integer", 1), "integer"
         if kind == "time" and self.chance(50):
             return f"{self.pick(*PERIODS)}(max({text}))", "text"
         counts = [(f"count({argument})", "integer") for argument in ("*", text, f"distinct {text}")]
@@ -134,7 +141,7 @@ class Generator:
         values = sorted(self.random.choices([value for (value,) in rows if value is not None] or [fallback], k=2))
         if kind == "time":
             return [f"«utc(»'{str(self.database.local(value))[:self.pick(10, 16, 19)]}'«)»" for value in values]
-        return ["'" + value.replace("'", "''") + "'" if kind == "text" else str(value) for value in values]
+        return ["'" + value.replace("'", "''") + "'" if kind == "text" else spelled(value, kind) for value in values]
 
     def test(self, value, depth):
         if depth > 0 and self.chance(50):

@@ -100,8 +100,8 @@ struct QueryEditorPages: PageGroup {
         }
         var filled = call
         filled.form.put(ranking.text, for: "query")
-        let zone = try await lookup.zone(of: subject.organization)
-        let options = ReportForm.read(&filled.form, defaultZone: zone, now: platform.services.now)
+        let calendar = try await lookup.calendar(of: subject.organization)
+        let options = ReportForm.read(&filled.form, calendar, now: platform.services.now)
         do {
             return try await preview(ranking.text, options, subject, filled)
         } catch let tooLarge as FormRejection {
@@ -152,12 +152,12 @@ struct QueryEditorPages: PageGroup {
         }
         let isSaving = step == "save" || step == "schedule"
         if isSaving, let saved = subject.saved { call = try call.merging { Self.suggest(saved.record, in: &$0) } }
-        let zone = try await lookup.zone(of: subject.organization)
+        let calendar = try await lookup.calendar(of: subject.organization)
         let (query, name, options) = try call.read { form in
             (
                 Self.readQuery(&form),
                 isSaving ? form.required("name", "Name", .text(ReportDefinition.nameCharacters)) : "",
-                ReportForm.read(&form, defaultZone: zone, now: platform.services.now)
+                ReportForm.read(&form, calendar, now: platform.services.now)
             )
         }
         if isSaving { return try await save(query, as: name, subject, thenSchedule: step == "schedule", call) }

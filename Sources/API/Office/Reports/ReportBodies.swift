@@ -15,8 +15,8 @@ enum ReportBodies {
         unit: "users"
     )
     private static let aboutPeriod = """
-        Sets `:from` and `:to` to the last whole period before each occurrence. `today` (since midnight), `end-of-day` \
-        (since the same time on the day before) and `all` end at the occurrence.
+        Sets `:from` and `:to` to the last whole period before each occurrence. `year` is the organization's tax year. \
+        `today` (since midnight), `end-of-day` (since the same time on the day before) and `all` end at the occurrence.
         """
     private static let aboutZone = "The IANA zone of local times. Default: the organization's, or else UTC."
     private static let aboutRecipients = "Members of the organization. They are notified, and may read the reports."

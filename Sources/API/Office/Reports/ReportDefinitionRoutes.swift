@@ -65,7 +65,7 @@ struct ReportDefinitionRoutes: SimpleRouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: Draft.read,
                 reply: .recorded(ReportSchemas.definition, hasVersion: true),
-                problems: [.invalidQuery, Self.tooMany]
+                problems: [.invalidQuery, Self.tooMany, .upgradeNotFinished]
             ) { call in
                 try await definitions.create(
                     name: call.body.name,
@@ -102,7 +102,7 @@ struct ReportDefinitionRoutes: SimpleRouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: Update.read,
                 reply: .stored(ReportSchemas.savedDefinition.stored),
-                problems: [.invalidQuery]
+                problems: [.invalidQuery, .upgradeNotFinished]
             ) { call in
                 try await definitions.change(
                     call.id("definition"),

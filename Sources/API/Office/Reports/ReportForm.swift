@@ -19,7 +19,7 @@ struct ReportForm: Sendable {
         var name: String { rawValue }
 
         /// Returns the first day, and the day after the last.
-        func days(at today: CalendarDate) -> (from: CalendarDate, to: CalendarDate)? {
+        func days(at today: CalendarDate, _ yearStart: TaxYearStart) -> (from: CalendarDate, to: CalendarDate)? {
             let (unit, isPrevious): (QueryPeriod, Bool)
             switch self {
             case .all: return nil
@@ -39,18 +39,18 @@ struct ReportForm: Sendable {
                 unit = .year
                 isPrevious = self == .lastYear
             }
-            let first = unit.start(containing: today, advancedBy: isPrevious ? -1 : 0)
-            return (first, unit.start(containing: first, advancedBy: 1))
+            let first = unit.start(containing: today, advancedBy: isPrevious ? -1 : 0, yearStart: yearStart)
+            return (first, unit.start(containing: first, advancedBy: 1, yearStart: yearStart))
         }
     }
 
-    static func read(_ form: inout Form, defaultZone: NamedTimeZone, now: Instant) -> Self {
-        let zone = form.reportZone(or: defaultZone)
+    static func read(_ form: inout Form, _ calendar: ReportCalendar, now: Instant) -> Self {
+        let zone = form.reportZone(or: calendar.zone)
         let preset = form.optional("period", "Period", .choice(Preset.self)) ?? .all
         let first = day(&form, "from", "First day")
         let last = day(&form, "to", "Last day")
         if let first, let last, last < first { form.refuse("to", "Last day", "The last day is before the first day.") }
-        let days = first == nil && last == nil ? preset.days(at: zone.date(at: now)) : nil
+        let days = first == nil && last == nil ? preset.days(at: zone.date(at: now), calendar.yearStart) : nil
         return Self(
             from: (first ?? days?.from).map(zone.startOfDay),
             to: (last?.adding(days: 1) ?? days?.to).map(zone.startOfDay),

@@ -20,6 +20,14 @@ struct ReportLookup: Sendable {
         try await platform.services.database.snapshot().bookZone(of: organization)
     }
 
+    func calendar(of organization: OrganizationID) async throws -> ReportCalendar {
+        let snapshot = try await platform.services.database.snapshot().remembering()
+        return try await ReportCalendar(
+            zone: snapshot.bookZone(of: organization),
+            yearStart: snapshot.yearStart(of: organization)
+        )
+    }
+
     /// Returns the possible recipients of a schedule, sorted by name.
     func members(of organization: OrganizationID, _ call: PageCall) async throws -> [DisclosedUser] {
         do {
@@ -41,6 +49,12 @@ struct ReportLookup: Sendable {
         try await PageScope.enter(organization, call, platform)
         return isOrganizer
     }
+}
+
+/// The settings that determine an organization's periods, such as “Last year”.
+struct ReportCalendar: Sendable {
+    let zone: NamedTimeZone
+    let yearStart: TaxYearStart
 }
 
 /// An organization's lists of reports, queries and schedules.

@@ -54,11 +54,11 @@ struct ReportPages: PageGroup {
     }
 
     @Sendable private func request(_ call: PageCall) async throws -> PageReply {
-        let zone = try await lookup.zone(of: call.id("organization"))
+        let calendar = try await lookup.calendar(of: call.id("organization"))
         let (source, form) = try call.read { form in
             (
                 form.required("report", "Report", ReportReferenceRule()),
-                ReportForm.read(&form, defaultZone: zone, now: platform.services.now)
+                ReportForm.read(&form, calendar, now: platform.services.now)
             )
         }
         return try await form.request(source, of: call.id("organization"), call, platform)

@@ -37,7 +37,7 @@ struct ReportRoutes: SimpleRouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: ReportBodies.report,
                 reply: .recorded(ReportSchemas.report, statuses: [202]),
-                problems: [.invalidQuery, .storageQuotaExceeded, Self.tooMany]
+                problems: [.invalidQuery, .storageQuotaExceeded, Self.tooMany, .upgradeNotFinished]
             ) { call in
                 try await reports.request(call.body, by: call.user(), once: call.key, answer: ReportSchemas.accepted)
             },

@@ -137,7 +137,8 @@ struct ReportSchedulePages: PageGroup {
         case .all: "All time until then"
         case .today: "The same day until then"
         case .endOfDay: "The 24 hours until then"
-        case .day, .week, .month, .quarter, .year: "The last whole \(period.name)"
+        case .day, .week, .month, .quarter: "The last whole \(period.name)"
+        case .year: "The last whole tax year"
         }
     }
 

@@ -38,7 +38,7 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: ReportBodies.schedule,
                 reply: .recorded(ReportSchemas.schedule, hasVersion: true),
-                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, Self.tooMany]
+                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, Self.tooMany, .upgradeNotFinished]
             ) { call in
                 try await schedules.create(call.body, by: call.user(), once: call.key, answer: ReportSchemas.scheduled)
             },
@@ -68,7 +68,7 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,
                 body: ReportBodies.scheduleChange,
                 reply: .stored(ReportSchemas.schedule.stored),
-                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence]
+                problems: [.invalidQuery, MeetingRoutes.unsupportedRecurrence, .upgradeNotFinished]
             ) { call in
                 try await schedules.change(call.id("schedule"), call.body, seen: call.version, by: call.user())
             },

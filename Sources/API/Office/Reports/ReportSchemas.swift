@@ -28,7 +28,7 @@ package enum ReportSchemas {
             .integer("version", .orNull, "The version of the definition.") { $0.content.version.map { Int64($0) } },
             .id("scheduleId", .orNull) { $0.schedule },
             .text("slot", .orNull, "The local time of the schedule's occurrence.") { $0.slot?.description },
-            .member("warnings", .list(of: QuerySchemas.warning), "Also in JSON and PDF files.") { $0.warnings },
+            .member("warnings", .list(of: QuerySchemas.warning), "More may follow once it is ready.") { $0.warnings },
             .time("createdAt") { $0.createdAt },
             .time("expiresAt", .orNull) { $0.expiresAt },
         ]

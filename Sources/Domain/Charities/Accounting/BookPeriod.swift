@@ -126,15 +126,15 @@ package struct BookPeriod: Sendable {
         return (earlier, own)
     }
 
-    /// - Parameter months: The first days of all months of the period.
-    func totals(ofMonths months: [CalendarDate]) async throws -> [BookTotals] {
+    /// - Parameter parts: Consecutive ranges of days, from the first day of the period.
+    func totals(of parts: [ClosedRange<CalendarDate>]) async throws -> [BookTotals] {
         var all: [BookTotals] = []
-        for month in months {
-            let days = month.daysSince1970..<month.lastOfMonth.daysSince1970 + 1
+        for part in parts {
+            let days = part.lowerBound.daysSince1970..<part.upperBound.daysSince1970 + 1
             all.append(offline?.totals(of: days) ?? BookTotals())
         }
-        let ends = months.map {
-            calendar.lastCommit(throughDay: $0.lastOfMonth.daysSince1970, upTo: snapshot.timestamp)
+        let ends = parts.map {
+            calendar.lastCommit(throughDay: $0.upperBound.daysSince1970, upTo: snapshot.timestamp)
         }
         for history in ledger {
             let running = try await history.totals(throughEach: [commits.after] + ends)

@@ -125,7 +125,7 @@ extension Snapshot {
     func giftsOnDeliveredDocuments(among gifts: [OfflineGift], of id: OrganizationID) async throws -> Set<OfflineGiftID>
     {
         var keys = gifts.map { ReceiptKeys.latest(ofGift: $0.id.rawValue, of: id) }
-        let yearStart = try await profile(of: id)?.taxYearStart ?? .january
+        let yearStart = try await self.yearStart(of: id)
         var seen: Set<DomainKey> = []
         for case (let gift, let donor?) in zip(gifts, try await donors(of: gifts.map { .offline($0) }, in: id)) {
             let year = UInt64(yearStart.year(of: gift.payment.taxDay))

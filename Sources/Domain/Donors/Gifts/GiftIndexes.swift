@@ -1,6 +1,6 @@
-import DomainCore
+package import DomainCore
 import DomainDonations
-import KVStore
+package import KVStore
 
 extension Table {
     static let indexedDonations = Table.extended(120)
@@ -155,7 +155,7 @@ extension ScannedEntry {
 
 extension Snapshot {
     /// Returns a time by which all of an organization's gifts of a period were settled.
-    func lastSettlement(
+    package func lastSettlement(
         ofGiftsTo organization: OrganizationID,
         from start: Instant,
         before end: Instant

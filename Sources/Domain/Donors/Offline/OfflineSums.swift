@@ -108,12 +108,7 @@ extension Snapshot {
         days: ClosedRange<Int>,
         _ body: ([OfflineGift]) async throws -> Void
     ) async throws {
-        let ranges = events.map { DonorKeys.gifts(to: $0, of: organization) }.map { list in
-            KeyRange(
-                list.appendingNewestFirst(UInt64(days.upperBound)).bytes,
-                list.appendingNewestFirst(UInt64(days.lowerBound)).range.upper
-            )
-        }
+        let ranges = events.map { DonorKeys.gifts(to: $0, of: organization, days: days) }
         try await forEachPage(in: ranges) { entries in
             try await body(listedOfflineGifts(entries.map { try DonorKeys.listed($0.key).gift }, of: organization))
         }

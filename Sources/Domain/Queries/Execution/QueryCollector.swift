@@ -1,6 +1,6 @@
 import DomainCore
 
-/// Groups and sorts source rows in memory. Its size is bounded by ``QueryLimits/groups``.
+/// Groups and sorts source rows in memory. Its size is bounded by ``QueryLimits/capacity(for:)``.
 ///
 /// Groups are in the order of their first rows, and rows that tie in a sort keep their order. The result therefore
 /// depends only on the snapshot, which lets a resumed run skip the rows that were already returned.

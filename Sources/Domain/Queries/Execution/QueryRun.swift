@@ -25,6 +25,8 @@ package struct QueryRun: Sendable {
     private(set) var openingBalance = DonorSums()
     /// Whether this run has selected a row only because of ``QueryScope/lateEntries``.
     package private(set) var hasLateEntries = false
+    /// The warnings that depend on the organization's data. They are known after the first batch.
+    package private(set) var warnings: [QueryWarning] = []
 
     private let plan: QueryPlan
     private let start: Instant?
@@ -39,6 +41,7 @@ package struct QueryRun: Sendable {
     /// The collector's result.
     private var collected: [QueryRow]?
     private var isFinished = false
+    private var hasCheckedNames = false
 
     /// The share of the progress that collecting accounts for.
     private static let collectingPercent = 90
@@ -70,17 +73,22 @@ package struct QueryRun: Sendable {
         formatter = QueryFormatter(zone)
         evaluator = QueryEvaluator(scope, zone)
         filter = plan.filter.map(evaluator.bound)
+        let finder = PeriodFinder(plan, zone)
+        var period = finder.period(with: evaluator)
+        if let late { period = period.hull(finder.period(with: late.evaluator)) }
+        if scope.sumsOpeningBalance { period.from = nil }
         table = TableReader(
             plan,
             of: scope.organization,
             in: snapshot,
             zone,
+            period: period,
             receipts: receipts,
             limits: limits,
             after: cursor.position
         )
         if plan.isGrouped || !plan.order.isEmpty || plan.offset > 0 {
-            collector = QueryCollector(plan, evaluator, capacity: limits.groups)
+            collector = QueryCollector(plan, evaluator, capacity: limits.capacity(for: plan))
         }
     }
 
@@ -89,6 +97,10 @@ package struct QueryRun: Sendable {
     /// - Throws: ``QueryLimitError``, which is final; or ``TransactionError``, after which the call can be repeated.
     package mutating func next() async throws -> QueryBatch? {
         if isFinished { return nil }
+        if !plan.eventNames.isEmpty, !hasCheckedNames {
+            warnings = plan.warnings(forEventsNamed: try await table.eventNames())
+            hasCheckedNames = true
+        }
         if cursor.rows == plan.limit { return batch([], percent: 100, isLast: true) }
         if let collected { return try nextBatch(of: collected) }
         let sources = try await table.next()

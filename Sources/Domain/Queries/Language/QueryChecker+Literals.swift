@@ -14,17 +14,23 @@ extension QueryChecker {
         let domain = domain(of: left.expression)
         switch (left.type, literal.literal) {
         case (.text, .text(let text)):
+            if comparison.isEquality, case .field(let index) = left.expression, plan.fields[index] == .event {
+                plan.eventNames.append(text)
+            }
             if let normalized = domain.normalized(text, for: comparison) { return .value(.text(normalized)) }
             warn(.impossibleValue, "“\(value.excerpt)” is never \(literal.excerpt). It is \(domain.summary).")
             return .value(.text(text))
         case (.text, .number(let year)) where domain == .period(.year) && (1_000...9_999).contains(year):
             return .value(.text(String(year)))
-        case (.money, .number(let number)), (.integer, .number(let number)):
-            if domain == .unsigned, number < 0 || number == 0 && comparison == .less, comparison.holds(for: 1) == false
-            {
+        case (.money, .number), (.money, .amount), (.money, nil), (.integer, .number):
+            guard case .literal(let number)? = partner(literal, of: left, Context(rowClause: "in"))?.expression else {
+                break
+            }
+            let isImpossible = number.sign < 0 || number.sign == 0 && comparison == .less
+            if domain == .unsigned, isImpossible, comparison.holds(for: 1) == false {
                 warn(.impossibleValue, "“\(value.excerpt)” is \(domain.summary) in \(plan.table.rawValue).")
             }
-            return .value(.integer(number))
+            return number
         case (.time, .parameter(let name)):
             if name == "from" { plan.usesFrom = true } else { plan.usesTo = true }
             return name == "from" ? .from : .to
@@ -39,7 +45,7 @@ extension QueryChecker {
         let expected =
             switch left.type {
             case .time: "a local time such as '2027-03-28' or '2027-03-28 10:00', or with :from or :to"
-            case .money: "a whole number of minor units, such as 1250 for 12.50"
+            case .money: "an amount such as 12.50"
             case .integer: "a whole number"
             default: "a text in single quotes"
             }
@@ -75,11 +81,17 @@ extension QueryChecker {
     }
 }
 
-extension QuerySyntax.Value {
-    /// The spelling on one short line.
-    fileprivate var excerpt: String {
-        let scalars = spelling.unicodeScalars
-        let line = scalars.prefix(40).map { $0.properties.generalCategory == .control ? " " : Character($0) }
-        return String(line) + (scalars.count > 40 ? "…" : "")
+extension QueryPlan.Literal {
+    /// The sign of a number or an amount: -1, 0 or 1.
+    fileprivate var sign: Int64 {
+        switch self {
+        case .amount(let amount): amount.sign
+        case .value(let value): value.number.signum()
+        case .localTime, .from, .to: 0
+        }
     }
+}
+
+extension QuerySyntax.Value {
+    fileprivate var excerpt: String { QueryWarning.excerpt(of: spelling) }
 }

@@ -28,17 +28,21 @@ extension QueryChecker {
         _ second: QuerySyntax.Value,
         _ context: Context
     ) -> QueryPlan.Test? {
-        guard let left = operand(first, context) else { return nil }
         if second.literal != nil {
+            guard let left = operand(first, context) else { return nil }
             return literal(second, comparison, with: first, left).map {
                 .compare(left.expression, comparison, .literal($0))
             }
         }
-        if left.type == .text, second.isName, field(named: second) == nil, item(named: second) == nil {
+        if second.isName, field(named: second) == nil, item(named: second) == nil,
+            resolve(first, context)?.type == .text
+        {
             fail(.syntax, "Text goes in single quotes: '\(second.spelling)'.", at: second.position)
         }
-        guard let right = operand(second, context) else { return nil }
-        if left.type != right.type, !(left.type.isNumeric && right.type.isNumeric) {
+        guard let (left, right) = operands(first, second, context) else { return nil }
+        addOutput(first, left, context)
+        addOutput(second, right, context)
+        if left.type != right.type {
             let detail = "“\(first.spelling)” is \(left.type.noun), but “\(second.spelling)” is \(right.type.noun)."
             fail(.wrongType, detail, at: second.position)
         }

@@ -2,8 +2,13 @@ extension QueryChecker {
     /// Resolves a whole value of a clause, or one side of a test. Returns nil after an error.
     mutating func operand(_ value: QuerySyntax.Value, _ context: Context) -> Resolved? {
         guard let resolved = resolve(value, context) else { return nil }
-        if context.rowClause == nil { outputs.append((value, resolved.expression)) }
+        addOutput(value, resolved, context)
         return resolved
+    }
+
+    /// Notes a value whose grouping must be checked, unless its clause works on single rows.
+    mutating func addOutput(_ value: QuerySyntax.Value, _ resolved: Resolved, _ context: Context) {
+        if context.rowClause == nil { outputs.append((value, resolved.expression)) }
     }
 
     func item(named value: QuerySyntax.Value) -> QuerySyntax.Item? {
@@ -17,11 +22,15 @@ extension QueryChecker {
         return plan.table.fields.first { $0.field.rawValue.lowercased() == name }?.field
     }
 
-    private mutating func resolve(_ value: QuerySyntax.Value, _ context: Context) -> Resolved? {
+    /// Returns nil after an error.
+    mutating func resolve(_ value: QuerySyntax.Value, _ context: Context) -> Resolved? {
         switch value.kind {
         case .name: return name(value, context)
         case .literal(.number(let number)): return (.literal(.value(.integer(number))), .integer)
         case .literal(.text(let text)): return (.literal(.value(.text(text))), .text)
+        case .literal(.amount), .minorUnits:
+            let detail = "“\(value.spelling)” can only be compared with money, added to it or subtracted from it."
+            return wrongType(detail + " Other numbers are whole: for a quarter, write * 25 / 100.", value)
         case .literal: return wrongType("“\(value.spelling)” can only be compared with a column.", value)
         case .period(let period, let argument):
             guard let time = resolve(argument, context) else { return nil }
@@ -36,16 +45,25 @@ extension QueryChecker {
             let inner = Context(rowClause: function.rawValue, knowsItems: context.knowsItems)
             let everyRow = QuerySyntax.Value(kind: .literal(.number(1)), position: value.position, spelling: "*")
             return aggregate(value, function, of: argument ?? everyRow, isDistinct: isDistinct, inner)
-        case .arithmetic(let first, let operation, let second):
+        case .arithmetic(let first, let operation, let second) where operation.scales:
             guard let left = resolve(first, context), let right = resolve(second, context) else { return nil }
-            guard let type = operation.type(left.type, right.type) else {
-                return wrongType(
-                    "“\(operation.rawValue)” cannot combine \(left.type.noun) with \(right.type.noun).",
-                    value
-                )
-            }
-            return (.arithmetic(left.expression, operation, right.expression), type)
+            return arithmetic(value, left, operation, right)
+        case .arithmetic(let first, let operation, let second):
+            guard let (left, right) = operands(first, second, context) else { return nil }
+            return arithmetic(value, left, operation, right)
         }
+    }
+
+    private mutating func arithmetic(
+        _ value: QuerySyntax.Value,
+        _ left: Resolved,
+        _ operation: QueryOperator,
+        _ right: Resolved
+    ) -> Resolved? {
+        guard let type = operation.type(left.type, right.type) else {
+            return wrongType("“\(operation.rawValue)” cannot combine \(left.type.noun) with \(right.type.noun).", value)
+        }
+        return (.arithmetic(left.expression, operation, right.expression), type)
     }
 
     /// As in SQL, a column hides an item of the same name. Only a sort key that is just a name prefers the item.
@@ -84,7 +102,7 @@ extension QueryChecker {
         return (.aggregate(plan.aggregates.count - 1), type)
     }
 
-    private mutating func wrongType(_ detail: String, _ value: QuerySyntax.Value) -> Resolved? {
+    mutating func wrongType(_ detail: String, _ value: QuerySyntax.Value) -> Resolved? {
         fail(.wrongType, detail, at: value.position)
         return nil
     }

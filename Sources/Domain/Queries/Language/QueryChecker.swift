@@ -14,19 +14,21 @@ struct QueryChecker {
     }
 
     let syntax: QuerySyntax
+    let origin: QueryPlan.Origin
     var plan: QueryPlan
     /// The values that a grouped query evaluates once for each group.
     var outputs: [(value: QuerySyntax.Value, expression: QueryPlan.Expression)] = []
     var aggregatesOfMoney: [QuerySyntax.Value] = []
     private var firstError: QueryError?
 
-    init(_ syntax: QuerySyntax, text: String) throws(QueryError) {
+    init(_ syntax: QuerySyntax, text: String, origin: QueryPlan.Origin) throws(QueryError) {
         guard let table = QueryTable(rawValue: syntax.table.spelling.lowercased()) else {
             let known = QueryTable.allCases.map(\.rawValue).joined(separator: ", ")
             let detail = "There is no table “\(syntax.table.spelling)”. The tables are \(known)."
             throw QueryError(.unknownTable, detail, at: syntax.table.position)
         }
         self.syntax = syntax
+        self.origin = origin
         plan = QueryPlan(text, table: table)
     }
 

@@ -14,6 +14,8 @@ struct QueryToken: Sendable {
         /// A keyword or a name, in lowercase.
         case word(String)
         case number(Int64)
+        /// A number with decimals.
+        case amount(MajorAmount)
         case text(String)
         /// A word that follows a colon, in lowercase.
         case parameter(String)
@@ -95,7 +97,10 @@ struct QueryLexer {
         case _ where "<>=(),;+-*/%".unicodeScalars.contains(first): return .symbol(String(first))
         case ("\"", _), ("“", _), ("”", _), ("„", _):
             return .invalid(reason: "Text goes in single quotes, such as 'EUR'. Names have no quotes.")
-        case ("!"..."~", _): return .invalid(reason: "“\(first)” is not part of the query language.")
+        case _ where first.properties.generalCategory == .currencySymbol:
+            return .invalid(reason: "Write an amount without “\(first)”, such as 12.50.")
+        case _ where first.properties.isGraphemeBase:
+            return .invalid(reason: "“\(first)” is not part of the query language.")
         default:
             let digits = String(first.value, radix: 16, uppercase: true)
             let padding = String(repeating: "0", count: max(0, 4 - digits.count))
@@ -109,7 +114,7 @@ struct QueryLexer {
         return text(since: start).lowercased()
     }
 
-    /// Consumes what looks like one number to its author, so that `12.50` or a bare date gets a specific message.
+    /// Consumes what looks like one number to its author, so that `1.2.3` or a bare date gets a specific message.
     private mutating func scanNumber() -> QueryToken.Kind {
         let start = position
         let shape = String(scalars[start.offset...].prefix(10).map { $0.isDigit ? "0" : Character($0) })
@@ -118,8 +123,13 @@ struct QueryLexer {
         while let next = peek(), next.isWordPart || next == "." { advance() }
         let spelling = text(since: start)
         if let number = Int64(spelling) { return .number(number) }
+        if let amount = MajorAmount(spelling) { return .amount(amount) }
         let rest = spelling.unicodeScalars.dropFirst()
-        if rest.contains(".") { return .invalid(reason: "Numbers are whole. Money is in minor units: 1250 for 12.50.") }
+        if rest.contains(".") {
+            return .invalid(
+                reason: "An amount has at most 15 digits, a point and one to three decimals, such as 12.50."
+            )
+        }
         return .invalid(reason: rest.allSatisfy(\.isDigit) ? "The number is too large." : "This is not a number.")
     }
 

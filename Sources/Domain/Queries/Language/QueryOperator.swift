@@ -8,11 +8,14 @@ enum QueryOperator: String, Hashable, Sendable {
     case divide = "/"
     case remainder = "%"
 
+    /// Whether a number beside money is a factor or a divisor, rather than an amount.
+    var scales: Bool { self == .multiply || self == .divide }
+
     /// Returns the type of the result, or nil if the operation has no meaning.
     func type(_ left: QueryType, _ right: QueryType) -> QueryType? {
         switch (left, self, right) {
         case (.integer, _, .integer), (.money, .divide, .money): .integer
-        case (.money, .multiply, .money), (.integer, .divide, .money), (.integer, .remainder, .money): nil
+        case (.money, .multiply, .money), (.integer, .divide, .money): nil
         case (.money, _, .money), (.money, _, .integer), (.integer, _, .money): .money
         default: nil
         }

@@ -68,10 +68,7 @@ extension QueryParser {
         try expect(.word("in"), what)
         try expect(.symbol("("), "“(”")
         var literals: [QuerySyntax.Value] = []
-        repeat {
-            guard let literal = takeLiteral() else { throw expected("a number, a text in single quotes, :from or :to") }
-            literals.append(literal)
-        } while take(.symbol(","))
+        repeat { literals.append(try listElement()) } while take(.symbol(","))
         try expect(.symbol(")"), "“,” or “)”")
         return .isAmong(value, literals)
     }

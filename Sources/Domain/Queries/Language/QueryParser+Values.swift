@@ -10,10 +10,17 @@ extension QueryParser {
         return left
     }
 
-    mutating func takeLiteral() -> QuerySyntax.Value? {
+    /// Parses an element of the list after `in`.
+    mutating func listElement() throws(QueryError) -> QuerySyntax.Value {
+        if let literal = takeLiteral() { return literal }
+        guard next.kind == .word("minor") else { throw expected("a number, a text in single quotes, :from or :to") }
+        return try factor(depth: 0)
+    }
+
+    private mutating func takeLiteral() -> QuerySyntax.Value? {
         let first = next
         switch first.kind {
-        case .number, .text, .word("true"), .word("false"), .parameter("from"), .parameter("to"):
+        case .number, .amount, .text, .word("true"), .word("false"), .parameter("from"), .parameter("to"):
             index += 1
             return value(.literal(first.kind), since: first)
         default: return nil
@@ -40,6 +47,9 @@ extension QueryParser {
             if case .number(let number) = operand.literal, number != .min {
                 return value(.literal(.number(-number)), since: first)
             }
+            if case .amount(let amount) = operand.literal {
+                return value(.literal(.amount(amount.negated)), since: first)
+            }
             return value(.arithmetic(zero, .subtract, operand), since: first)
         }
         if take(.symbol("(")) {
@@ -56,9 +66,10 @@ extension QueryParser {
 
     private mutating func call(of function: QueryToken, depth: Int) throws(QueryError) -> QuerySyntax.Value.Kind {
         let name = function.spelling.lowercased()
+        if name == "minor" { return .minorUnits(try sum(depth: depth)) }
         if let period = QueryPeriod(rawValue: name) { return .period(period, try sum(depth: depth)) }
         guard let aggregate = QueryAggregate(rawValue: name) else {
-            let known = QueryAggregate.allCases.map(\.rawValue) + QueryPeriod.allCases.map(\.rawValue)
+            let known = QueryAggregate.allCases.map(\.rawValue) + QueryPeriod.allCases.map(\.rawValue) + ["minor"]
             let detail = "There is no function “\(function.spelling)”. The functions are "
             throw QueryError(.syntax, detail + known.joined(separator: ", ") + ".", at: function.position)
         }

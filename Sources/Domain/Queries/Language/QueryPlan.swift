@@ -38,6 +38,12 @@ package struct QueryPlan: Sendable {
     /// Whether the query refers to `:from`. ``usesTo`` is the same for `:to`.
     var usesFrom = false
     var usesTo = false
+    /// Whether the query has a number that shows its unit: `12.50` or `minor(1250)`.
+    var hasUnits = false
+    /// The offsets of the numbers beside money that show no unit. Only a stored query has any.
+    var bareNumbers: Set<Range<Int>> = []
+    /// The texts that the query expects the column `event` to equal, or to differ from.
+    var eventNames: [String] = []
 
     var isGrouped: Bool { !groups.isEmpty || !aggregates.isEmpty || having != nil }
 
@@ -89,16 +95,26 @@ package struct QueryPlan: Sendable {
 
     enum Literal: Hashable, Sendable {
         case value(QueryValue)
+        case amount(MajorAmount)
         case localTime(LocalDateTime, seconds: Int)
         case from
         case to
     }
 
+    /// Where a query's text comes from.
+    enum Origin {
+        case user
+        /// A record, which an earlier release may have written.
+        case stored
+    }
+
     /// - Throws: The first syntax error if there is one, or else the first error of another kind.
-    package init(_ text: String) throws(QueryError) {
+    package init(_ text: String) throws(QueryError) { try self.init(text, origin: .user) }
+
+    init(_ text: String, origin: Origin) throws(QueryError) {
         var parser = try QueryParser(text)
         let syntax = try parser.query()
-        self = try QueryChecker(syntax, text: text).check()
+        self = try QueryChecker(syntax, text: text, origin: origin).check()
     }
 
     init(_ text: String, table: QueryTable) {

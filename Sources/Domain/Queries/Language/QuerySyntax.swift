@@ -27,6 +27,8 @@ struct QuerySyntax {
             /// A column, or the name of an item.
             case name
             case literal(QueryToken.Kind)
+            /// `minor(…)`.
+            case minorUnits(Value)
             case period(QueryPeriod, Value)
             /// `count(*)` has no argument.
             case aggregate(QueryAggregate, Value?, isDistinct: Bool)
@@ -43,7 +45,7 @@ struct QuerySyntax {
 
     indirect enum Test {
         case compare(Value, QueryComparison, Value)
-        /// The list has only literals.
+        /// The list has only literals and `minor(…)`.
         case isAmong(Value, [Value])
         case contains(Value, String)
         case isLike(Value, String)
@@ -81,6 +83,18 @@ enum QueryComparison: String, Hashable, Sendable {
         case .lessOrEqual: .greaterOrEqual
         case .greater: .less
         case .greaterOrEqual: .lessOrEqual
+        }
+    }
+
+    /// The comparison that has the opposite outcome.
+    var negated: QueryComparison {
+        switch self {
+        case .equal: .notEqual
+        case .notEqual: .equal
+        case .less: .greaterOrEqual
+        case .lessOrEqual: .greater
+        case .greater: .lessOrEqual
+        case .greaterOrEqual: .less
         }
     }
 

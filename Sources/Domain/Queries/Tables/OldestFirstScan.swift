@@ -20,12 +20,15 @@ struct OldestFirstScan: Sendable {
     private let limit: Int
     private var width = UInt64.max
     /// An upper bound on the ids.
-    private var newest = UInt64.max
+    private var newest: UInt64
 
     var isAtEnd: Bool { after >= newest }
 
-    /// - Parameter entries: The intended size of a step's result.
-    init(_ lists: [DomainKey], after: UInt64, entries: Int) {
+    /// - Parameters:
+    ///   - last: The highest id to return.
+    ///   - entries: The intended size of a step's result.
+    init(_ lists: [DomainKey], after: UInt64, through last: UInt64 = .max, entries: Int) {
+        newest = last
         self.lists = lists
         self.after = after
         // The lists are of unequal lengths, so most return far less than the limit.

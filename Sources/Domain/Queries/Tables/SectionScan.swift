@@ -7,23 +7,30 @@ enum SectionScan: Sendable {
     case reversed(OldestFirstScan)
     /// A list whose keys end in an id.
     case forward(DomainKey, after: UInt64, limit: Int)
+    /// The offline gifts of some days.
+    case offlineGifts(OfflineGiftScan)
 
     /// All entries up to this id have been returned.
     var after: UInt64 {
         switch self {
         case .reversed(let scan): scan.isAtEnd ? .max : scan.after
         case .forward(_, let after, _): after
+        case .offlineGifts(let scan): scan.isAtEnd ? .max : scan.after
         }
     }
 
     var isAtEnd: Bool { after == .max }
 
     /// Returns the next entries. May return none before the end.
-    mutating func next(in snapshot: Snapshot) async throws(TransactionError) -> [EntryPage.Entry] {
+    mutating func next(in snapshot: Snapshot) async throws -> [EntryPage.Entry] {
         switch self {
         case .reversed(var scan):
             let entries = try await scan.next(in: snapshot)
             self = .reversed(scan)
+            return entries
+        case .offlineGifts(var scan):
+            let entries = try await scan.next(in: snapshot)
+            self = scan.fallback ?? .offlineGifts(scan)
             return entries
         case .forward(let list, let after, let limit):
             if isAtEnd { return [] }

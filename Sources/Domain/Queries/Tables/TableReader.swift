@@ -14,10 +14,12 @@ import KVStore
 ///
 ///     organization ─▶ its events, meetings or orders ─▶ their entries ─▶ the records that an entry names
 ///
-/// **Isolation.** Every key is derived along this path, and no part of a query's text becomes part of a key. Hidden
-/// values, such as an anonymous donor, are null in the source row, so no clause can depend on them.
+/// **Isolation.** Every key is derived along this path. A query's text can only narrow the ``period``. Hidden values,
+/// such as an anonymous donor, are null in the source row, so no clause can depend on them.
 struct TableReader: Sendable {
     private(set) var position: TablePosition
+    /// The query needs only the rows whose `at` is in this range. The reader may return others too.
+    let period: TimeRange
 
     private let table: QueryTable
     private let organization: OrganizationID
@@ -31,6 +33,8 @@ struct TableReader: Sendable {
     /// The sum of the weights of the sections before each section, and of all.
     private var weightsBefore = [0]
     private var scan: SectionScan?
+    /// Nil until a ledger history is read.
+    private var window: LedgerWindow?
 
     private var snapshot: Snapshot { builder.snapshot }
 
@@ -39,6 +43,7 @@ struct TableReader: Sendable {
         of organization: OrganizationID,
         in snapshot: Snapshot,
         _ zone: NamedTimeZone,
+        period: TimeRange,
         receipts: (any GiftReceiptProvider.Type)?,
         limits: QueryLimits,
         after position: TablePosition
@@ -46,6 +51,7 @@ struct TableReader: Sendable {
         table = plan.table
         self.organization = organization
         self.zone = zone
+        self.period = period
         self.receipts = receipts
         self.limits = limits
         self.position = position
@@ -73,7 +79,7 @@ struct TableReader: Sendable {
         }
         guard let sections, !isAtEnd else { return [] }
         let section = sections[position.section]
-        var scan = scan ?? startScan(of: section)
+        var scan = if let scan { scan } else { try await startScan(of: section) }
         let entries = try await scan.next(in: snapshot)
         let rows = entries.isEmpty ? [] : try await rows(from: entries, of: section)
         if scan.isAtEnd {
@@ -87,7 +93,7 @@ struct TableReader: Sendable {
         return rows
     }
 
-    private func startScan(of section: TableSection) -> SectionScan {
+    private mutating func startScan(of section: TableSection) async throws -> SectionScan {
         func reversed(_ lists: [DomainKey]) -> SectionScan {
             .reversed(OldestFirstScan(lists, after: position.after, entries: limits.scanEntries))
         }
@@ -97,6 +103,7 @@ struct TableReader: Sendable {
         switch section {
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
         case .offlineSales: return reversed([OfflineSale.keys(of: organization)])
+        case .offlineGifts(let count) where table == .allGifts && period != .all: return offlineGiftScan(among: count)
         case .offlineGifts, .refundsOfOfflineGifts: return forward(GiftScan.offlineGifts(of: organization))
         case .orders: return reversed([OrderKeys.orders(of: organization)])
         case .event(let event):
@@ -105,10 +112,46 @@ struct TableReader: Sendable {
             case .tickets, .allSales: forward(TicketKeys.tickets(of: event.id))
             case .refunds, .allRefunds: reversed([RefundKeys.refunds(of: event.id)])
             case .recurringGifts: forward(RecurringGiftKeys.gifts(to: event.id))
-            case .movements: reversed(gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
+            case .movements: try await ledgerScan(of: gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
+            case .gifts, .allGifts: try await ledgerScan(of: gifts)
             default: reversed(gifts)
             }
         }
+    }
+
+    private func offlineGiftScan(among total: Int) -> SectionScan {
+        let events = (sections ?? []).compactMap { if case .event(let event) = $0 { event.id } else { nil } }
+        let scan = OfflineGiftScan(
+            of: organization,
+            events: events,
+            total: total,
+            days: period.days(in: zone),
+            after: position.after,
+            limit: limits.scanEntries
+        )
+        return .offlineGifts(scan)
+    }
+
+    /// Returns a scan of the part of some ledger histories that has the rows of the period.
+    private mutating func ledgerScan(of lists: [DomainKey]) async throws -> SectionScan {
+        var window = if let window { window } else { LedgerWindow(try await timesOfPosting()) }
+        try await window.narrow(to: lists, in: snapshot)
+        self.window = window
+        let after = max(position.after, window.after)
+        return .reversed(OldestFirstScan(lists, after: after, through: window.through, entries: limits.scanEntries))
+    }
+
+    /// In `all_gifts`, a card gift has the time of its charge, and may have been posted days later.
+    private func timesOfPosting() async throws -> TimeRange {
+        guard table == .allGifts, let end = period.to else { return period }
+        let start = period.from ?? Instant(milliseconds: 0)
+        let last = try await snapshot.lastSettlement(ofGiftsTo: organization, from: start, before: end)
+        return TimeRange(from: period.from, to: last)
+    }
+
+    /// Returns the names of the organization's events.
+    func eventNames() async throws -> [String] {
+        try await snapshot.events(of: organization).map(\.record.details.name)
     }
 
     private mutating func rows(

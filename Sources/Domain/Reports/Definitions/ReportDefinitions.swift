@@ -25,6 +25,7 @@ package struct ReportDefinitions: Sendable {
         let id: ReportDefinitionID = try await access.mint(for: organization)
         return try await Requests(access.services).run(key, RequestSubject(.reportDefinition, id)) { txn in
             try await access.requireOrganizer(user, of: organization, in: txn)
+            try QueryPlan.requireStorable(query, at: txn.level)
             let others = try await txn.allRecords(
                 ReportIndexEntry.self,
                 under: ReportKeys.definitions(of: organization)
@@ -90,9 +91,12 @@ package struct ReportDefinitions: Sendable {
             guard found.version == version else { throw DomainError.stale }
             var definition = found.record
             definition.name = name ?? definition.name
-            definition.query = query ?? definition.query
+            if let query, query != definition.query {
+                try QueryPlan.requireStorable(query, at: txn.level)
+                definition.storedQuery = query
+            }
             if definition == found.record { return (definition, version) }
-            if definition.query != found.record.query {
+            if definition.storedQuery != found.record.storedQuery {
                 try await access.services.recordSensitive(
                     .queryChanged,
                     by: user,

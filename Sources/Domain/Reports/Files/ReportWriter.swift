@@ -29,7 +29,7 @@ struct ReportWriter: Sendable {
 
     /// Continues after a report's last checkpoint.
     init(_ report: Report, _ queries: Queries, in snapshot: Snapshot, limits: QueryLimits) throws {
-        plan = try QueryPlan(report.content.query)
+        plan = try report.content.plan()
         at = snapshot.timestamp
         guard report.format.fits(plan) else { throw ReportFailure.tooManyColumns }
         let isPDF = report.format == .pdf
@@ -42,6 +42,7 @@ struct ReportWriter: Sendable {
         var scope = QueryScope(organization: report.organization, from: report.from, to: report.to)
         scope.timeZone = report.timeZone
         scope.lateEntries = report.lateEntries
+        scope.sumsOpeningBalance = builtIn == .statement
         query = try queries.start(plan, scope, in: snapshot, limits: limits, after: progress.cursor)
         let format: QueryEncoder.Format = report.format == .csv ? .csv : .json
         encoder =
@@ -78,6 +79,7 @@ struct ReportWriter: Sendable {
     /// Records that all rows of a batch have been appended.
     mutating func finish(_ batch: QueryBatch) {
         progress.percent = min(99, max(progress.percent, batch.percent))
+        progress.warnings = query.warnings.map(\.detail)
         if !isPDF { progress.cursor = batch.cursor }
     }
 
@@ -105,7 +107,7 @@ struct ReportWriter: Sendable {
         return PrintableReport(
             letterhead: letterhead,
             title: report.content.title,
-            notes: notes + (totals?.lines(after: query) ?? []) + report.warnings.map(\.text),
+            notes: notes + (totals?.lines(after: query) ?? []) + (report.warnings + query.warnings).map(\.text),
             columns: printed.map { plan.columns[$0] }.map {
                 (title(of: $0.name), $0.type == .integer || $0.type == .money)
             },

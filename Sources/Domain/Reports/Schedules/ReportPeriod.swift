@@ -1,9 +1,11 @@
+package import DomainAccounts
 package import DomainCalendar
 package import DomainCore
 import DomainQueries
 
 /// The time that a scheduled report covers. `day` to `year` and `quarter` mean the last whole period before the slot.
-/// A slot is the time for which a report is scheduled. Weeks begin on Monday. The raw values are persisted.
+/// A slot is the time for which a report is scheduled. Weeks begin on Monday, and a year is the organization's tax
+/// year. The raw values are persisted.
 package enum ReportPeriod: UInt64, Hashable, Sendable, CaseIterable {
     case day = 1
     case week = 2
@@ -19,10 +21,15 @@ package enum ReportPeriod: UInt64, Hashable, Sendable, CaseIterable {
     package var name: String { self == .endOfDay ? "end-of-day" : "\(self)" }
 
     /// Returns `:from` and `:to` for a slot.
-    package func bounds(at slot: LocalDateTime, in zone: NamedTimeZone) -> (from: Instant?, to: Instant?) {
+    package func bounds(
+        at slot: LocalDateTime,
+        in zone: NamedTimeZone,
+        yearStart: TaxYearStart
+    ) -> (from: Instant?, to: Instant?) {
         func lastWhole(_ period: QueryPeriod) -> (Instant?, Instant?) {
-            let first = period.start(containing: slot.date, advancedBy: -1)
-            return (zone.startOfDay(first), zone.startOfDay(period.start(containing: slot.date)))
+            let first = period.start(containing: slot.date, advancedBy: -1, yearStart: yearStart)
+            let next = period.start(containing: slot.date, yearStart: yearStart)
+            return (zone.startOfDay(first), zone.startOfDay(next))
         }
         switch self {
         case .day: return lastWhole(.day)

@@ -1,3 +1,4 @@
+import DomainAccounts
 import DomainCalendar
 import DomainCore
 import DomainQueries
@@ -25,10 +26,12 @@ extension ReportSchedule {
         return entries
     }
 
-    /// Stands in for ``nextLateEntries`` if the last report had no cutoff.
+    /// Stands in for ``nextLateEntries`` if the last report had no cutoff. Such a report is from before
+    /// ``FeatureLevel/lateEntries``, when a year was a calendar year.
     private var lateEntriesOfLastSlot: LateEntries? {
         let zone = NamedTimeZone(storedOrUTC: timeZone)
-        guard let lastSlot, case (let from?, let to?) = period.bounds(at: lastSlot, in: zone) else { return nil }
+        guard let lastSlot, case (let from?, let to?) = period.bounds(at: lastSlot, in: zone, yearStart: .january)
+        else { return nil }
         return LateEntries(from: from, to: to, recordedSince: zone.instant(of: lastSlot))
     }
 

@@ -1,3 +1,4 @@
+import DomainAccounts
 package import DomainCalendar
 package import DomainCore
 package import DomainQueries
@@ -94,7 +95,7 @@ package struct ReportSchedule: Record, Hashable {
         writer.id(2, organization)
         writer.id(3, owner)
         writer.text(4, source.reference)
-        writer.text(5, source.query)
+        writer.text(5, source.storedQuery)
         writer.choice(6, format)
         writer.localTime(7, start)
         writer.text(8, timeZone)
@@ -132,9 +133,9 @@ package struct ReportSchedule: Record, Hashable {
     ///
     /// - Parameter definitions: Those of its organization.
     package func warnings(among definitions: [ReportDefinition]) -> [QueryWarning] {
-        let query = source.query ?? definitions.first { source == .definition($0.id) }?.query
-        guard let query, let plan = try? QueryPlan(query) else { return [] }
-        let bounds = period.bounds(at: start, in: .utc)
+        let query = source.storedQuery ?? definitions.first { source == .definition($0.id) }?.storedQuery
+        guard let query, let plan = try? QueryPlan(stored: query) else { return [] }
+        let bounds = period.bounds(at: start, in: .utc, yearStart: .january)
         return period == .all ? plan.warnings : plan.warnings(from: bounds.from, to: bounds.to)
     }
 

@@ -80,6 +80,7 @@ package struct ReportSchedules: Sendable {
             let now = try await txn.timeOfGrant()
             let zone = try await access.zone(named: draft.timeZone, of: organization, in: txn)
             var schedule = ReportSchedule(id, draft, timeZone: zone.name, by: user, at: now)
+            try schedule.source.requireStorable(in: txn)
             try await schedule.source.resolve(for: organization, in: txn).validate(for: schedule.format)
             schedule.recipients = try await members(draft.recipients, of: organization, in: txn)
             try Self.normalizeTiming(of: &schedule)
@@ -177,7 +178,11 @@ package struct ReportSchedules: Sendable {
 
     private func apply(_ change: Change, to schedule: inout ReportSchedule, in txn: Transaction) async throws {
         let before = schedule
-        schedule.source = change.source ?? schedule.source
+        // A client that sends back the migrated text of a query has not changed it.
+        if let source = change.source, source.storedQuery == nil || source.storedQuery != schedule.source.query {
+            try source.requireStorable(in: txn)
+            schedule.source = source
+        }
         schedule.format = change.format ?? schedule.format
         schedule.start = change.start ?? schedule.start
         schedule.timeZone = change.timeZone ?? schedule.timeZone

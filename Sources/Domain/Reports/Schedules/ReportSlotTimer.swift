@@ -95,12 +95,14 @@ struct ReportSlotTimer: Job {
         let reached = try schedule.slots(from: earliest).prefix { $0.instant <= max(now, due) }
         // There may be none, if the rules of the time zone have changed since the timer was set.
         if let slot = reached.suffix(ReportLimits.missedSlots).first {
+            let zone = NamedTimeZone(storedOrUTC: schedule.timeZone)
+            let yearStart = schedule.period == .year ? try await txn.yearStart(of: schedule.organization) : .january
             var report = Report(
                 id,
                 try await schedule.source.resolve(for: schedule.organization, in: txn),
                 schedule.format,
                 organization: schedule.organization,
-                period: schedule.period.bounds(at: slot.local, in: NamedTimeZone(storedOrUTC: schedule.timeZone)),
+                period: schedule.period.bounds(at: slot.local, in: zone, yearStart: yearStart),
                 timeZone: schedule.timeZone,
                 by: schedule.owner,
                 at: now
