@@ -100,6 +100,9 @@ bench-search: programs # measure the search of events with 100, 1,000 and 10,000
 bench-lists: bench-programs # measure the support queue and the searches for cases and guests at 2,000 and 20,000
 	Benchmarks/HTTP/lists.py $(OPTIONS)
 
+bench-operations: bench-programs # time the default reports, exports and galactl's commands at 10,000 and 100,000 gifts
+	Benchmarks/HTTP/operations.py $(OPTIONS)
+
 bench-tickets: bench-programs # benchmark ticket sales over HTTP, compared with PostgreSQL if it is installed
 	Benchmarks/HTTP/tickets.py $(OPTIONS)
 

@@ -207,9 +207,8 @@ class DonorNode(Node):
     def root(self) -> str:
         return "/organizations/" + str(self.send("GET", "/v1/users/me", None, self.organizer)["id"])
 
-    def grow(self, size: int) -> None:
-        self.organizer = self.post("/v1/sessions", LOGIN)["accessToken"]
-        rows = [f"{donor(number)},d{number}@example.org,25,2024-01-31\n" for number in range(self.count, size)]
+    def import_rows(self, rows: list[str]) -> None:
+        """Books lines of a name, an address, an amount and a date."""
         headers = {"Authorization": f"Bearer {self.organizer}", "Content-Type": "text/csv"}
         file = "".join(["Name,Email,Amount,Date\n", *rows]).encode()
         with self.browse(f"/v1{self.root}/imports?eventId={self.event}", headers, file) as response:
@@ -217,6 +216,11 @@ class DonorNode(Node):
         self.send("PATCH", path, {"otherAnswers": {"probablyKnown": "book"}}, self.organizer)
         self.send("POST", path + "/confirm", {}, self.organizer)
         self.wait_for("the import", lambda: self.send("GET", path, None, self.organizer)["status"] == "done")
+
+    def grow(self, size: int) -> None:
+        self.organizer = self.post("/v1/sessions", LOGIN)["accessToken"]
+        numbers = range(self.count, size)
+        self.import_rows([f"{donor(number)},d{number}@example.org,25,2024-01-31\n" for number in numbers])
         self.count = size
         self.wait_for("an idle node", self.is_idle)
 
