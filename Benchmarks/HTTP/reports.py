@@ -225,7 +225,7 @@ def measure_postgresql(file: pathlib.Path, options: argparse.Namespace) -> dict[
     database.start()
     try:
         source = shutil.copy(file, database.directory / "gala.csv")
-        columns = "id, at, event_id, event, currency, amount, returned, donor, source, message"
+        columns = "id, at, event_id, event, currency, amount, returned, donor, source, message, kind, net"
         database.ask_sql("-c", f"\\copy loaded ({columns}) from '{source}' csv header", "-c", "call fill_tables()")
         database.ask_sql("-c", "vacuum analyze", "-c", "checkpoint")
         print(f"PostgreSQL {database.version()}: {database.settings()}", flush=True)

@@ -1,3 +1,6 @@
+package import DomainAccounts
+import DomainDonors
+
 /// The reports that every organization has. The raw value is the name in the API.
 package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
     case donations
@@ -18,13 +21,25 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         }
     }
 
+    /// Returns the query. The statement of a charity's own site has all its money. That of a platform is the account
+    /// which the platform keeps for the organization.
+    package func query(on site: SiteOwners) -> String {
+        guard self == .statement, site.charity != nil else { return query }
+        let columns = "currency, net as amount, account, kind, reference, asset, source"
+        return Self.list(columns, of: .books) + " and asset is not null"
+    }
+
+    /// The query on a platform.
     package var query: String {
         switch self {
-        case .donations: Self.list("currency, amount, returned, donor, source, message", of: .allDonations)
-        case .sales:
-            Self.list("currency, paid as amount, paidBack as returned, type, status, holder, price, due", of: .allSales)
+        case .donations:
+            Self.list("currency, paid as amount, paidBack as returned, donor, source, message, kind, net", of: .books)
+                + " and account = 'gifts'" + Self.only(Self.giftKinds)
+        case .sales: Self.list(Self.saleColumns + ", kind", of: .sales)
         case .attendance: Self.list("type, holder, gate", of: .tickets, by: .usedAt)
-        case .refunds: Self.list("currency, amount, status, reason", of: .allRefunds)
+        case .refunds:
+            Self.list("currency, paidBack as amount, kind, reason, account, donor", of: .books)
+                + Self.only(BookEntry.Kind.returns)
         case .statement: Self.list("currency, amount, account, kind, reference", of: .movements)
         case .orders:
             """
@@ -36,6 +51,16 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         }
     }
 
+    /// The query for a cluster whose older nodes know neither `books` nor `sales`.
+    package var level8Query: String {
+        switch self {
+        case .donations: Self.list("currency, amount, returned, donor, source, message", of: .allDonations)
+        case .sales: Self.list(Self.saleColumns, of: .allSales)
+        case .refunds: Self.list("currency, amount, status, reason", of: .allRefunds)
+        case .attendance, .statement, .orders: query
+        }
+    }
+
     package var plan: QueryPlan {
         do { return try QueryPlan(query) } catch { preconditionFailure("a default query is invalid: \(error)") }
     }
@@ -44,9 +69,16 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
     package static func heading(of column: String) -> String {
         let headings = [
             "at": "Date", "usedAt": "Admitted", "source": "Paid with", "associate": "Helper", "netTax": "Net tax",
-            "netEarnings": "Net earnings",
+            "netEarnings": "Net earnings", "asset": "Held in",
         ]
         return headings[column] ?? column.prefix(1).uppercased() + column.dropFirst()
+    }
+
+    private static let giftKinds = BookEntry.Kind.payments.filter { $0 != .tickets } + BookEntry.Kind.returns
+    private static let saleColumns = "currency, paid as amount, paidBack as returned, type, status, holder, price, due"
+
+    private static func only(_ kinds: [BookEntry.Kind]) -> String {
+        "\n  and kind in (\(kinds.map { "'\($0.rawValue)'" }.joined(separator: ", ")))"
     }
 
     private static func list(_ columns: String, of table: QueryTable, by time: QueryField = .at) -> String {

@@ -43,7 +43,7 @@ package struct QueryResult: Sendable {
     }
 }
 
-/// Runs queries over an organization's data. It never writes.
+/// Runs queries over an organization's data. It changes none of that data.
 package struct Queries: Sendable {
     /// The time limit of a query whose caller waits for the result.
     package static let interactiveTimeout = Duration.seconds(5)
@@ -51,12 +51,19 @@ package struct Queries: Sendable {
     private let services: Services
     private let organizers: any Organizers
     private let receipts: (any GiftReceiptProvider.Type)?
+    private let books: (any BookProvider.Type)?
     let admission = QueryAdmission()
 
-    package init(_ services: Services, organizers: any Organizers, receipts: (any GiftReceiptProvider.Type)? = nil) {
+    package init(
+        _ services: Services,
+        organizers: any Organizers,
+        receipts: (any GiftReceiptProvider.Type)? = nil,
+        books: (any BookProvider.Type)? = nil
+    ) {
         self.services = services
         self.organizers = organizers
         self.receipts = receipts
+        self.books = books
     }
 
     /// Starts or resumes a run. The caller must have checked who may read the organization's data, and the scope
@@ -82,6 +89,10 @@ package struct Queries: Sendable {
             zone,
             in: snapshot,
             receipts: receipts,
+            openBooks: { [books, database = services.database] selection in
+                guard let books else { preconditionFailure("no capability keeps the books") }
+                return try await books.openBooks(selection, in: snapshot, storingSumsIn: database)
+            },
             limits: limits,
             after: cursor ?? QueryCursor()
         )

@@ -20,9 +20,13 @@ package enum QueriesCapability: CarryOverProvider {
     package static let tables: [any DeclaredTables] = []
 
     package static func register(in registry: inout ServiceRegistry) {
-        registry.add(
-            Queries(registry.services, organizers: registry[(any Organizers).self], receipts: registry.giftReceipts)
+        let queries = Queries(
+            registry.services,
+            organizers: registry[(any Organizers).self],
+            receipts: registry.giftReceipts,
+            books: registry.bookProvider
         )
+        registry.add(queries)
     }
 }
 

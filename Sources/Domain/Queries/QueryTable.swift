@@ -1,8 +1,10 @@
 /// A table that queries can read. Each has the rows of one organization.
 package enum QueryTable: String, Hashable, Sendable, CaseIterable {
+    case books
     case allGifts = "all_gifts"
     case gifts
     case tickets
+    case sales
     case refunds
     case movements
     case answers
@@ -15,6 +17,8 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
     /// A sentence for users that says what the table's rows are.
     package var about: String {
         switch self {
+        case .books: "A row for each movement of money, by its day in the books. Use it for the figures of a period."
+        case .sales: "A row for each ticket or its share of a payment, and for each bounce, refund and chargeback."
         case .allGifts: "A row for each gift: online, offline or imported."
         case .allDonations: "A row for each gift, even if it has bounced, and a negative row for each bounce."
         case .gifts: "A row for each online gift. Cheques, cash and imported gifts are only in all_gifts."
@@ -41,6 +45,18 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         (.netCommission, "The platform's share of net"), (.netEarnings, "What the associate keeps of net"),
     ]
 
+    private static let bookFields: [(QueryField, String)] = [
+        (.net, "The change of the asset; negative if money left"),
+        (.paid, "What a donor or buyer paid; negative for a bounce"),
+        (.paidBack, "What was refunded or charged back; negative for a dispute that was won"),
+        (.kind, "gift, tickets, refund, chargeback, chargeback-won, bounce, correction, fee, payout, deposit, …"),
+        (.account, "gifts or sales; null without an event"),
+        (.asset, "online, undeposited, bank, elsewhere, receivable or helpers; null before the books' first day"),
+        (.source, "wallet, card (any method of the gateway), cash, cheque, transfer or other"),
+        (.date, "The day on which the money moved, even if its month was closed"),
+        (.reference, "A cheque's number, or the bank's reference"), (.reason, "The reason given for a refund"),
+    ]
+
     var fields: [(field: QueryField, about: String)] {
         let event: [(QueryField, String)] = [(.eventId, "The event's id"), (.event, "The event's name")]
         let currency = (QueryField.currency, "The currency, such as EUR")
@@ -51,6 +67,20 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         ]
         let donorID = (QueryField.donorId, "The donor's id, which tells namesakes apart; null if anonymous")
         switch self {
+        case .books:
+            let first: [(QueryField, String)] = [
+                (.id, "The id of the gift, order, payout or deposit; a return has the id of what it returns"),
+                (.at, "When it was posted, or the start of its day in the books"),
+            ]
+            return first + event + [currency] + Self.bookFields + gift.suffix(2) + [donorID]
+        case .sales:
+            let own: [(QueryField, String)] = [
+                (.id, "The ticket's id; for a refund or chargeback, the id of the order or offline payment"),
+                (.at, "When it was paid or returned, or the start of the day of an offline entry"),
+                (.paidBack, "What was refunded or charged back; negative for a dispute that was won"),
+            ]
+            let shared = Self.allSales.fields.map { column in own.first { $0.0 == column.field } ?? column }
+            return shared + [(.kind, "tickets, bounce, refund, chargeback or chargeback-won")]
         case .gifts:
             return [(.id, "The transaction's id"), (.at, "When it was settled")] + event + gift
                 + [(.source, "wallet, or card for any method of the gateway"), donorID]
@@ -163,7 +193,7 @@ enum QueryField: String, Hashable, Sendable {
     case date, net, coveredFee, fee, receipt, gatewayId, reference
     case type, status, holder, usedAt, gate, tableNumber, paidOffline
     case price, paid, paidBack, due
-    case reason, account, kind
+    case reason, account, kind, asset
     case interval, yearly, nextAt, lastPaidAt
     case meetingId, meeting, answer, attendee
     case service, zone, outcome, minutes, requester, associate, closedAt, invoice

@@ -1,6 +1,12 @@
+import DomainAccounts
 package import DomainCore
 package import DomainQueries
 import KVStore
+
+extension FeatureLevel {
+    /// The level from which every node knows the tables `books` and `sales`.
+    static let bookTables: FeatureLevel = 9
+}
 
 /// The query that a report or a schedule runs.
 package enum ReportSource: Hashable, Sendable {
@@ -47,7 +53,8 @@ package enum ReportSource: Hashable, Sendable {
     func resolve(for organization: OrganizationID, in txn: Transaction) async throws -> ReportContent {
         switch self {
         case .builtIn(let report):
-            return ReportContent(title: report.title, query: report.query, reference: reference)
+            let query = txn.level >= .bookTables ? report.query(on: try await txn.siteOwners()) : report.level8Query
+            return ReportContent(title: report.title, query: query, reference: reference)
         case .query(let text):
             return ReportContent(title: ReportContent.untitled, query: text, reference: nil)
         case .definition(let id):

@@ -61,28 +61,31 @@ import Testing
             }
             let totals = try await world.node.registry[Causes.self].totals(of: event)
             let balance = try await world.node.refunds.balance(of: event, for: world.owner, isPrivileged: false)
-            expectEqual(sum("amount", rows(.donations)) - sum("returned", rows(.donations)), totals.combined.amount)
-            expectEqual(rows(.donations).count, Int(totals.count + totals.offlineCount))
+            expectEqual(rows(.donations).count { $0["kind"] == .text("gift") }, Int(totals.count + totals.offlineCount))
             let days = try await world.node.registry[Analytics.self].activity(of: event, for: world.owner).days
             expectEqual(days.reduce(0) { $0 + $1.combined.amount }, totals.combined.amount)
-            let paidByStaff = sum("returned", rows(.donations).filter { $0["source"] == .text("cheque") })
-            expectEqual(sum("amount", rows(.refunds)), balance.gifts.refunded + balance.sales.refunded + paidByStaff)
             let accounts: [(String, DefaultReport, Refunds.Funds, LedgerAccount)] = [
                 ("gifts", .donations, balance.gifts, .cause(event)),
                 ("sales", .sales, balance.sales, .eventSales(event)),
             ]
             for (name, report, funds, account) in accounts {
-                let online = rows(report).filter { $0["source"] != .text("cheque") }
-                expectEqual(sum("amount", online), funds.received)
-                expectEqual(sum("returned", online), funds.refunded + funds.disputed)
                 var held: Int64 = 0
+                // The balance includes refunds in progress, which have no rows yet.
+                var pending: Int64 = 0
                 for home in try await snapshot.homes(of: event).all where name == "gifts" || home == Home(of: event) {
                     let holds = try await snapshot.allRecords(
                         LedgerEntry.self,
                         under: LedgerKeys.holds(at: account, in: home)
                     )
                     held -= holds.reduce(0) { $0 + min(0, $1.record.money.amount) }
+                    pending -= holds.filter { $0.record.kind == .refund }.reduce(0) { $0 + $1.record.money.amount }
                 }
+                let online = rows(report).filter { $0["source"] != .text("cheque") }
+                expectEqual(sum("amount", online), funds.received)
+                expectEqual(sum("returned", online), funds.refunded + funds.disputed - pending)
+                let returns = rows(.refunds).filter { $0["account"] == .text(name) }
+                expectEqual(sum("amount", returns), sum("returned", rows(report)))
+                if report == .donations { expectEqual(sum("net", rows(report)), totals.combined.amount + pending) }
                 let posted = sum("amount", rows(.statement).filter { $0["account"] == .text(name) })
                 expectEqual(posted, funds.available - funds.overdrawn + held)
             }
@@ -143,7 +146,7 @@ import Testing
             [["0", ""]]
         )
 
-        guard case .time(let last) = try await world.rows("select max(at) from all_gifts")[0][0] else { return }
+        guard case .time(let last) = try await world.rows("select max(at) from gifts")[0][0] else { return }
         for (from, to, count) in [(last, nil, 1), (nil, last, 2)] as [(Instant?, Instant?, Int)] {
             let scope = QueryScope(organization: .personal(world.owner), from: from, to: to)
             try await expectEqual(
@@ -181,7 +184,7 @@ import Testing
             [["", "3"], ["Zoë", "1"]]
         )
         // The id of a donation or a payment would reveal the donor's home.
-        for table in ["gifts", "refunds", "movements"] {
+        for table in ["gifts", "refunds", "movements", "books"] {
             for id in try await world.column("select id from \(table)") {
                 expectEqual(TransferID(id).map { Home(namedBy: $0) }, Home(of: event))
             }

@@ -15,6 +15,7 @@ from xml.etree import ElementTree
 import pytest
 from harness import Client, say, wait_for
 
+RETURNS = ("refund", "dispute", "dispute-won")
 DEFAULTS = ["donations", "sales", "attendance", "refunds", "statement"]
 KINDS = {"donation", "ticket-sale", "refund", "dispute"}
 CARDS = ["tok_ok"] * 5 + ["tok_refund_late", "tok_refund_fails", "tok_dispute_won", "tok_dispute_lost"]
@@ -116,8 +117,8 @@ def tie(cluster, organizer, events, name):
     def same(what, found, expected):
         assert found == expected, f"{name} at {at}: {what} is {found}, but should be {expected}"
 
-    def booked(transfers, kinds, states=("posted",)):
-        return sum(amount for _, kind, state, amount in transfers if kind in kinds and state in states)
+    def booked(transfers, kinds, state="posted"):
+        return sum(amount for _, kind, actual, amount in transfers if kind in kinds and actual == state)
 
     for event in events:
         rows = [row for row in all_rows if row["eventId"] == event["id"]]
@@ -125,13 +126,14 @@ def tie(cluster, organizer, events, name):
         amount, returned = (sum(row.get(column, 0) for row in rows) for column in ("amount", "returned"))
         if name == "donations":
             totals = organizer.get(f"/v1/events/{event['id']}/totals?at={at}")
-            same("the count and the sum", (len(rows), amount - returned), (totals["count"], totals["raised"]["amount"]))
+            same("the count", sum(row["kind"] == "gift" for row in rows), totals["count"])
+            same("the sum", amount - returned + booked(gifts, ("refund",), "pending"), totals["raised"]["amount"])
         if name in ("donations", "sales"):
             transfers = gifts if name == "donations" else sales
             same("amount", amount, booked(transfers, ("donation", "ticket-sale")))
-            same("returned", returned, -booked(transfers, ("refund", "dispute", "dispute-won"), ("posted", "pending")))
+            same("returned", returned, -booked(transfers, RETURNS))
         elif name == "refunds":
-            same("amount", amount, -booked(gifts + sales, ("refund",), ("posted", "pending")))
+            same("amount", amount, -booked(gifts + sales, RETURNS))
         elif name == "statement":
             for account, transfers in (("gifts", gifts), ("sales", sales)):
                 found = sorted(

@@ -114,13 +114,16 @@ struct QueryEditorPages: PageGroup {
         let isOrganizer = try await lookup.enter(subject.organization, call)
         guard isOrganizer else { throw Problem.forbidden }
         var form = call.form
-        let copied = call.query["copy"].flatMap { DefaultReport(rawValue: $0) }
+        var copied: String?
+        if let report = call.query["copy"].flatMap({ DefaultReport(rawValue: $0) }) {
+            copied = report.query(on: try await lookup.platform.services.database.snapshot().siteOwners())
+        }
         // Positions refer to the trimmed text, so that is what the field shows.
         if let text = form.text("query") { form.put(text, for: "query") }
         if let saved = subject.saved, preview == nil {
             form = form.editing(version: saved.version) { Self.suggest(saved.record, in: &$0) }
         }
-        form.suggest(copied?.query ?? Self.example, for: "query")
+        form.suggest(copied ?? Self.example, for: "query")
         form.suggestReportZone(try await lookup.zone(of: subject.organization))
         let warnings = preview?.warnings ?? form.text("query").flatMap { try? QueryPlan($0).warnings } ?? []
         let view = Editor(

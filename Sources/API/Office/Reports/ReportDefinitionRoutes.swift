@@ -55,7 +55,7 @@ struct ReportDefinitionRoutes: SimpleRouteGroup {
                 reply: .page(ReportSchemas.definition)
             ) { call in
                 let saved = try await definitions.all(of: call.parameter(ReportBodies.organization), for: call.user())
-                return Self.page(call.page, of: saved)
+                return Self.page(call.page, of: saved, on: try await siteOwners())
             },
             Route(
                 .createReportDefinition,
@@ -90,7 +90,7 @@ struct ReportDefinitionRoutes: SimpleRouteGroup {
                 reply: Self.foundReply
             ) { call in
                 if let report = call.context.parameters.get("definition").flatMap({ DefaultReport(rawValue: $0) }) {
-                    return .builtIn(report)
+                    return .builtIn(.init(report, on: try await siteOwners()))
                 }
                 return .saved(try await definitions.definition(call.id("definition"), for: call.user()))
             },
@@ -124,8 +124,12 @@ struct ReportDefinitionRoutes: SimpleRouteGroup {
         ]
     }
 
+    private func siteOwners() async throws -> SiteOwners {
+        try await platform.services.database.snapshot().siteOwners()
+    }
+
     private enum Found: Sendable {
-        case builtIn(DefaultReport)
+        case builtIn(ReportSchemas.Definition)
         case saved(Stored<ReportDefinition>)
     }
 
@@ -134,16 +138,22 @@ struct ReportDefinitionRoutes: SimpleRouteGroup {
         let plain = Reply.value(ReportSchemas.definition)
         return Reply(stored.responses) { found, context in
             switch found {
-            case .builtIn(let report): try plain.response(ReportSchemas.Definition(report), context)
+            case .builtIn(let report): try plain.response(report, context)
             case .saved(let definition): try stored.response(definition, context)
             }
         }
     }
 
     /// Returns a page of the defaults and the saved definitions. The cursors sort the defaults first.
-    private static func page(_ request: PageRequest, of saved: [ReportDefinition]) -> Page<ReportSchemas.Definition> {
+    private static func page(
+        _ request: PageRequest,
+        of saved: [ReportDefinition],
+        on site: SiteOwners
+    ) -> Page<ReportSchemas.Definition> {
         var all: [(place: [UInt8], item: ReportSchemas.Definition)] = []
-        for (index, report) in DefaultReport.allCases.enumerated() { all.append(([0, UInt8(index)], .init(report))) }
+        for (index, report) in DefaultReport.allCases.enumerated() {
+            all.append(([0, UInt8(index)], .init(report, on: site)))
+        }
         for definition in saved {
             all.append(([1] + withUnsafeBytes(of: definition.id.rawValue.bigEndian) { Array($0) }, .init(definition)))
         }

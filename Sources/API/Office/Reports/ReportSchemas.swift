@@ -41,10 +41,10 @@ package enum ReportSchemas {
         let query: String
         var saved: ReportDefinition?
 
-        init(_ report: DefaultReport) {
+        init(_ report: DefaultReport, on site: SiteOwners) {
             id = report.rawValue
             name = report.title
-            query = report.query
+            query = report.query(on: site)
         }
 
         init(_ saved: ReportDefinition) {

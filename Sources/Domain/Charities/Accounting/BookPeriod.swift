@@ -41,9 +41,9 @@ package struct BookPeriod: Sendable {
     let base: ClosedMonth?
     let ledger: [LedgerHistory]
     /// The commits of the period's ledger entries.
-    private let commits: (after: Timestamp, through: Timestamp)
+    let commits: (after: Timestamp, through: Timestamp)
     /// The lines outside the ledger. Nil for the extent `commits`.
-    private let offline: OfflineLines?
+    let offline: OfflineLines?
 
     init(
         of organization: OrganizationID,
@@ -208,9 +208,9 @@ extension Event {
 }
 
 extension BookLine.Kind {
-    init(_ entry: LedgerEntry) {
+    init(_ kind: Transfer.Kind, _ label: Transfer.Label?) {
         self =
-            switch (entry.kind, entry.label) {
+            switch (kind, label) {
             case (_, .repayment): .repayment
             case (_, .writeOff), (_, .writeOffReversal), (.topUp, _), (.unmatched, _): .adjustment
             case (.donation, _): .gift

@@ -115,6 +115,25 @@ struct LedgerHistory: Sendable {
         return last
     }
 
+    /// Returns a commit up to which some histories together have at most about `count` entries after `start`, or nil if
+    /// they have fewer in all.
+    static func commit(reaching count: Int, after start: Timestamp, in histories: [Self]) async throws -> Timestamp? {
+        let limit = min(count / Int(segmentEntries) + 1, PageRequest.limits.upperBound)
+        var segments: [(last: Timestamp, count: Int, hidesMore: Bool)] = []
+        for history in histories {
+            let next = try await history.segments(after: start, limit: limit)
+            guard let last = next.last?.last else { continue }
+            let hasMore = next.count == limit || history.recent.last.map { $0.last > last } == true
+            segments += next.map { ($0.last, Int($0.count), hasMore && $0.last == last) }
+        }
+        var entries = 0
+        for segment in segments.sorted(by: { $0.last < $1.last }) {
+            entries += segment.count
+            if entries >= count || segment.hidesMore { return segment.last }
+        }
+        return nil
+    }
+
     /// Returns some of the first segments that have an entry after a timestamp.
     private func segments(after start: Timestamp, limit: Int) async throws -> [Segment] {
         if start < checkpoint.through {
@@ -287,7 +306,7 @@ extension BookLine {
     /// Makes the line of a ledger entry. The line's days depend on the ``BookCalendar``, so a caller that needs only
     /// totals may omit `date`.
     init(_ entry: LedgerEntry, at account: LedgerAccount, on date: CalendarDate = CalendarDate(daysSince1970: 0)) {
-        self.init(Kind(entry), entry.money, in: .online, on: date)
+        self.init(Kind(entry.kind, entry.label), entry.money, in: .online, on: date)
         event = account.event
         if case .eventSales = account { isSale = true }
     }

@@ -13,6 +13,10 @@ struct OfflineLines: Sendable {
     private let organization: OrganizationID
     private let snapshot: Snapshot
     private let sums: [DailySum]
+    /// The sums of the gifts from before the first day of the books, which have no lines.
+    private let history: [OfflineSums.Sum]
+
+    var hasRefundsInHistory: Bool { history.contains { $0.isRefund } }
 
     init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
         self.organization = organization
@@ -33,6 +37,7 @@ struct OfflineLines: Sendable {
             all.append((row.day, key, .init(count: row.count, amount: Int128(row.amount))))
         }
         sums = all
+        history = gifts.filter(\.isHistory)
     }
 
     /// Returns the balance of an asset in all currencies together.
@@ -44,6 +49,21 @@ struct OfflineLines: Sendable {
         var totals = BookTotals()
         for each in sums where days.contains(each.day) { totals.add(each.sum, at: each.key) }
         return totals
+    }
+
+    /// Returns the day on which the lines and the history of a range reach a number, or nil if they are fewer.
+    func day(reaching count: Int, in days: Range<Int>) -> Int? {
+        var counts: [Int: Int64] = [:]
+        for each in sums where days.contains(each.day) { counts[each.day, default: 0] += each.sum.count }
+        for sum in history where days.contains(sum.date.daysSince1970) {
+            counts[sum.date.daysSince1970, default: 0] += sum.count
+        }
+        var total = Int64(0)
+        for day in counts.keys.sorted() {
+            total += counts[day, default: 0]
+            if total >= count { return day }
+        }
+        return nil
     }
 
     /// Visits the lines of the earliest days in a range, in no particular order. It stops only at the end of a day.
@@ -78,14 +98,29 @@ struct OfflineLines: Sendable {
                 body(BookPeriod.Entry(line: line, position: position))
             }
         }
-        try await snapshot.forEachOfflineGift(to: events, of: organization, days: days) { gifts in
-            let bookings = try await snapshot.neighboringEntries(
-                at: gifts.map { BookKeys.booking($0.id.rawValue, of: organization) }
-            )
-            for (gift, booking) in zip(gifts, bookings) where booking == nil {
-                visit(gift.bookLines, of: gift.id.rawValue, on: days)
-            }
+        try await forEachGift(to: events, on: days) { gift, booking in
+            if booking == nil { visit(gift.bookLines, of: gift.id.rawValue, on: days) }
         }
+        try await forEachBooking(on: days) { booking, day in
+            visit(booking.record.lines, of: booking.record.subject, on: day...day)
+        }
+    }
+
+    /// Visits the gifts that are dated in a range, each with its booking if it has one.
+    func forEachGift(
+        to events: [EventID],
+        on days: ClosedRange<Int>,
+        _ body: (OfflineGift, Booking?) -> Void
+    ) async throws {
+        try await snapshot.forEachOfflineGift(to: events, of: organization, days: days) { gifts in
+            let keys = gifts.map { BookKeys.booking($0.id.rawValue, of: organization) }
+            let bookings: [Booking?] = try await snapshot.neighboringRecords(at: keys)
+            for (gift, booking) in zip(gifts, bookings) { body(gift, booking) }
+        }
+    }
+
+    /// Visits a booking once for each day of a range on which it has lines.
+    func forEachBooking(on days: ClosedRange<Int>, _ body: (Stored<Booking>, _ day: Int) -> Void) async throws {
         let list = Table.dailyBookings.rows(ownedBy: organization)
         let range = KeyRange(
             list.appending(UInt64(days.lowerBound)).bytes,
@@ -95,10 +130,7 @@ struct OfflineLines: Sendable {
             let listed = try entries.map { try ScannedEntry($0) }
             let keys = try listed.map { BookKeys.booking(try $0.number(at: 16), of: organization) }
             let bookings: [Stored<Booking>] = try await snapshot.records(at: keys)
-            for (entry, booking) in zip(listed, bookings) {
-                let day = Int(clamping: try entry.number(at: 8))
-                visit(booking.record.lines, of: booking.record.subject, on: day...day)
-            }
+            for (entry, booking) in zip(listed, bookings) { body(booking, Int(clamping: try entry.number(at: 8))) }
         }
     }
 }

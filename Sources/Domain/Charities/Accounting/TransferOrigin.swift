@@ -34,7 +34,11 @@ package struct TransferOrigin: Hashable, Sendable {
         self.account = account
     }
 
-    var fund: Fund { if case .eventSales = account { .sales } else { .gifts } }
+    var fund: Fund { Fund(of: account) }
+}
+
+extension Fund {
+    init(of account: LedgerAccount) { self = if case .eventSales = account { .sales } else { .gifts } }
 }
 
 /// The ids and references by which a transfer is found in other records. None of them changes once the transfer is

@@ -62,6 +62,8 @@ package actor GiftScan {
 
     package func gifts(of offline: [OfflineGift]) async throws -> [ReceivedGift] { try await reader.gifts(of: offline) }
 
+    package func gifts(withIDs ids: [UInt64]) async throws -> [ReceivedGift] { try await reader.gifts(withIDs: ids) }
+
     /// Returns a gift for each of an event's entries, which must be donations.
     package func gifts(of postings: [Posting], to event: EventID) async throws -> [ReceivedGift] {
         if needs.records || !needs.details.isSubset(of: .donor) { return try await reader.gifts(of: postings) }

@@ -1,4 +1,6 @@
 package import DomainCore
+import DomainDonors
+import KVStore
 
 /// The point up to which a run has returned its rows. It is valid only with the same query, scope and snapshot. Staff
 /// must not see it, because it may hold the id of an anonymous recurring gift.
@@ -24,6 +26,11 @@ package struct QueryCursor: Record, Hashable {
         position.after = try reader.number(3)
         position.entries = try count(reader.number(4))
         textOrder = try reader.flag(ifPresent: 5) == true ? .alphabetical : .codePoints
+        position.inBooks.start = BookWindow.Bound(
+            day: try count(reader.number(ifPresent: 6) ?? 0),
+            commit: Timestamp(try reader.number(ifPresent: 7) ?? 0)
+        )
+        position.inBooks.returned = try count(reader.number(ifPresent: 8) ?? 0)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -32,6 +39,10 @@ package struct QueryCursor: Record, Hashable {
         writer.number(3, position.after)
         writer.number(4, UInt64(position.entries))
         writer.flag(5, textOrder == .alphabetical ? true : nil)
+        guard position.inBooks != BookPosition() else { return }
+        writer.number(6, UInt64(position.inBooks.start.day))
+        writer.number(7, position.inBooks.start.commit.rawValue)
+        writer.number(8, UInt64(position.inBooks.returned))
     }
 }
 
@@ -42,4 +53,6 @@ struct TablePosition: Hashable, Sendable {
     var after: UInt64 = 0
     /// The number of those entries, for the progress estimate.
     var entries = 0
+    /// Takes the place of ``after`` in the section of the books.
+    var inBooks = BookPosition()
 }

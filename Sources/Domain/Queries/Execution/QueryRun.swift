@@ -21,21 +21,20 @@ package struct QueryBatch: Sendable {
 /// were returned.
 package struct QueryRun: Sendable {
     package let formatter: QueryFormatter
-    /// The sum of the movements before the period, as far as this run has read their times and amounts.
-    private(set) var openingBalance = DonorSums()
     /// Whether this run has selected a row only because of ``QueryScope/lateEntries``.
     package private(set) var hasLateEntries = false
     /// The warnings that depend on the organization's data. They are known after the first batch.
     package private(set) var warnings: [QueryWarning] = []
 
     private let plan: QueryPlan
-    private let start: Instant?
     private let limits: QueryLimits
     private let evaluator: QueryEvaluator
     private let filter: QueryPlan.Test?
     /// The late entries, with the evaluator of their periods. The last field of a source row is then `recordedAt`.
     private let late: (entries: LateEntries, evaluator: QueryEvaluator)?
     private var table: TableReader
+    /// Nil unless the scope asks for opening balances.
+    private var earlierRows: EarlierRows?
     private var cursor: QueryCursor
     private var collector: QueryCollector?
     /// The collector's result.
@@ -52,6 +51,7 @@ package struct QueryRun: Sendable {
         _ zone: NamedTimeZone,
         in snapshot: Snapshot,
         receipts: (any GiftReceiptProvider.Type)?,
+        openBooks: @escaping BookScan.Opener,
         limits: QueryLimits,
         after cursor: QueryCursor
     ) {
@@ -67,7 +67,7 @@ package struct QueryRun: Sendable {
             late = nil
         }
         self.plan = plan
-        start = scope.from
+        earlierRows = scope.sumsOpeningBalance ? EarlierRows(of: plan, before: scope.from) : nil
         self.limits = limits
         self.cursor = cursor
         formatter = QueryFormatter(zone)
@@ -76,7 +76,7 @@ package struct QueryRun: Sendable {
         let finder = PeriodFinder(plan, zone)
         var period = finder.period(with: evaluator)
         if let late { period = period.hull(finder.period(with: late.evaluator)) }
-        if scope.sumsOpeningBalance { period.from = nil }
+        if scope.sumsOpeningBalance, plan.table == .movements { period.from = nil }
         table = TableReader(
             plan,
             of: scope.organization,
@@ -84,6 +84,7 @@ package struct QueryRun: Sendable {
             zone,
             period: period,
             receipts: receipts,
+            openBooks: openBooks,
             limits: limits,
             after: cursor.position
         )
@@ -104,8 +105,11 @@ package struct QueryRun: Sendable {
         if cursor.rows == plan.limit { return batch([], percent: 100, isLast: true) }
         if let collected { return try nextBatch(of: collected) }
         let sources = try await table.next()
-        if plan.table == .movements { addToOpeningBalance(sources) }
-        let rows = try sources.filter { try selects(QueryRow(source: $0)) }
+        let rows = try sources.filter { source in
+            let isSelected = try selects(QueryRow(source: source))
+            if !isSelected { earlierRows?.add(source) }
+            return isSelected
+        }
         return collector == nil ? try stream(rows) : try collect(rows)
     }
 
@@ -120,14 +124,14 @@ package struct QueryRun: Sendable {
         return true
     }
 
-    private mutating func addToOpeningBalance(_ rows: [[QueryValue]]) {
-        guard let start, let at = plan.fields.firstIndex(of: .at), let amount = plan.fields.firstIndex(of: .amount)
-        else { return }
-        for row in rows {
-            if case .time(let time) = row[at], time < start, case .money(let money) = row[amount] {
-                openingBalance.add(money)
-            }
+    /// Returns the balances to which the selected rows add, for each asset whose balance is known. The run must have
+    /// read all rows. A late entry is selected, so the balances equal the closing ones of a schedule's last statement.
+    func openingBalances() async throws -> [BookEntry.Asset: DonorSums] {
+        var balances = try await table.books?.source.openingBalances() ?? [.online: DonorSums()]
+        for (asset, sums) in earlierRows?.sums ?? [:] {
+            for money in sums.all { balances[asset]?.add(money) }
         }
+        return balances
     }
 
     private mutating func stream(_ sources: [[QueryValue]]) throws(QueryLimitError) -> QueryBatch {

@@ -22,14 +22,19 @@ enum ValueDomain: Equatable {
             switch (field, table) {
             case (.id, _), (.eventId, _), (.meetingId, _), (.donorId, _): .id
             case (.date, _): .period(.day)
+            case (.net, .books): .unrestricted
+            case (.kind, .books): .choice(BookEntry.Kind.allCases.map(\.rawValue))
+            case (.kind, .sales): .choice(([.tickets, .bounce] + BookEntry.Kind.returns).map(\.rawValue))
+            case (.asset, _): .choice(BookEntry.Asset.allCases.map(\.rawValue))
             case (.net, _), (.coveredFee, _): .unsigned
             case (.currency, _): .currency
             case (.amount, .movements), (.amount, .allDonations): .unrestricted
             case (.amount, _), (.returned, _), (.discount, _), (.tax, _), (.tip, _), (.minutes, _): .unsigned
             case (.source, .gifts): .choice(["wallet", "card"])
-            case (.source, .allGifts), (.source, .allDonations): .choice(ReceivedGift.methods)
+            case (.source, .allGifts), (.source, .allDonations), (.source, .books): .choice(ReceivedGift.methods)
             case (.source, .orders): .choice(OrderPayment.Method.allCases.map(\.name) + ["waived"])
-            case (.status, .tickets), (.status, .allSales): .choice(Ticket.Status.allCases.map(\.name))
+            case (.status, .tickets), (.status, .allSales), (.status, .sales):
+                .choice(Ticket.Status.allCases.map(\.name))
             case (.status, .refunds), (.status, .allRefunds): .choice(Refund.Status.allCases.map(\.name))
             case (.status, .orders): .choice(Order.Status.allCases.map(\.name))
             case (.status, .recurringGifts): .choice(RecurringGiftState.Status.allCases.map(\.name))

@@ -8,6 +8,8 @@ extension RowBuilder {
     func giftNeeds(of table: QueryTable) -> GiftScan.Needs {
         var wanted = GiftScan.Needs()
         if needs(.donor) || needs(.donorId) { wanted.details.insert(.donor) }
+        // The entries of the books have their own amounts and days.
+        if table == .books || table == .sales { return wanted }
         if needs(.fee) || needs(.gatewayId) { wanted.details.insert(.payment) }
         if needs(.receipt) { wanted.details.insert(.receipt) }
         wanted.returned = needs(.returned) || needs(.net)
@@ -31,32 +33,16 @@ extension RowBuilder {
         }
     }
 
-    /// Returns a row for each offline gift that is not void. Such a gift has only a date. Its time is the start of that
-    /// day in the query's zone, so that it is in the same month in every zone.
+    /// Returns a row for each offline gift that is not void. `all_donations` also has each gift that has bounced, and its
+    /// bounce. These have only a date. Their time is the start of that day in the query's zone, so that they are in the
+    /// same month in every zone.
     func offlineGifts(
         _ entries: [EntryPage.Entry],
-        in zone: NamedTimeZone,
+        in table: QueryTable,
+        _ zone: NamedTimeZone,
         _ scan: GiftScan
     ) async throws -> [[QueryValue]] {
-        let offline = try entries.records(of: OfflineGift.self).filter { !$0.isVoid }
-        return zip(offline, try await scan.gifts(of: offline)).map { stored, gift in
-            row { field in
-                switch field {
-                case .at: .time(zone.startOfDay(gift.date))
-                case .recordedAt: .time(stored.recordedAt)
-                default: Self.value(of: field, in: gift)
-                }
-            }
-        }
-    }
-
-    /// Returns a row for each received payment and each bounce, on its own day, as the books have them.
-    func offlineDonations(
-        _ entries: [EntryPage.Entry],
-        in zone: NamedTimeZone,
-        _ scan: GiftScan
-    ) async throws -> [[QueryValue]] {
-        let offline = try entries.records(of: OfflineGift.self).filter { $0.payment.status != .removed }
+        let offline = try entries.records(of: OfflineGift.self).filter { !$0.isVoid || table == .allDonations }
         return zip(offline, try await scan.gifts(of: offline)).flatMap { stored, gift in
             stored.payment.income(recordedAt: stored.recordedAt, voidedAt: stored.voidedAt).map { income in
                 row { field in

@@ -1,5 +1,6 @@
 import DomainCalendar
 import DomainCore
+import DomainDonors
 import DomainPayments
 import DomainTickets
 import KVStore
@@ -12,6 +13,9 @@ struct OfflineIncome {
     let paidBack: Money
     /// The time at which staff recorded the movement, or null if that is not stored.
     let recordedAt: QueryValue
+
+    /// The kind of a sale's row.
+    var kind: BookEntry.Kind { paid.amount < 0 ? .bounce : .tickets }
 }
 
 extension OfflinePayment {
@@ -79,7 +83,8 @@ extension RowBuilder {
     func salesWithoutTickets(
         _ sales: [OfflineSale],
         events: [EventID: String],
-        in zone: NamedTimeZone
+        in table: QueryTable,
+        _ zone: NamedTimeZone
     ) async throws -> [[QueryValue]] {
         let orders = try await snapshot.reservations(withIDs: sales.map { (id: $0.order, holder: $0.holder) })
         let unused = zip(sales, orders).filter { $1?.tickets.isEmpty == true || $1?.isPaidOnline == true }
@@ -94,7 +99,8 @@ extension RowBuilder {
                     case .event: QueryValue(text: events[sale.event])
                     case .currency: .text(sale.money.currency.code)
                     case .paid: .money(income.paid)
-                    case .paidBack: .money(income.paidBack)
+                    case .paidBack: .money(table == .sales ? .zero(sale.money.currency) : income.paidBack)
+                    case .kind: .text(income.kind.rawValue)
                     case .price, .due: .money(.zero(sale.money.currency))
                     case .status where order?.tickets.isEmpty == true: .text(Ticket.Status.cancelled.name)
                     case .holder: QueryValue(text: order?.statedName)

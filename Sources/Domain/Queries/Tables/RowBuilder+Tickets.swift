@@ -1,6 +1,7 @@
 import DomainAccounts
 import DomainCalendar
 import DomainCore
+import DomainDonors
 import DomainLedger
 import DomainPayments
 import DomainTickets
@@ -16,7 +17,8 @@ extension RowBuilder {
         let tickets = try entries.records(of: Ticket.self)
         let hasReturns = (needs(.returned) || needs(.paidBack)) && (event.hasRefunds || event.hasChargebacks)
         var reservations: [Reservation] = []
-        let needsPayments = table == .allSales || [.at, .paid, .paidBack].contains(where: needs)
+        let listsPayments = table != .tickets
+        let needsPayments = listsPayments || [.at, .paid, .paidBack].contains(where: needs)
         // A card may have paid a part of an order, whose tickets have no price of their own.
         let needsCardParts = needs(.amount) && tickets.contains { $0.price.amount == 0 }
         if needsPayments || hasReturns || needsCardParts
@@ -25,6 +27,10 @@ extension RowBuilder {
             reservations = try await snapshot.reservations(of: tickets)
         }
         var times = needs(.at) ? try await saleTimes(of: reservations) : [:]
+        // The books have a card payment on the day of its charge.
+        for sale in reservations where table == .sales {
+            if let charged = sale.onlinePayments.first?.charged { times[sale.id] = charged }
+        }
         let returned = hasReturns ? try await returnedAmounts(of: reservations, to: event) : [:]
         let types = needs(.type) ? try await typeNames(tickets.map(\.type).withoutDuplicates(), of: event.id) : [:]
         let sales = Dictionary(uniqueKeysWithValues: reservations.map { ($0.id, $0) })
@@ -38,7 +44,7 @@ extension RowBuilder {
         }
         let named = tickets.map { ticket in sales[ticket.reservation].map { ticket.namedHolder(soldBy: $0) } }
         let holders = needs(.holder) ? try await names(of: named) : []
-        let incomes = table == .allSales ? orders.mapValues { $0.income(in: zone) } : [:]
+        let incomes = listsPayments ? orders.mapValues { $0.income(in: zone) } : [:]
         let items = tickets.indices.flatMap { index -> [(index: Int, income: OfflineIncome?, isFirst: Bool)] in
             let own = incomes[tickets[index].reservation] ?? []
             return own.isEmpty ? [(index, nil, true)] : own.indices.map { (index, own[$0], $0 == 0) }
@@ -73,6 +79,8 @@ extension RowBuilder {
             case .price where !item.isFirst, .due where !item.isFirst: .money(zero)
             case .price: .money(share(order?.isPricedOffline == true ? order?.price : nil) ?? ticket.price)
             case .paid: .money(share(income?.paid ?? orders[ticket.reservation]?.paid) ?? ticket.price)
+            case .kind: .text((income?.kind ?? .tickets).rawValue)
+            case .paidBack where table == .sales: .money(zero)
             case .paidBack: .money(share(income?.paidBack ?? orders[ticket.reservation]?.returned) ?? returnedOnline)
             case .due: .money(share(order?.due) ?? zero)
             default: .null

@@ -26,6 +26,8 @@ struct TableReader: Sendable {
     private let limits: QueryLimits
     private let zone: NamedTimeZone
     private let receipts: (any GiftReceiptProvider.Type)?
+    private let bookSelection: BookSelection
+    private let openBooks: BookScan.Opener
     private var builder: RowBuilder
     private var gifts: GiftScan?
     /// Nil until the first read.
@@ -35,6 +37,8 @@ struct TableReader: Sendable {
     private var scan: SectionScan?
     /// Nil until a ledger history is read.
     private var window: LedgerWindow?
+    /// Nil until the books are read.
+    private(set) var books: BookScan?
 
     private var snapshot: Snapshot { builder.snapshot }
 
@@ -45,6 +49,7 @@ struct TableReader: Sendable {
         _ zone: NamedTimeZone,
         period: TimeRange,
         receipts: (any GiftReceiptProvider.Type)?,
+        openBooks: @escaping BookScan.Opener,
         limits: QueryLimits,
         after position: TablePosition
     ) {
@@ -53,6 +58,8 @@ struct TableReader: Sendable {
         self.zone = zone
         self.period = period
         self.receipts = receipts
+        bookSelection = BookSelection(for: plan, of: organization, during: period)
+        self.openBooks = openBooks
         self.limits = limits
         self.position = position
         builder = RowBuilder(plan.fields, in: snapshot)
@@ -79,6 +86,7 @@ struct TableReader: Sendable {
         }
         guard let sections, !isAtEnd else { return [] }
         let section = sections[position.section]
+        if case .books(let events) = section { return try await nextOfBooks(events: events) }
         var scan = if let scan { scan } else { try await startScan(of: section) }
         let entries = try await scan.next(in: snapshot)
         let rows = entries.isEmpty ? [] : try await rows(from: entries, of: section)
@@ -93,6 +101,19 @@ struct TableReader: Sendable {
         return rows
     }
 
+    private mutating func nextOfBooks(events: [EventID: String]) async throws -> [[QueryValue]] {
+        if books == nil { books = try await BookScan(bookSelection, pageSize: limits.scanEntries, open: openBooks) }
+        guard let (entries, next) = try await books?.page(after: position.inBooks) else { return [] }
+        let rows = try await builder.bookEntries(entries, of: organization, events: events, in: zone, giftScan())
+        if let next {
+            position.inBooks = next
+            position.entries += entries.count
+        } else {
+            position = TablePosition(section: position.section + 1)
+        }
+        return rows
+    }
+
     private mutating func startScan(of section: TableSection) async throws -> SectionScan {
         func reversed(_ lists: [DomainKey]) -> SectionScan {
             .reversed(OldestFirstScan(lists, after: position.after, entries: limits.scanEntries))
@@ -101,6 +122,7 @@ struct TableReader: Sendable {
             .forward(list, after: position.after, limit: limits.scanEntries)
         }
         switch section {
+        case .books: preconditionFailure("the books have their own scan")
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
         case .offlineSales: return reversed([OfflineSale.keys(of: organization)])
         case .offlineGifts(let count) where table == .allGifts && period != .all: return offlineGiftScan(among: count)
@@ -109,7 +131,7 @@ struct TableReader: Sendable {
         case .event(let event):
             let gifts = event.homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
             return switch table {
-            case .tickets, .allSales: forward(TicketKeys.tickets(of: event.id))
+            case .tickets, .sales, .allSales: forward(TicketKeys.tickets(of: event.id))
             case .refunds, .allRefunds: reversed([RefundKeys.refunds(of: event.id)])
             case .recurringGifts: forward(RecurringGiftKeys.gifts(to: event.id))
             case .movements: try await ledgerScan(of: gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
@@ -159,17 +181,23 @@ struct TableReader: Sendable {
         of section: TableSection
     ) async throws -> [[QueryValue]] {
         switch (section, table) {
+        case (.books, _): preconditionFailure("the books have their own scan")
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
         case (.orders(let events), _): try await builder.orders(entries, events: events)
-        case (.event(let event), .tickets), (.event(let event), .allSales):
+        case (.event(let event), .tickets), (.event(let event), .sales), (.event(let event), .allSales):
             try await builder.tickets(entries, of: event, in: table, zone)
         case (.event(let event), .refunds), (.event(let event), .allRefunds):
             try await builder.refunds(entries, of: event)
         case (.event(let event), .recurringGifts): try await builder.recurringGifts(entries, of: event)
         case (.event(let event), .movements): try await builder.movements(entries, of: event)
         case (.event(let event), _): try await builder.gifts(entries, of: event, in: table, giftScan())
-        case (.offlineSales(let events), .allSales):
-            try await builder.salesWithoutTickets(entries.records(of: OfflineSale.self), events: events, in: zone)
+        case (.offlineSales(let events), .sales), (.offlineSales(let events), .allSales):
+            try await builder.salesWithoutTickets(
+                entries.records(of: OfflineSale.self),
+                events: events,
+                in: table,
+                zone
+            )
         case (.offlineSales(let events), _):
             try entries.records(of: OfflineSale.self).flatMap {
                 builder.refunds(of: $0.payment, id: $0.id, event: ($0.event, events[$0.event]), in: zone)
@@ -178,8 +206,7 @@ struct TableReader: Sendable {
             try entries.records(of: OfflineGift.self).flatMap {
                 builder.refunds(of: $0.payment, id: $0.id, event: ($0.event, events[$0.event]), in: zone)
             }
-        case (.offlineGifts, .allDonations): try await builder.offlineDonations(entries, in: zone, giftScan())
-        case (.offlineGifts, _): try await builder.offlineGifts(entries, in: zone, giftScan())
+        case (.offlineGifts, _): try await builder.offlineGifts(entries, in: table, zone, giftScan())
         }
     }
 

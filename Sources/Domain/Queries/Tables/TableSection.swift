@@ -27,7 +27,7 @@ struct EventSummary: Sendable {
     }
 }
 
-/// The part of a table that belongs to one event or meeting, or all orders, offline gifts or offline sales.
+/// The part of a table that belongs to one event or meeting, or all orders, offline gifts or offline sales, or the books.
 enum TableSection: Sendable {
     case event(EventSummary)
     case meeting(MeetingID, of: EventSummary?)
@@ -36,13 +36,14 @@ enum TableSection: Sendable {
     case offlineGifts(count: Int)
     case refundsOfOfflineGifts(events: [EventID: String])
     case offlineSales(events: [EventID: String])
+    case books(events: [EventID: String])
 
     /// The number of entries, or 0 if it is unknown.
     var expectedEntries: Int {
         switch self {
         case .event(let event): event.gifts
         case .offlineGifts(let count): count
-        case .meeting, .orders, .refundsOfOfflineGifts, .offlineSales: 0
+        case .meeting, .orders, .refundsOfOfflineGifts, .offlineSales, .books: 0
         }
     }
 
@@ -65,6 +66,8 @@ enum TableSection: Sendable {
         switch table {
         case .answers: return try await meetings(of: organization, events, in: snapshot)
         case .orders: return [.orders(events: names)]
+        case .books: return [.books(events: names)]
+        case .sales: return events.map { .event($0) } + [.offlineSales(events: names), .books(events: names)]
         case .refunds, .recurringGifts: break
         case .allRefunds:
             return events.map { .event($0) } + [.refundsOfOfflineGifts(events: names), .offlineSales(events: names)]

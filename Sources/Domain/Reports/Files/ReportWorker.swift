@@ -159,11 +159,7 @@ struct ReportWorker {
     private mutating func print(_ writer: ReportWriter, _ report: Report, in snapshot: Snapshot) async throws -> [UInt8]
     {
         let letterhead = try await snapshot.letterhead(of: snapshot.identity(of: report.organization))
-        let printable = writer.printable(
-            report,
-            on: letterhead,
-            isTest: await reports.ledger.isTestMode
-        )
+        let printable = try await writer.printable(report, on: letterhead, isTest: reports.ledger.isTestMode)
         try await commit(lease: Self.printingLease) { report, _ in report.progress = writer.progress }
         guard let file = try await reports.printer.print(printable) else { throw ReportFailure.noFonts }
         return file

@@ -14,8 +14,8 @@ struct ReportWriter: Sendable {
     var progress: ReportProgress
     /// Encoded rows that follow the stored parts.
     var buffer: [UInt8] = []
-    /// The rows of a PDF file.
-    private(set) var table: [[String]] = []
+    /// The rows of a PDF file, each with its first time.
+    private var table: [(cells: [String], time: Instant?)] = []
     /// Nil for a PDF file.
     private let encoder: QueryEncoder?
     private var tableBytes = 0
@@ -69,7 +69,8 @@ struct ReportWriter: Sendable {
                 totals?.add(row)
                 let cells = printed.map { query.formatter.text(row[$0]) }
                 tableBytes += cells.reduce(0) { $0 + $1.utf8.count }
-                table.append(cells)
+                let times = row.compactMap { if case .time(let time) = $0 { time } else { nil } }
+                table.append((cells, times.first))
             }
             guard tableBytes <= Self.tableBytesLimit else { throw .tooLarge }
         }
@@ -100,18 +101,21 @@ struct ReportWriter: Sendable {
         return parts
     }
 
-    func printable(_ report: Report, on letterhead: Letterhead, isTest: Bool) -> PrintableReport {
+    func printable(_ report: Report, on letterhead: Letterhead, isTest: Bool) async throws -> PrintableReport {
         let time = Language.english.text(of: at.instant, in: NamedTimeZone(storedOrUTC: report.timeZone))
         var notes = ["Period: \(report.periodText)", "Data as of \(time)"]
         if query.hasLateEntries { notes.append("Includes entries of earlier periods that were recorded late") }
+        notes += try await totals?.lines(after: query) ?? []
+        // Tickets are read event by event, because a CSV file can have too many rows to sort. A printed table has not.
+        let rows = totals == nil ? table : table.sorted { $0.time ?? .latest < $1.time ?? .latest }
         return PrintableReport(
             letterhead: letterhead,
             title: report.content.title,
-            notes: notes + (totals?.lines(after: query) ?? []) + (report.warnings + query.warnings).map(\.text),
+            notes: notes + (report.warnings + query.warnings).map(\.text),
             columns: printed.map { plan.columns[$0] }.map {
                 (title(of: $0.name), $0.type == .integer || $0.type == .money)
             },
-            rows: table,
+            rows: rows.map(\.cells),
             time: at.instant,
             isTest: isTest
         )

@@ -59,7 +59,8 @@ import Testing
                 expectEqual(days, [[.string("\(scene.currentDay)")]])
             }
             let file = try await scene.report("donations", "csv").text
-            expectContains(file, "USD,150.00,10.00")
+            expectContains(file, "USD,150.00,0.00")
+            expectContains(file, "USD,0.00,10.00")
             expectContains(file, "USD,500.00,0.00,Quiet Quentin,cheque")
             expectNotContains(file, "77.00")
         }

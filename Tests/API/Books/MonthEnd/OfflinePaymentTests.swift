@@ -75,7 +75,8 @@ import Testing
             expectEqual(
                 rows,
                 [
-                    ["2031-02-11", "200.00", "50.00", "Margaret Okafor"],
+                    ["2031-02-11", "200.00", "0.00", "Margaret Okafor"],
+                    ["2031-02-13", "0.00", "50.00", "Margaret Okafor"],
                     ["2031-03-02", "-200.00", "0.00", "Margaret Okafor"],
                 ]
             )

@@ -6,6 +6,7 @@ import HTTPTypes
 /// Compares Gala's figures with the model's.
 extension Clerk {
     typealias Row = [any CustomStringConvertible]
+    private typealias DatedAmount = (day: String, cents: Int)
 
     private var gifts: [Payment] { charity.payments.filter(\.isValidGift) }
 
@@ -136,30 +137,39 @@ extension Clerk {
             paths.append("/v1/reports/\(try await send(.post, "/v1/reports", body)["id"].plain)/file")
         }
         try await runJobsAndReadMail()
-        let received = charity.payments.filter { $0.order == nil }
-        let bounces: [Row] = received.compactMap { gift in
-            gift.bouncedOn.map { [$0, (-gift.amount).dollars, 0.dollars] }
+        let gifts = charity.payments.filter { $0.order == nil }
+        let sales = charity.payments.filter { $0.order != nil }
+        func paid(_ payments: [Payment]) -> [DatedAmount] {
+            payments.map { ($0.day.description, $0.amount) }
+                + payments.compactMap { payment in payment.bouncedOn.map { ($0.description, -payment.amount) } }
         }
+        func refunded(_ payments: [Payment]) -> [DatedAmount] {
+            payments.flatMap(\.refunds).map { ($0.day.description, $0.amount) }
+        }
+        func column(_ name: String, of path: String) async throws -> [DatedAmount] {
+            try await get(path).columns("at", name).map { (String($0[0].prefix(10)), Self.cents($0[1])) }
+        }
+        let views = [
+            ("gifts in donations", try await column("amount", of: paths[0]), paid(gifts)),
+            ("returns in donations", try await column("returned", of: paths[0]), refunded(gifts)),
+            ("returns in sales", try await column("returned", of: paths[1]), refunded(sales)),
+            ("refunds", try await column("amount", of: paths[2]), refunded(charity.payments)),
+        ]
+        for (view, found, predicted) in views { compare("report of \(view)", booked(found), booked(predicted)) }
+        // A payment is divided among its tickets, and keeps its own day.
         compare(
-            "report of donations",
-            try await get(paths[0]).columns("at", "amount", "returned").map { [$0[0].prefix(10), $0[1], $0[2]] },
-            received.map { [$0.day, $0.amount.dollars, $0.refunded.dollars] } + bounces
+            "report of sales",
+            Self.rows(Dictionary(try await column("amount", of: paths[1]), uniquingKeysWith: +)),
+            Self.rows(Dictionary(paid(sales), uniquingKeysWith: +))
         )
-        compare(
-            "report of refunds",
-            try await get(paths[2]).columns("at", "amount").map { [$0[0].prefix(10), $0[1]] },
-            charity.payments.flatMap(\.refunds).map { [$0.day, $0.amount.dollars] }
-        )
-        var found = [String: Int]()
-        var predicted = [String: Int]()
-        for row in try await get(paths[1]).columns("at", "amount", "returned") {
-            found[String(row[0].prefix(10)), default: 0] += Self.cents(row[1]) - Self.cents(row[2])
-        }
-        for payment in charity.payments where payment.order != nil {
-            predicted[payment.day.description, default: 0] += payment.amount - payment.refunded
-            if let day = payment.bouncedOn { predicted[day.description, default: 0] -= payment.amount }
-        }
-        compare("report of sales", Self.rows(found), Self.rows(predicted))
+    }
+
+    /// Returns a row for each amount of an open day. Closed months are added to the first open day, which has their
+    /// corrections.
+    private func booked(_ amounts: [DatedAmount]) -> [Row] {
+        let first = firstOpenDay.description
+        let later: [Row] = amounts.filter { $0.day > first && $0.cents != 0 }.map { [$0.day, $0.cents] }
+        return later + [[first, amounts.filter { $0.day <= first }.map(\.cents).total]]
     }
 
     /// All claims and the next one have each taxpayer's gifts once. What was claimed before an erasure may stay.

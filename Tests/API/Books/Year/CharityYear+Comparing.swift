@@ -57,7 +57,9 @@ extension ReadJSON {
 
 extension APIResponse {
     /// Returns some columns of each row of a CSV file.
-    func columns(_ names: String...) throws -> [[String]] {
+    func columns(_ names: String...) throws -> [[String]] { try columns(named: names) }
+
+    func columns(named names: [String]) throws -> [[String]] {
         var rows = [[String]]()
         var cells = [""]
         var isQuoted = false

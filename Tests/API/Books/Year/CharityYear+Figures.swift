@@ -4,11 +4,11 @@ import Testing
 
 @testable import APITestSupport
 
-/// Lists, totals, queries, reports and books, each through its route, its export and its page.
+/// Lists, totals, queries and books, each through its route, its export and its page.
 extension CharityYear {
     private var pages: String { "/organizations/\(scene.organization)" }
 
-    private func donorName(_ item: YearModel.Item) -> String { item.donor.map { people[model.root($0)].name } ?? "" }
+    func donorName(_ item: YearModel.Item) -> String { item.donor.map { people[model.root($0)].name } ?? "" }
 
     /// The donors who have gifts.
     var donors: [(person: Person, gifts: [YearModel.Item])] {
@@ -118,11 +118,10 @@ extension CharityYear {
         }
     }
 
-    // MARK: Queries and reports
+    // MARK: Queries
 
-    func compareReports() async throws {
+    func compareGiftTables() async throws {
         let gifts = model.gifts
-        let online = model.items.filter(\.isOnline)
         expect(
             "all_gifts",
             try await query("select date, day(at), amount, fee, net, donorId from all_gifts"),
@@ -134,28 +133,13 @@ extension CharityYear {
             gifts.filter(\.isOnline).map { [$0.gross, $0.gross - $0.net, donorName($0)] }
         )
         let bounces = model.items.filter(\.hasBounced).flatMap { item -> [[any CustomStringConvertible]] in
-            [item.gross, -item.gross].map { [$0.dollars, 0.dollars, donorName(item), item.method] }
+            [item.gross, -item.gross].map { [$0, 0, donorName(item), item.method] }
         }
         expect(
-            "report donations",
-            try await report("donations").columns("amount", "returned", "donor", "source"),
-            gifts.map { [$0.gross.dollars, ($0.gross - $0.net).dollars, donorName($0), $0.method] } + bounces
+            "all_donations",
+            try await query("select amount, returned, donor, source from all_donations"),
+            gifts.map { [$0.gross, $0.gross - $0.net, donorName($0), $0.method] } + bounces
         )
-        expect(
-            "report sales",
-            try await report("sales").columns("amount", "returned"),
-            online.filter(\.isTicket).map { [$0.gross.dollars, ($0.gross - $0.net).dollars] }
-        )
-        for (name, sum) in [
-            ("refunds", model.items.filter { !$0.isVoid }.sum(\.refunded)),
-            ("statement", online.sum { $0.net - $0.fee } - Self.payout),
-        ] {
-            expect(
-                "report \(name)",
-                [[try await report(name).columns("amount").map { try cents($0[0]) }.reduce(0, +)]],
-                [[sum]]
-            )
-        }
     }
 
     private func query(_ text: String) async throws -> [[String]] {
@@ -165,12 +149,7 @@ extension CharityYear {
         }
     }
 
-    private func report(_ name: String) async throws -> APIResponse {
-        let body = #"{"organizationId": "\#(scene.organization)", "report": "\#(name)", "format": "csv"}"#
-        return try await send(.get, "/v1/reports/\(scene.create("/v1/reports", body))/file")
-    }
-
-    private func cents(_ decimal: String) throws -> Int { try require(Int(decimal.filter { $0 != "." })) }
+    func cents(_ decimal: String) throws -> Int { try require(Int(decimal.filter { $0 != "." })) }
 
     // MARK: Books
 

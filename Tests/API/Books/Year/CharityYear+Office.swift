@@ -42,7 +42,8 @@ extension CharityYear {
         if chosen.isEmpty { return false }
         try await requireComparison(scene.deposit(chosen.map { ids[$0] }, on: today).status, ==, 201)
         deposited.formUnion(chosen)
-        model.book(chosen.map { model.items[$0] }.sum(\.gross), debit: "bank", credit: "undeposited", on: today)
+        let amount = chosen.map { model.items[$0] }.sum(\.gross)
+        model.book(amount, as: "deposit", debit: "bank", credit: "undeposited", on: today)
         return true
     }
 

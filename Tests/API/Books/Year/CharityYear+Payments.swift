@@ -71,10 +71,15 @@ extension CharityYear {
         if let gift {
             try await send(.put, "/v1/reservations/\(id)/gift", #"{"amount": \#(gift), "samePayment": true}"#, as: user)
         }
-        try await scene.create("/v1/reservations/\(id)/payment", #"{"source": \#(GuestScene.card)}"#, as: user)
-        var parts = [
-            try await record(.init(gross: price, cause: cause, method: "card", date: today, isTicket: true), id: id)
-        ]
+        let sale = try await scene.post("/v1/reservations/\(id)/payment", #"{"source": \#(GuestScene.card)}"#, as: user)
+        let code = try require(sale.json["tickets"][0]["code"].string, "\(sale.text)")
+        try await scene.runDelayedJobs()
+        var ticket = YearModel.Item(gross: price, cause: cause, method: "card", date: today, isTicket: true)
+        ticket.isAdmitted = model.items.count(where: \.isTicket).isMultiple(of: 2)
+        if ticket.isAdmitted {
+            try await send(.post, "/v1/check-ins", #"{"code": "\#(code)", "gate": "North", "nonce": "\#(id)"}"#)
+        }
+        var parts = [try await record(ticket, id: id)]
         if let gift {
             parts.append(
                 try await record(
@@ -92,7 +97,9 @@ extension CharityYear {
         let item = model.items[index]
         let amount = number(in: 0..<3) == 0 ? item.net : number(in: 1..<item.net)
         let path = item.isTicket ? "reservations" : "transactions"
-        try await scene.create("/v1/\(path)/\(ids[index])/refunds", #"{"amount": \#(amount)}"#)
+        // A request without an amount also ends the ticket.
+        let body = item.isTicket && amount == item.net ? "{}" : #"{"amount": \#(amount)}"#
+        try await scene.create("/v1/\(path)/\(ids[index])/refunds", body)
         model.deduct(amount, as: "refunds", from: [index], by: \.net, on: today)
         return true
     }

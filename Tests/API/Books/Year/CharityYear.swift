@@ -80,7 +80,7 @@ final class CharityYear {
         for donor in [1, 3] { try await give(as: donor) }
         for donor in Self.contacts { try await recordCheque(from: donor) }
         try await scene.payOut(Self.payout, reference: "TR-1")
-        model.book(Self.payout, debit: "bank", credit: "online", on: today)
+        model.book(Self.payout, as: "payout", debit: "bank", credit: "online", on: today)
     }
 
     /// Acts on the 12th, and on the last evening, when the next month has begun in UTC.
@@ -95,6 +95,14 @@ final class CharityYear {
         day = month.adding(days: month.daysInMonth - 1)
         try await scene.advance(to: "\(day.adding(days: 1))T02:00:00Z")
         try await act(times: 3)
+    }
+
+    /// Lets the recurring gifts of March be charged, and stops before those of April.
+    func advanceToNextTaxYear() async throws {
+        day = firstMonth.adding(12, .month).adding(days: 11)
+        try await scene.advance(to: today + "T15:00:00Z")
+        try await recordRecurringGifts()
+        try await scene.advance(to: "2032-04-07T15:00:00Z")
     }
 
     private func close(_ month: CalendarDate) async throws {

@@ -21,10 +21,13 @@ import Testing
                 try await year.compareGifts()
                 try await year.compareDonors()
                 try await year.compareTotals()
-                try await year.compareReports()
+                try await year.compareGiftTables()
+                try await year.compareDefaultReports()
+                try await year.compareExamples()
                 try await year.compareBooks()
                 try await year.compareDocuments()
             }
+            try await year.compareMonthsWithTheYear()
             expectEqual(year.performed, Set(CharityYear.Action.allCases))
             try await expectEqual(scene.client.send(.get, "/v1/jobs?status=dead").json["items"].array, [])
         }

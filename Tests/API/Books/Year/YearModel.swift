@@ -10,6 +10,7 @@ struct YearModel {
         var donor: Int?
         var payer: Int?
         var isTicket = false
+        var isAdmitted = false
         var isVoid = false
         var hasBounced = false
         var refunded = 0
@@ -19,28 +20,42 @@ struct YearModel {
         var net: Int { isVoid ? 0 : gross - refunded - chargedBack }
         var isOnline: Bool { method == "card" || method == "wallet" }
         var isImported: Bool { method == "other" }
+        var account: String { isTicket ? "sales" : "gifts" }
+        /// The name of a ticket's type.
+        var type: String { "Seat \(gross)" }
         var asset: String { isOnline ? "online" : isImported ? "elsewhere" : "undeposited" }
     }
 
     var items: [Item] = []
     var mergedInto: [Int: Int] = [:]
     var firstOpenMonth = ""
+    private(set) var lines: [Line] = []
+
     /// The change of each account in each month. Debits are positive.
-    private(set) var months: [String: [String: Int]] = [:]
+    var months: [String: [String: Int]] {
+        lines.reduce(into: [:]) { months, line in
+            let month = String(line.bookedOn.prefix(7))
+            months[month, default: [:]][line.debit, default: 0] += line.amount
+            months[month, default: [:]][line.credit, default: 0] -= line.amount
+        }
+    }
 
     var gifts: [Item] { items.filter { !$0.isTicket && !$0.isVoid } }
 
     func root(_ donor: Int) -> Int { mergedInto[donor].map(root) ?? donor }
 
-    mutating func book(_ amount: Int, debit: String, credit: String, on date: String) {
-        let month = max(String(date.prefix(7)), firstOpenMonth)
-        months[month, default: [:]][debit, default: 0] += amount
-        months[month, default: [:]][credit, default: 0] -= amount
+    mutating func book(_ amount: Int, as kind: String, debit: String, credit: String, on date: String, item: Int? = nil)
+    {
+        let day = max(date, firstOpenMonth + "-01")
+        lines.append(
+            Line(kind: kind, amount: amount, debit: debit, credit: credit, date: date, bookedOn: day, item: item)
+        )
     }
 
     mutating func add(_ item: Item) {
+        let (kind, income) = item.isTicket ? ("tickets", "tickets") : ("gift", "gifts")
+        book(item.gross, as: kind, debit: item.asset, credit: income, on: item.date, item: items.count)
         items.append(item)
-        book(item.gross, debit: item.asset, credit: item.isTicket ? "tickets" : "gifts", on: item.date)
     }
 
     /// Divides a refund, chargeback or fee between one or two parts of a payment. The first wins a tie.
@@ -54,8 +69,11 @@ struct YearModel {
         let whole = parts.map { items[$0] }.sum(weight)
         let first = amount.signum() * ((2 * abs(amount) * weight(items[parts[0]]) + whole) / (2 * whole))
         let field = account == "fees" ? \Item.fee : account == "refunds" ? \Item.refunded : \Item.chargedBack
-        for (part, share) in zip(parts, [first, amount - first]) { items[part][keyPath: field] += share }
-        book(amount, debit: account, credit: items[parts[0]].asset, on: date)
+        let kind = account == "chargebacks" && amount < 0 ? "chargeback-won" : String(account.dropLast())
+        for (part, share) in zip(parts, [first, amount - first]) {
+            items[part][keyPath: field] += share
+            book(share, as: kind, debit: account, credit: items[part].asset, on: date, item: part)
+        }
     }
 
     /// - Parameter day: The day on which the bank returns a deposited cheque.
@@ -63,8 +81,13 @@ struct YearModel {
         let item = items[index]
         items[index].isVoid = true
         items[index].hasBounced = day != nil
-        book(item.gross, debit: "gifts", credit: day == nil ? item.asset : "bank", on: day ?? item.date)
-        book(item.refunded, debit: item.asset, credit: "refunds", on: item.date)
+        let receipt = lines.first { $0.item == index }?.bookedOn ?? ""
+        let date = day ?? item.date
+        // While its month is open, a removed gift leaves no row. Neither does a late entry that bounces on its own day.
+        let vanishes = receipt >= firstOpenMonth && (day == nil || date == item.date && receipt != date)
+        let kind = vanishes ? "gift" : day == nil ? "correction" : "bounce"
+        book(item.gross, as: kind, debit: "gifts", credit: day == nil ? item.asset : "bank", on: date, item: index)
+        book(item.refunded, as: "refund", debit: item.asset, credit: "refunds", on: item.date, item: index)
     }
 }
 

@@ -32,12 +32,19 @@ import Testing
         }
     }
 
-    @Test func lateTicketPaymentsBouncesAndRefundsAreListedToo() async throws {
+    @Test(arguments: [
+        ["select amount from all_donations", "select paid from all_sales", "select amount from all_refunds"],
+        [
+            "select paid from books where account = 'gifts' and paid != 0",
+            "select paid from sales where paid != 0", "select paidBack from books where kind = 'refund'",
+        ],
+    ])
+    func lateTicketPaymentsBouncesAndRefundsAreListedToo(queries: [String]) async throws {
         try await CharityScene.run { scene in
             try await scene.advance(to: "2031-03-10T12:00:00Z")
-            let gifts = try await scene.scheduleDaily("select amount from all_donations")
-            let sales = try await scene.scheduleDaily("select paid from all_sales")
-            let refunds = try await scene.scheduleDaily("select amount from all_refunds")
+            let gifts = try await scene.scheduleDaily(queries[0])
+            let sales = try await scene.scheduleDaily(queries[1])
+            let refunds = try await scene.scheduleDaily(queries[2])
             let bounced = try await scene.recordGift(100, on: "2031-03-10")
             let refunded = try await scene.recordGift(200, on: "2031-03-10")
             try await expectEqual(scene.amounts(of: gifts, on: "2031-03-10"), ["1.00", "2.00"])
@@ -121,7 +128,7 @@ import Testing
 }
 
 extension CharityScene {
-    private static let inPeriod = "where at >= :from and at < :to"
+    private static let inPeriod = "at >= :from and at < :to"
 
     /// Schedules a query for 18:00 on each day, and returns the schedule's id.
     fileprivate func scheduleDaily(
@@ -129,8 +136,9 @@ extension CharityScene {
         period: String = "today",
         rule: String = "FREQ=DAILY"
     ) async throws -> String {
+        let query = select + (select.contains(" where ") ? " and " : " where ") + Self.inPeriod
         let body = """
-            {"organizationId": "\(organization)", "query": "\(select) \(Self.inPeriod)", \
+            {"organizationId": "\(organization)", "query": "\(query)", \
             "format": "csv", "period": "\(period)", "start": "2031-03-10T18:00", "recurrence": "\(rule)"}
             """
         return try await create("/v1/report-schedules", body)
@@ -146,7 +154,7 @@ extension CharityScene {
         let uri = "/v1/report-schedules/\(schedule)"
         var headers: HTTPFields = [.authorization: owner.authorization]
         headers[.ifMatch] = try await get(uri).headers[.eTag]
-        let body = #"{"query": "\#(select) \#(Self.inPeriod) group by \#(column)"}"#
+        let body = #"{"query": "\#(select) where \#(Self.inPeriod) group by \#(column)"}"#
         let response = try await client.send(.patch, uri, headers, body: body)
         expectEqual(response.status, 200, "\(response.text)")
     }

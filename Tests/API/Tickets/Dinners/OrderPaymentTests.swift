@@ -205,9 +205,10 @@ import Testing
                 try await expectEqual(scene.balance("tickets", in: period), -sales[year, default: 0])
                 try await expectEqual(scene.balance("refunds", in: period), refunds[year, default: 0])
             }
-            for (column, total) in [("price", 24_000), ("due", 20_001), ("returned", 501)] {
+            for (column, total) in [("price", 24_000), ("due", 20_001)] {
                 try await expectEqual(scene.years(of: .sales, column), [2020: total, 2021: 0, 2022: 0])
             }
+            try await expectEqual(scene.years(of: .sales, "returned"), [2020: 0, 2021: 501, 2022: 0])
         }
     }
 

@@ -87,8 +87,10 @@ struct QueriesScenario: Scenario {
     }
 
     private static func repetition(in rows: [Row], of report: DefaultReport) -> String? {
-        let keys = Set(rows.map { [$0["id"], $0["eventId"], $0["account"]] })
-        return keys.count == rows.count ? nil : "the report \(report) repeats a row"
+        // Returns and accruals have the id of their gift or order. Their sums reveal a repetition.
+        let own = rows.filter { report == .statement || [.text("gift"), .text("tickets")].contains($0["kind"]) }
+        let keys = Set(own.map { [$0["id"], $0["eventId"], $0["account"]] })
+        return keys.count == own.count ? nil : "the report \(report) repeats a row"
     }
 
     // MARK: The ledger
@@ -119,7 +121,8 @@ struct QueriesScenario: Scenario {
     ) async throws -> [(name: String, found: Int64, expected: Int64)] {
         func sum(_ column: String, account: Fund? = nil) -> Int64 {
             rows.reduce(0) { sum, row in
-                guard case .money(let money) = row[column], row["account"] == account.map({ .text($0.name) }) else {
+                guard case .money(let money) = row[column], account.map({ row["account"] == .text($0.name) }) ?? true
+                else {
                     return sum
                 }
                 return sum + money.amount
@@ -128,25 +131,31 @@ struct QueriesScenario: Scenario {
         func spent(_ uses: [EventFunds.Use], from fund: Fund) async throws -> Int64 {
             try await snapshot.counters(uses.map { EventFunds.spent($0, from: fund, of: event) }).reduce(0, +)
         }
+        let homes = try await snapshot.homes(of: event).all
+        // The counters include refunds in progress, which have no rows yet.
+        let pendingGifts = try await pendingRefunds(.cause(event), homes, snapshot)
+        let pendingSales = try await pendingRefunds(.eventSales(event), [Home(of: event)], snapshot)
+        let returnedSales = try await spent([.refunded, .disputed], from: .sales) - pendingSales
         switch report {
         case .donations:
             let totals = try await node.registry[Causes.self].totals(of: event, at: snapshot.timestamp)
             return [
-                ("the count", Int64(rows.count), totals.count + totals.offlineCount),
-                ("raised", sum("amount") - sum("returned"), totals.combined.amount),
+                ("the count", Int64(rows.count { $0["kind"] == .text("gift") }), totals.count + totals.offlineCount),
+                ("raised", sum("amount") - sum("returned"), totals.combined.amount + pendingGifts),
             ]
         case .sales:
             let balance = try await snapshot.balance(of: .eventSales(event), PaymentNode.currency)
             return [
                 ("amount", sum("amount"), try await balance + spent(EventFunds.Use.allCases, from: .sales)),
-                ("returned", sum("returned"), try await spent([.refunded, .disputed], from: .sales)),
+                ("returned", sum("returned"), returnedSales),
             ]
         case .refunds:
+            let returnedGifts = try await spent([.refunded, .disputed], from: .gifts) - pendingGifts
             return [
-                ("amount", sum("amount"), try await spent([.refunded], from: .gifts) + spent([.refunded], from: .sales))
+                ("gifts", sum("amount", account: .gifts), returnedGifts),
+                ("sales", sum("amount", account: .sales), returnedSales),
             ]
         case .statement:
-            let homes = try await snapshot.homes(of: event).all
             return [
                 ("gifts", sum("amount", account: .gifts), try await postedBalance(.cause(event), homes, snapshot)),
                 (
@@ -156,6 +165,15 @@ struct QueriesScenario: Scenario {
             ]
         case .attendance, .orders: return []
         }
+    }
+
+    private func pendingRefunds(_ account: LedgerAccount, _ homes: [Home], _ snapshot: Snapshot) async throws -> Int64 {
+        var amount: Int64 = 0
+        for home in homes {
+            let holds = try await snapshot.allRecords(LedgerEntry.self, under: LedgerKeys.holds(at: account, in: home))
+            amount -= holds.filter { $0.record.kind == .refund }.reduce(0) { $0 + min(0, $1.record.money.amount) }
+        }
+        return amount
     }
 
     /// A counter has already lost the pending debits, which are not movements yet.

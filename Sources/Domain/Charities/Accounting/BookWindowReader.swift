@@ -1,0 +1,151 @@
+import DomainCore
+package import DomainDonors
+import DomainEvents
+import DomainLedger
+import DomainPayments
+package import KVStore
+
+extension CharitiesCapability: BookProvider {
+    package static func openBooks(
+        _ selection: BookSelection,
+        in snapshot: Snapshot,
+        storingSumsIn database: Database
+    ) async throws -> any BookEntrySource {
+        let organization = selection.organization
+        let calendar = try await BookCalendar(of: organization, from: selection.days.lowerBound, in: snapshot)
+        let period = try await BookPeriod(of: organization, days: selection.days, calendar, snapshot)
+        await period.storeHistories(in: database)
+        return BookWindowReader(selection: selection, period: period)
+    }
+}
+
+/// Reads a period's lines for queries, as ``BookEntry`` values.
+///
+/// The stored sums count the lines of each day and ledger segment. The reader therefore chooses the end of a window
+/// first, and reads no line beyond it.
+private struct BookWindowReader: BookEntrySource {
+    let selection: BookSelection
+    let period: BookPeriod
+
+    private var calendar: BookCalendar { period.calendar }
+    private var ledger: [LedgerHistory] {
+        period.ledger.filter { selection.fund == nil || selection.fund == Fund(of: $0.account) }
+    }
+
+    func openingBalances() async throws -> [BookEntry.Asset: DonorSums] {
+        let carried = try await BookSummary(of: period).carried
+        return BookAccount.allCases.filter(\.isCarried).reduce(into: [:]) { balances, account in
+            guard let asset = BookEntry.Asset(account) else { return }
+            balances[asset] = carried.filter { $0.account == account }.reduce(into: DonorSums()) {
+                $0.add(Money($1.opening, $1.currency))
+            }
+        }
+    }
+
+    func window(from start: BookWindow.Bound, about count: Int) async throws -> BookWindow {
+        let finalDay = period.days.upperBound.daysSince1970
+        let firstDay = max(start.day, period.days.lowerBound.daysSince1970)
+        let after = max(start.commit, period.commits.after)
+        var lastDay = period.offline?.day(reaching: count, in: firstDay..<finalDay + 1) ?? finalDay
+        var through = calendar.lastCommit(throughDay: lastDay, upTo: period.snapshot.timestamp)
+        let histories = ledger
+        if let commit = try await LedgerHistory.commit(reaching: count, after: after, in: histories), commit < through {
+            through = commit
+            lastDay = calendar.days(of: commit).bookedOn.daysSince1970
+        }
+        var entries = try await entries(of: histories, after: after, through: through, about: count)
+        if firstDay <= lastDay { entries += try await offlineEntries(on: firstDay...lastDay) }
+        let isLast = lastDay == finalDay && through == period.commits.through
+        return BookWindow(entries, end: isLast ? nil : .init(day: max(firstDay, lastDay + 1), commit: through))
+    }
+
+    // MARK: The ledger
+
+    private func entries(
+        of histories: [LedgerHistory],
+        after: Timestamp,
+        through: Timestamp,
+        about count: Int
+    ) async throws -> [BookEntry] {
+        var entries: [BookEntry] = []
+        var indirect: [(entry: BookEntry, origin: TransferOrigin)] = []
+        for history in histories {
+            var start = after
+            while start < through {
+                start = try await history.visit(after: start, through: through, about: count) { posting in
+                    let kind = BookEntry.Kind(posting.entry)
+                    guard selection.kinds.contains(kind) else { return }
+                    let entry = entry(kind, posting, at: history.account)
+                    if entry.subject == nil {
+                        indirect.append((entry, TransferOrigin(posting, at: history.account)))
+                    } else {
+                        entries.append(entry)
+                    }
+                }
+            }
+        }
+        for start in stride(from: 0, to: indirect.count, by: PageRequest.limits.upperBound) {
+            let batch = indirect[start...].prefix(PageRequest.limits.upperBound)
+            for (item, found) in zip(batch, try await period.snapshot.references(of: batch.map(\.origin))) {
+                var entry = item.entry
+                entry.subject = found.subject
+                entry.reference = found.bankReference
+                entries += entry.withCounterpart(in: BookLine.Kind(item.origin.kind, item.origin.label).account)
+            }
+        }
+        return entries
+    }
+
+    /// The result lacks its subject unless the posting names it. A fee is its own subject, because finding the payment
+    /// of each would take as long as reading all gifts again.
+    private func entry(_ kind: BookEntry.Kind, _ posting: Posting, at account: LedgerAccount) -> BookEntry {
+        let days = calendar.days(of: posting.at)
+        var entry = BookEntry(
+            kind,
+            posting.entry.money,
+            date: days.date,
+            bookedOn: days.bookedOn,
+            origin: .ledger(posting)
+        )
+        entry.asset = .online
+        entry.event = account.event
+        entry.fund = Fund(of: account)
+        switch kind {
+        case .gift, .fee: entry.subject = posting.transfer.rawValue
+        case .tickets: entry.subject = posting.entry.reference
+        default: break
+        }
+        return entry
+    }
+
+    // MARK: Outside the ledger
+
+    private func offlineEntries(on days: ClosedRange<Int>) async throws -> [BookEntry] {
+        guard let offline = period.offline else { return [] }
+        var entries: [BookEntry] = []
+        // All that happens to a gift after its receipt is in a booking, unless it is history.
+        let needsGifts = !selection.kinds.isDisjoint(with: [.gift, .correction]) || offline.hasRefundsInHistory
+        let events = needsGifts && selection.fund != .sales ? calendar.events.map(\.id) : []
+        try await offline.forEachGift(to: events, on: days) { gift, booking in
+            if gift.isHistory { entries += gift.historyEntries(beside: booking?.lines ?? gift.bookLines) }
+            for line in lines(of: gift, missingFrom: booking) {
+                let kind = line.kind == .gift && line.money.amount < 0 ? .correction : BookEntry.Kind(line.kind)
+                entries.append(BookEntry(kind, line, origin: .offlineGift(gift)))
+            }
+        }
+        try await offline.forEachBooking(on: days) { booking, day in
+            entries += booking.record.entries(on: day, storedAt: booking.version.instant)
+        }
+        return entries
+    }
+
+    /// A booking has no line for a gift that bounced on its own day. A scheduled report may have listed the gift
+    /// already, so the gift and its bounce are both entries. A closed month gains neither.
+    private func lines(of gift: OfflineGift, missingFrom booking: Booking?) -> [BookLine] {
+        guard let booking else { return gift.bookLines }
+        guard gift.payment.bouncedOn == gift.date, !booking.lines.contains(where: { $0.kind == .gift }),
+            calendar.closing(of: gift.date).map({ gift.recordedAt <= $0.closedAt }) ?? true
+        else { return [] }
+        return gift.bookLines.filter { $0.kind == .gift }
+    }
+}

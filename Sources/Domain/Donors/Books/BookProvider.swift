@@ -1,0 +1,74 @@
+package import DomainCore
+package import DomainPayments
+package import KVStore
+
+/// The capability that keeps the books. Queries read them through it, and so cannot disagree with them.
+package protocol BookProvider: Capability {
+    /// Checks no permission.
+    ///
+    /// - Parameter database: Receives sums that save later readers work. No result depends on these writes.
+    static func openBooks(
+        _ selection: BookSelection,
+        in snapshot: Snapshot,
+        storingSumsIn database: Database
+    ) async throws -> any BookEntrySource
+}
+
+extension ServiceRegistry {
+    package var bookProvider: (any BookProvider.Type)? {
+        capabilities.compactMap { $0 as? any BookProvider.Type }.first
+    }
+}
+
+/// The entries that a reader needs. It may get others too.
+package struct BookSelection: Sendable {
+    package let organization: OrganizationID
+    /// The days in the books.
+    package let days: ClosedRange<CalendarDate>
+    package var kinds = Set(BookEntry.Kind.allCases)
+    /// Nil for all entries, also those without a fund.
+    package var fund: Fund?
+
+    package init(of organization: OrganizationID, days: ClosedRange<CalendarDate>) {
+        self.organization = organization
+        self.days = days
+    }
+}
+
+/// The entries of a ``BookSelection`` at one snapshot.
+package protocol BookEntrySource: Sendable {
+    /// Returns the balances before the selection's first day, for each asset whose balance the books carry forward.
+    func openingBalances() async throws -> [BookEntry.Asset: DonorSums]
+
+    /// Returns the next entries.
+    ///
+    /// - Parameter count: About how many entries to read. A day's entries outside the ledger are never divided.
+    func window(from start: BookWindow.Bound, about count: Int) async throws -> BookWindow
+}
+
+/// Some consecutive entries of the books. The books are ordered by day. A day begins with its entries outside the
+/// ledger, which the ledger's entries follow in the order of their commits.
+package struct BookWindow: Sendable {
+    /// A point between two entries.
+    package struct Bound: Hashable, Sendable {
+        /// The first day, counted from 1970, whose entries outside the ledger follow the point.
+        package let day: Int
+        /// The last commit whose entries precede the point.
+        package let commit: Timestamp
+
+        package init(day: Int, commit: Timestamp) {
+            self.day = day
+            self.commit = commit
+        }
+    }
+
+    /// In no particular order, except that the entries of one offline payment keep theirs.
+    package let entries: [BookEntry]
+    /// Nil for the last window.
+    package let end: Bound?
+
+    package init(_ entries: [BookEntry], end: Bound?) {
+        self.entries = entries
+        self.end = end
+    }
+}
