@@ -12,7 +12,8 @@ import Testing
     @Test func theGatewayAndTheAccountsAgreeDespiteCrashes() {
         let required: Set = [
             "gifts", "top-ups", "refunds", "refusals", "verifications", "callbacks", "recurring gifts",
-            "changes of address", "mails to changed addresses",
+            "changes of address", "mails to changed addresses", "shares ended from a former address",
+            "erasures of corrected donors",
             "changes of recurring gifts", "gifts in slices", "repairs of recurring gifts", "replaced cards",
             "deleted customers", "closed causes", "reopened causes", "changes by staff", "disputed recurring gifts",
             "stopped recurring gifts", "shares stopped by staff", "shares that staff left too small",

@@ -63,7 +63,7 @@ extension DocumentContents {
             let own = stored.record.legs.compactMap { lines[$0.transfer.rawValue] }
             return Year.Gift(
                 made: stored.paidAt,
-                shares: Receipt.Share.all(of: stored.record, issued),
+                shares: Receipt.Share.all(of: stored.record, issued).filter { lines[$0.leg.transfer.rawValue] != nil },
                 returned: Money(own.reduce(0) { $0 + $1.returned }, stored.record.currency),
                 lines: own
             )

@@ -54,6 +54,8 @@ public struct Donation: Record, Hashable {
     var revision: UInt64 = 0
     /// Set if the donor is a guest user, until they are erased.
     package var guest: GuestMark?
+    /// Whether this value lacks some legs of the record, and so must not be stored. See ``without(_:)``.
+    package internal(set) var isPart = false
     public var unknownFields = UnknownFields()
 
     public enum Status: UInt64, Hashable, Sendable, CaseIterable {
@@ -177,6 +179,7 @@ public struct Donation: Record, Hashable {
     }
 
     public func write(to writer: inout RecordWriter) {
+        precondition(!isPart, "a part of a donation is never stored")
         writer.id(1, id)
         writer.id(2, donor)
         writer.text(3, currency.code)

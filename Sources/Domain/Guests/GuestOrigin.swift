@@ -1,7 +1,6 @@
 package import DomainAccounts
 package import DomainCore
 import DomainDonations
-import DomainDonors
 import DomainLedger
 import DomainNotifications
 import DomainPayments
@@ -49,12 +48,7 @@ extension Snapshot {
         case .address: break
         }
         // The pass comes from an email, which staff may since have found to have gone to the wrong address.
-        guard origin.root.kind == .donation || origin.root.kind == .recurringGift else { return true }
-        if let account = pass.account {
-            return try await !withheldData(of: pass.user, from: account).records.contains(origin.root.id)
-        }
-        let subject = NoticeSubject(origin.root.kind.name, origin.root.id)
-        return try await correctedAddress(forGift: subject, of: pass.user) == nil
+        return try await !isWithheld(object, shownAt: origin.shown, from: pass)
     }
 
     /// Returns nil unless the object belongs to the guest user.

@@ -1,9 +1,6 @@
 package import DomainAccounts
 package import DomainCore
-package import DomainDonations
-import DomainDonors
 package import DomainNotifications
-package import DomainRecurringGifts
 import KVStore
 
 /// Issues the passes of people without an account: for a typed address, and for the links that emails carry.
@@ -100,37 +97,8 @@ package struct GuestVisits: Sendable {
         guard let origin = try await snapshot.origin(of: GuestObject(kind, numbers[2]), guest: user) else { return nil }
         let mark = GuestMark(visit: origin.root.id, isConfirmed: true)
         let pass = GuestPass(user, .object(origin.root), mark, from: snapshot.timestamp.instant)
-        guard try await snapshot.isValid(pass), try await snapshot.opens(pass, origin.root) else { return nil }
+        guard try await snapshot.isValid(pass), try await snapshot.opens(pass, origin.shown) else { return nil }
         return (pass, origin.shown)
-    }
-
-    // MARK: Lists
-
-    /// Removes the donations that a charity's correction of an address withholds from a user.
-    package func keeping(_ page: Page<Stored<Donation>>, openTo reader: UserID) async throws -> Page<Stored<Donation>> {
-        // This module is not optimized, so a collection algorithm would allocate for each row of every donor's history.
-        var index = 0
-        while index < page.items.count, !page.items[index].record.donor.isGuest { index += 1 }
-        if index == page.items.count { return page }
-        let withheld = try await withheldRecords(of: page.items.map(\.record.donor), from: reader)
-        return page.keeping { !withheld.contains($0.record.id.rawValue) }
-    }
-
-    /// Removes the recurring gifts that a charity's correction of an address withholds from a user.
-    package func keeping(
-        _ page: Page<Stored<RecurringGift>>,
-        openTo reader: UserID
-    ) async throws -> Page<Stored<RecurringGift>> {
-        let withheld = try await withheldRecords(of: page.items.map(\.record.gift.donor), from: reader)
-        return page.keeping { !withheld.contains($0.record.id.rawValue) }
-    }
-
-    private func withheldRecords(of payers: [UserID], from reader: UserID) async throws -> Set<UInt64> {
-        var ids: Set<UInt64> = []
-        for guest in Set(payers.filter(\.isGuest)).sorted() {
-            ids.formUnion(try await services.database.snapshot().withheldData(of: guest, from: reader).records)
-        }
-        return ids
     }
 }
 

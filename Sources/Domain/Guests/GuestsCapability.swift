@@ -18,7 +18,7 @@ package import KVStore
 ///
 /// Typing an address proves nothing, so a visit must not reveal whether the address has been used before. An account
 /// that confirms the address gets access to the guest user's records. If that account changes its address, the guest
-/// user's emails follow it, and all passes and links end. If a charity corrects the address, they end for its gifts.
+/// user's emails follow it, and all passes and links end. If a charity corrects the address, they end for its shares.
 ///
 /// A pass is not stored, and lasts for a day. The links are added to an email when it is sent. A sign-in link works
 /// once, within an hour. A link to one record does not expire, and issues a new pass each time. An ``UnusedGuestCheck``

@@ -31,7 +31,7 @@ extension PaymentsCapability: MailDecorator {
         guard mail.subject.type == "refund", let user = mail.user,
             let refund = try await mail.snapshot.refund(RefundID(mail.subject.id), of: user)?.record
         else { return }
-        let ids = Set(refund.shares.compactMap(\.event)).sorted()
+        let ids = Set(refund.shares.compactMap(\.event)).filter { mail.part?.events.contains($0) ?? true }.sorted()
         if ids.isEmpty { return }
         let names = try await mail.snapshot.events(ids).compactMap { $0?.details.name }.map(DirectionalText.isolated)
         let label = mail.language.choose(

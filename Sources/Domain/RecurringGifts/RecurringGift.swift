@@ -66,8 +66,14 @@ public struct RecurringGift: Record, Hashable {
     var isTooSmall = false
     /// Whether the latest date has passed without a donation, because the donor was blocked.
     var wasDonorBlocked = false
-    /// The events whose organizations have paused their shares.
+    /// The events whose shares are paused. Their organizations have done that, except for those in ``pausedByDonor``.
     package internal(set) var withheld: [EventID] = []
+    /// The events in ``withheld`` whose shares only the donor may resume. See `RecurringGifts+Parts.swift`.
+    var pausedByDonor: [EventID] = []
+    /// The events in ``pausedByDonor`` whose shares had lapsed, and still have, because the donor resumed only the others.
+    var unpaid: [EventID] = []
+    /// Whether this value lacks some shares of the record, and so must not be stored. See ``without(_:)``.
+    package internal(set) var isPart = false
     /// The URL at which the donor must pay or confirm a payment. Copied from the payment; not stored in this record.
     public internal(set) var nextAction: String?
     public var unknownFields = UnknownFields()
@@ -243,9 +249,12 @@ public struct RecurringGift: Record, Hashable {
         withheld = try reader.numbers(53).map { EventID($0) }
         if try reader.flag(ifPresent: 54) == true { undecided?.isRepair = true }
         wasDonorBlocked = try reader.flag(ifPresent: 55) ?? false
+        pausedByDonor = try reader.numbers(56).map { EventID($0) }
+        unpaid = try reader.numbers(57).map { EventID($0) }
     }
 
     public func write(to writer: inout RecordWriter) {
+        precondition(!isPart, "a part of a recurring gift is never stored")
         writer.id(1, id)
         writer.id(2, gift.donor)
         writer.text(3, gift.currency.code)
@@ -278,6 +287,8 @@ public struct RecurringGift: Record, Hashable {
         writer.numbers(53, withheld.map(\.rawValue))
         writer.flag(54, undecided?.isRepair == true ? true : nil)
         writer.flag(55, wasDonorBlocked ? true : nil)
+        writer.numbers(56, pausedByDonor.map(\.rawValue))
+        writer.numbers(57, unpaid.map(\.rawValue))
     }
 
     /// The stored form of an allocation.

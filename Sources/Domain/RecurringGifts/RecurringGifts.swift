@@ -184,11 +184,21 @@ public struct RecurringGifts: Sendable {
         seen version: Timestamp,
         by user: UserID
     ) async throws -> Stored<RecurringGift> {
+        try await edit(id, of: user, seen: version) { gift, txn in try await apply(change, to: &gift, in: txn) }
+    }
+
+    /// Commits a donor's change, unless the gift has changed since they read it.
+    func edit(
+        _ id: RecurringGiftID,
+        of user: UserID,
+        seen version: Timestamp,
+        _ change: (inout RecurringGift, Transaction) async throws -> Void
+    ) async throws -> Stored<RecurringGift> {
         let committed = try await services.database.transact { txn -> Stored<RecurringGift> in
             let found = try await find(id, user, txn)
             guard found.version == version else { throw DomainError.stale }
             var gift = found.record
-            try await apply(change, to: &gift, in: txn)
+            try await change(&gift, txn)
             if gift == found.record { return found }
             try await txn.update(gift, replacing: found.record)
             return Stored(gift, version: .zero)
@@ -211,7 +221,7 @@ public struct RecurringGifts: Sendable {
             if gift.pauseReason == .organizer { gift.pauseReason = .donor }
             try gift.pause(.donor, at: now, in: txn)
         } else if change.isActive == true {
-            if !gift.withheld.isEmpty { try gift.revise(in: txn) { $0.withheld = [] } }
+            if !gift.withheld.isEmpty { try gift.revise(in: txn) { $0.clearPauses(of: $0.withheld) } }
             if gift.status == .paused {
                 guard try await installment(of: gift, in: txn).gift != nil else { throw DomainError.noOpenShare }
                 try await resume(&gift, in: txn)

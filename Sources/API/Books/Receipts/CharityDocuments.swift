@@ -23,13 +23,9 @@ extension CharitiesCapability: MailDocumentProvider {
         }
         return [
             MailDocument.receipt: { document, mail in
-                guard let user = mail.user else { return nil }
-                let found = try await receipts.receipts(
-                    ofDonation: DonationID(document.id),
-                    by: user,
-                    in: mail.snapshot
-                )
-                return try await attach(found, mail, id: document.id)
+                guard let donation = try await mail.receiptedDonation() else { return nil }
+                let found = try await receipts.receipts(ofDonation: donation.id, by: donation.donor, in: mail.snapshot)
+                return try await attach(found.filter(donation.isListed), mail, id: document.id)
             },
             MailDocument.ticketReceipt: { document, mail in
                 guard let user = mail.user,

@@ -111,9 +111,14 @@ package struct PDFRoutes: PlatformRouteGroup {
         ]
     }
 
-    /// Prints a donation's receipts. An organizer gets only those of the organizations that they manage.
+    /// Prints a donation's receipts. An organizer gets only those of the organizations that they manage, and a guest
+    /// only those of the shares that their pass opens.
     private func print(_ facts: DocumentContents.Receipt, _ call: Call<Void>) async throws -> PDFFile {
         var found = try await platform.receipts.receipts(ofDonation: facts.donation.id, by: facts.donation.donor)
+        if let pass = call.context.caller?.guest, facts.donation.legs.count > 1 {
+            let stored = try await platform.donations.donation(facts.donation.id, for: pass.user, isPrivileged: false)
+            found = found.filter(try await platform.guests.part(of: stored, openTo: pass).record.isListed)
+        }
         if try call.user() != facts.donation.donor, !call.context.isAdmin {
             found = try await platform.receipts.managed(among: found, by: call.user())
         }

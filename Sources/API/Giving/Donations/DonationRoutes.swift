@@ -72,7 +72,8 @@ package struct DonationRoutes: PlatformRouteGroup {
                 // An admin may also read a donation, unless it is anonymous.
                 let isPrivileged = call.context.isAdmin
                 let found = try await donations.donation(call.id("donation"), for: user, isPrivileged: isPrivileged)
-                return RecordResponse(found.record, at: found.version)
+                let open = try await guests.part(of: found, openTo: call.context.caller?.guest)
+                return RecordResponse(open.record, at: open.version)
             },
             Route(
                 .get("/v1/transactions/{transaction}"),

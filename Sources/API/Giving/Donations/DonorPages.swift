@@ -62,7 +62,8 @@ struct DonorPages: PlatformPageGroup {
         let (found, payment) = try await CheckoutView.reading(call) {
             try await platform.donations.status(of: call.id("donation"), by: call.user())
         }
-        let donation = found.record
+        let pass = call.context.caller?.guest
+        let donation = try await platform.guests.part(of: found, openTo: pass).record
         let made = found.paidAt
         if let page = try await ResultView(returned: donation, platform) { return page.page() }
         let ids = donation.legs.map(\.event)
@@ -95,7 +96,7 @@ struct DonorPages: PlatformPageGroup {
             case .processing:
                 bank == nil ? tr("We are still confirming your payment") : tr("Your bank wants you to confirm")
             }
-        let series = try await GiftRepetition.provider?.series(of: donation, platform)
+        let series = try await GiftRepetition.provider?.series(of: donation, for: pass, platform)
         let email = try await isSettled ? users.accounts.user(donation.donor).record.profile.email : nil
         let mayBeMatched = isSettled && totals?.pledges.isEmpty != true
         let matched = try await mayBeMatched ? platform.pledges.matched(of: donation) : 0
@@ -210,9 +211,11 @@ struct DonorPages: PlatformPageGroup {
     }
 
     @Sendable private func showReceipt(_ call: PageCall) async throws -> PageReply {
-        let donation = try await platform.donations.status(of: call.id("donation"), by: call.user()).donation.record
+        let found = try await platform.donations.status(of: call.id("donation"), by: call.user()).donation
+        let donation = try await platform.guests.part(of: found, openTo: call.context.caller?.guest).record
         guard donation.status == .succeeded else { return .redirect("/me/gifts/\(donation.id)") }
         let issued = try await platform.receipts.receipts(ofDonation: donation.id, by: donation.donor)
+            .filter(donation.isListed)
         let chargedBack = try await platform.services.database.snapshot().chargebacks(of: [donation])[donation.id]
         let view = ReceiptView(
             id: "\(donation.id)",

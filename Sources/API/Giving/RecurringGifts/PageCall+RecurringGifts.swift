@@ -19,9 +19,10 @@ extension PageCall {
             let id = RecurringGiftID(object.id)
             let snapshot = try await platform.services.database.snapshot()
             if let gift = try await snapshot.recurringGift(id, of: pass.user), try await snapshot.opens(pass, object),
-                gift.record.status != .ended, gift.record.status != .declined
+                gift.record.status != .ended, gift.record.status != .declined,
+                let part = gift.record.without(try await platform.guests.withheldEvents(of: id, from: pass))
             {
-                found = [gift]
+                found = [Stored(part, version: gift.version)]
             }
         case .object, .address: break
         }
@@ -29,19 +30,24 @@ extension PageCall {
         return Page(items: found, places: found.map { _ in [] }, next: nil)
     }
 
-    /// Returns the user as whom the caller changes a recurring gift that a form names.
+    /// Returns the caller's access to the recurring gift in the page's path.
+    func ownGifts(_ platform: Platform) throws -> OwnRecurringGifts {
+        OwnRecurringGifts(of: try user(), openTo: context.caller?.guest, platform)
+    }
+
+    /// Returns the caller's access to a recurring gift that a form names.
     ///
     /// - Throws: 404 if a guest's pass does not open it.
-    func donor(of id: RecurringGiftID, _ platform: Platform) async throws -> UserID {
+    func ownGifts(including id: RecurringGiftID, _ platform: Platform) async throws -> OwnRecurringGifts {
         let object = GuestObject(.recurringGift, id.rawValue)
         let snapshot = try await platform.services.database.snapshot()
         if let pass = context.caller?.guest {
             guard try await snapshot.opens(pass, object) else { throw Problem.notFound() }
-            return pass.user
+            return OwnRecurringGifts(of: pass.user, openTo: pass, platform)
         }
         for pass in try await snapshot.guestPasses(of: user()) where try await snapshot.opens(pass, object) {
-            return pass.user
+            return OwnRecurringGifts(of: pass.user, openTo: pass, platform)
         }
-        return try user()
+        return try ownGifts(platform)
     }
 }

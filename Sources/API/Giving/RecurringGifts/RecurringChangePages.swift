@@ -36,6 +36,8 @@ struct RecurringChangePages: SimplePageGroup {
         let shares: [Share]
         let isFromCard: Bool
         let hasCheckout: Bool
+        /// Whether the card also pays shares that the donor cannot change.
+        let isCardShared: Bool
         /// Whether a card payment has failed. The gift's own page then takes the card, together with that payment.
         let isDue: Bool
         let own: String
@@ -46,7 +48,7 @@ struct RecurringChangePages: SimplePageGroup {
     private static func field(_ allocation: Gift.Allocation) -> String { "to-\(allocation.event)" }
 
     @Sendable private func show(_ call: PageCall) async throws -> PageReply {
-        let stored = try await gifts.gift(call.id("gift"), for: call.user())
+        let stored = try await call.ownGifts(platform).gift(call.id("gift"))
         let gift = stored.record
         let currency = stored.record.gift.currency
         let back = RecurringPages.address(of: gift.id, for: gift.gift.donor)
@@ -72,7 +74,8 @@ struct RecurringChangePages: SimplePageGroup {
             version: "\(stored.version.rawValue)",
             shares: shares,
             isFromCard: gift.isFromCard,
-            hasCheckout: platform.payments.hasGateway,
+            hasCheckout: platform.payments.hasGateway && !gift.isPart,
+            isCardShared: gift.isPart,
             isDue: gifts.repairableDate(of: gift, after: last) != nil,
             own: "/me/recurring/\(gift.id)",
             coversFee: gift.gift.options.coveredFee > 0,
@@ -82,7 +85,7 @@ struct RecurringChangePages: SimplePageGroup {
     }
 
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
-        let gift = try await gifts.gift(call.id("gift"), for: call.user()).record
+        let gift = try await call.ownGifts(platform).gift(call.id("gift")).record
         do {
             return try await call.form.text("step") == "card"
                 ? changeCard(of: gift, call) : changeAmounts(of: gift, call)
@@ -99,19 +102,19 @@ struct RecurringChangePages: SimplePageGroup {
         let allocations = try call.read { form in Self.read(&form, gift, platform) }
         var change = RecurringGifts.Change()
         change.allocations = allocations
-        let user = try call.user()
+        let own = try call.ownGifts(platform)
         let version = Timestamp(call.form.text("version").flatMap { UInt64($0) } ?? 0)
         do {
-            try await call.repeating { _ = try await gifts.change(gift.id, change, seen: version, by: user) }
+            try await call.repeating { _ = try await own.change(gift.id, change, seen: version) }
         } catch let error as DomainError where error == .stale {
             // A stale version is not an error if the amounts are already saved, as after a double click or a lost
             // response.
-            guard try await gifts.gift(gift.id, for: user).record.gift.allocations == allocations else {
+            guard try await own.gift(gift.id).record.gift.allocations == allocations else {
                 let form = call.form.withNotice(tr("This gift has changed since you opened the page. Please review it"))
                 throw FormRejection(form: form, status: 412)
             }
         }
-        return .redirect(RecurringPages.address(of: gift.id, for: user) + "?changed")
+        return .redirect(RecurringPages.address(of: gift.id, for: own.user) + "?changed")
     }
 
     private static func read(_ form: inout Form, _ gift: RecurringGift, _ platform: Platform) -> [Gift.Allocation] {
@@ -132,6 +135,7 @@ struct RecurringChangePages: SimplePageGroup {
     // MARK: Cards
 
     private func changeCard(of gift: RecurringGift, _ call: PageCall) async throws -> PageReply {
+        if gift.isPart { return .redirect("/me/recurring/\(gift.id)/change") }
         if let fault = platform.cardFault(in: gift.gift.total) {
             throw FormRejection(form: call.form.withNotice(fault))
         }
@@ -155,7 +159,7 @@ struct RecurringChangePages: SimplePageGroup {
     }
 
     @Sendable private func showCard(_ call: PageCall) async throws -> PageReply {
-        let gift = try await gifts.gift(call.id("gift"), for: call.user()).record
+        let gift = try await call.ownGifts(platform).gift(call.id("gift")).record
         let again = "/me/recurring/\(gift.id)/change"
         guard let change = gift.cardChange else { return .redirect(again) }
         let back = RecurringPages.address(of: gift.id, for: gift.gift.donor)

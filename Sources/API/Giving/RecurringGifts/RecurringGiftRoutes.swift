@@ -12,7 +12,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
         that is closed, hidden or over is skipped. Each installment is a donation with a `recurringGiftId`. Dates \
         follow the time zone of the first event's organization.
         """
-    static let problems = [ProblemKind.newCardNeeded, .disputeOpen, .nothingDue]
+    static let problems = [ProblemKind.newCardNeeded, .disputeOpen, .nothingDue, .sharedPayment]
 
     private static let path = "/v1/recurring-gifts"
 
@@ -21,6 +21,10 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
     private var donations: Donations { platform.donations }
 
     var routes: [Route] { ofAll + ofOne }
+
+    private func own<Body>(_ call: Call<Body>) throws -> OwnRecurringGifts {
+        OwnRecurringGifts(of: try call.user(), openTo: call.context.caller?.guest, platform)
+    }
 
     private var ofAll: [Route] {
         [
@@ -69,7 +73,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 guests: .object(.recurringGift),
                 reply: .stored(RecurringGiftSchemas.gift.stored)
             ) { call in
-                try await gifts.gift(call.id("gift"), for: call.user())
+                try await own(call).gift(call.id("gift"))
             },
             Route(
                 .patch(path),
@@ -80,9 +84,11 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 hasVersion: true,
                 body: RecurringGiftSchemas.change,
                 reply: .stored(RecurringGiftSchemas.gift.stored),
-                problems: [.illegalTransition, .eventClosed, .newCardNeeded, .disputeOpen]
+                problems: [
+                    .illegalTransition, .eventClosed, .newCardNeeded, .disputeOpen, .sharedPayment, .upgradeNotFinished,
+                ]
             ) { call in
-                try await gifts.change(call.id("gift"), call.body, seen: call.version, by: call.user())
+                try await own(call).change(call.id("gift"), call.body, seen: call.version)
             },
             Route(
                 .changeCard,
@@ -97,9 +103,10 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 key: .optional,
                 body: RecurringGiftSchemas.returnURL,
                 reply: .recorded(RecurringGiftSchemas.gift, statuses: [202]),
-                problems: [.illegalTransition] + ProblemKind.cardProblems
+                problems: [.illegalTransition, .sharedPayment] + ProblemKind.cardProblems
             ) { call in
-                try await gifts.changeCard(
+                try await own(call).requireWhole(call.id("gift"))
+                return try await gifts.changeCard(
                     call.id("gift"),
                     returnURL: call.body,
                     by: call.user(),
@@ -121,10 +128,11 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 reply: .recorded(RecurringGiftSchemas.gift, statuses: [201, 202]),
                 problems: [
                     .nothingDue, .paymentInProgress, .disputeOpen, .eventClosed, .balanceLimit, .paymentDeclined,
-                    .tooManyUnsettled, .upgradeNotFinished,
+                    .tooManyUnsettled, .upgradeNotFinished, .sharedPayment,
                 ] + ProblemKind.cardProblems
             ) { call in
-                try await gifts.repair(
+                try await own(call).requireWhole(call.id("gift"))
+                return try await gifts.repair(
                     call.id("gift"),
                     returnURL: call.body,
                     once: call.requiredKey,
@@ -142,7 +150,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 guests: .object(.recurringGift),
                 reply: .nothing
             ) { call in
-                try await gifts.end(call.id("gift"), by: call.user())
+                try await own(call).end(call.id("gift"))
             },
         ]
     }
@@ -157,4 +165,9 @@ extension ProblemKind {
     package static let newCardNeeded = ProblemKind("new-card-needed", 409, "The card must not be charged again.")
     package static let disputeOpen = ProblemKind("dispute-open", 409, "A donation of the gift is disputed.")
     static let nothingDue = ProblemKind("nothing-due", 409, "No card payment of the gift has failed.")
+    static let sharedPayment = ProblemKind(
+        "shared-payment",
+        409,
+        "The card and dates also apply to a share that you cannot change."
+    )
 }

@@ -21,9 +21,13 @@ extension RecurringGiftsCapability: GiftRepetitionProvider {
         }
     }
 
-    static func series(of donation: Donation, _ platform: Platform) async throws -> DonationSeries? {
+    static func series(
+        of donation: Donation,
+        for pass: GuestPass?,
+        _ platform: Platform
+    ) async throws -> DonationSeries? {
         guard donation.recurringGift != nil else { return nil }
-        let gift = try await recurringGift(of: donation, platform)
+        let gift = try await recurringGift(of: donation, for: pass, platform)
         let retry: DonationSeries.Retry =
             gift.map { $0.status == .declined ? .restart($0.interval.name) : .automatic } ?? .once
         guard let view = GiftSeries(donation, gift, now: platform.services.now) else {
@@ -41,10 +45,14 @@ extension RecurringGiftsCapability: GiftRepetitionProvider {
 
     /// Returns the recurring gift of a donation. Nil if there is none, the donation is still processing, or the
     /// recurring gift has ended.
-    private static func recurringGift(of donation: Donation, _ platform: Platform) async throws -> RecurringGift? {
+    private static func recurringGift(
+        of donation: Donation,
+        for pass: GuestPass?,
+        _ platform: Platform
+    ) async throws -> RecurringGift? {
         guard let id = donation.recurringGift, donation.status != .processing else { return nil }
         do {
-            return try await platform.recurringGifts.gift(id, for: donation.donor).record
+            return try await OwnRecurringGifts(of: donation.donor, openTo: pass, platform).gift(id).record
         } catch let error as DomainError where error == .notFound {
             return nil
         }

@@ -70,12 +70,10 @@ struct RecurringPages: SimplePageGroup {
     @Sendable private func showOne(_ call: PageCall) async throws -> PageReply {
         let stored: Stored<RecurringGift>
         do {
-            stored = try await gifts.gift(call.id("gift"), for: call.user())
+            stored = try await call.ownGifts(platform).gift(call.id("gift"))
         } catch let error as DomainError where error == .notFound {
             guard try await gifts.hasEnded(call.id("gift"), of: call.user()) else { throw error }
-            let links = [ResultView.Link("/#causes", tr("See the causes"))]
-            return ResultView(.off, tr("Your recurring gift has ended"), tr("You will not be charged again."), links)
-                .page()
+            return Self.ended
         }
         if call.request.isRead, call.query[Self.returnMarker] != nil {
             return .redirect("/me/gifts/\(stored.record.lastDonation)")
@@ -92,41 +90,46 @@ struct RecurringPages: SimplePageGroup {
         return .page("recurring", view, title: tr("Your recurring gifts"))
     }
 
+    private static var ended: PageReply {
+        let links = [ResultView.Link("/#causes", tr("See the causes"))]
+        return ResultView(.off, tr("Your recurring gift has ended"), tr("You will not be charged again."), links).page()
+    }
+
     // MARK: Pausing
 
     /// Pauses or resumes a recurring gift. The form carries the version that the donor saw, so a late submission cannot
     /// undo a newer change.
     @Sendable private func change(_ call: PageCall) async throws -> PageReply {
         if call.form.text("step") == "pay" { return try await repair(call) }
-        // The gift in the path takes precedence. Only the list's form names a gift, and `donor(of:)` checks a guest's
-        // pass for it.
+        // The gift in the path takes precedence. Only the list's form names a gift, and `ownGifts(including:_:)` checks
+        // a guest's pass for it.
         let named = call.part("gift").isEmpty ? call.form.text("gift") : call.part("gift")
         guard let id = named.flatMap({ RecurringGiftID($0) }),
             let version = call.form.text("version").flatMap({ UInt64($0) }),
             let step = call.form.text("step").flatMap({ Step(rawValue: $0) })
         else { throw Self.refusal(of: .stale, call) }
-        let user = try await call.donor(of: id, platform)
+        let own = try await call.ownGifts(including: id, platform)
         do {
-            try await call.repeating { try await apply(step, id, seen: Timestamp(version), by: user) }
+            try await call.repeating { try await apply(step, id, seen: Timestamp(version), own) }
         } catch let error as DomainError {
             throw Self.refusal(of: error, call)
         } catch TransactionError.unknown, TransactionError.noLeader {
             return Self.confirming(tr("We are changing your recurring gift"), call)
         }
-        return .redirect(Self.address(of: id, for: user))
+        return .redirect(Self.address(of: id, for: own.user))
     }
 
     private func apply(
         _ step: Step,
         _ id: RecurringGiftID,
         seen version: Timestamp,
-        by user: UserID
+        _ own: OwnRecurringGifts
     ) async throws {
         do {
-            _ = try await gifts.change(id, .init(isActive: step == .resume), seen: version, by: user)
+            _ = try await own.change(id, .init(isActive: step == .resume), seen: version)
         } catch let error as DomainError where error == .stale {
             // Not an error if the gift is already in the requested state, as after a double click or a lost response.
-            let status = try await gifts.gift(id, for: user).record.status
+            let status = try await own.gift(id).record.status
             guard status == (step == .resume ? .active : .paused) else { throw error }
         }
     }
@@ -141,7 +144,7 @@ struct RecurringPages: SimplePageGroup {
                 tr("Its causes do not accept this gift now")
             case ProblemKind.disputeOpen.code:
                 tr("One of the gifts is disputed. Nothing is charged until your bank has decided.")
-            case ProblemKind.nothingDue.code, ProblemKind.paymentInProgress.code:
+            case ProblemKind.nothingDue.code, ProblemKind.paymentInProgress.code, ProblemKind.sharedPayment.code:
                 tr("This gift has changed since you opened the page. Please review it")
             default: error.detail
             }
@@ -167,6 +170,7 @@ struct RecurringPages: SimplePageGroup {
             call.site(or: platform.site) + "\(Self.path)/\(id)" + (query.isEmpty ? "?" : query + "&")
             + Self.returnMarker
         do {
+            try await call.ownGifts(platform).requireWhole(id)
             _ = try await call.runIdempotent {
                 try await gifts.repair(id, returnURL: returnURL, once: key, answer: RecurringGiftSchemas.answer)
             }
@@ -193,7 +197,7 @@ struct RecurringPages: SimplePageGroup {
     }
 
     @Sendable private func showEnding(_ call: PageCall) async throws -> PageReply {
-        let gift = try await gifts.gift(call.id("gift"), for: call.user()).record
+        let gift = try await call.ownGifts(platform).gift(call.id("gift")).record
         // If the first gift was declined, the recurring gift never started, and there is nothing to end.
         let back = Self.address(of: gift.id, for: gift.gift.donor)
         if gift.status == .declined { return .redirect(back) }
@@ -210,12 +214,14 @@ struct RecurringPages: SimplePageGroup {
 
     @Sendable private func end(_ call: PageCall) async throws -> PageReply {
         let id: RecurringGiftID = try call.id("gift")
-        let user: UserID = try call.user()
+        let own = try call.ownGifts(platform)
+        let isWhole = try await own.isWhole(id)
         do {
-            try await call.repeating { try await gifts.end(id, by: user) }
+            try await call.repeating { try await own.end(id) }
         } catch TransactionError.unknown, TransactionError.noLeader {
             return Self.confirming(tr("We are ending your recurring gift"), call)
         }
-        return .redirect(Self.address(of: id, for: user) + "?ended")
+        // The gift's own page is closed once only withheld shares are left.
+        return isWhole ? .redirect(Self.address(of: id, for: own.user) + "?ended") : Self.ended
     }
 }

@@ -80,7 +80,7 @@ extension Snapshot {
     /// Returns the settled gifts that some users have made since a time, by organization. The result may include older
     /// gifts.
     ///
-    /// - Parameter reader: The result omits the gifts that a correction of a guest's address withholds from this user.
+    /// - Parameter reader: The result omits the shares that a correction of a guest's address withholds from this user.
     func paidGifts(
         by payers: [UserID],
         for reader: UserID,
@@ -88,6 +88,7 @@ extension Snapshot {
         since: Instant
     ) async throws -> [(builder: StatementBuilder, gifts: [PaidGift])] {
         var donations: [Stored<Donation>] = []
+        var byLeg: [UInt64: Stored<Donation>] = [:]
         for payer in payers {
             let withheld = try await withheldData(of: payer, from: reader)
             for try await stored in ListCursor({ try await self.donations(of: payer, $0) }) {
@@ -95,11 +96,12 @@ extension Snapshot {
                 // further.
                 let made = stored.record.made ?? stored.version.instant
                 if made.advanced(by: .days(31)) < since { break }
-                if stored.record.status == .succeeded, !withheld.contains(stored.record) { donations.append(stored) }
+                let legs = stored.record.legs.filter { !withheld.contains($0.transfer) }
+                guard stored.record.status == .succeeded, !legs.isEmpty else { continue }
+                donations.append(stored)
+                for leg in legs { byLeg[leg.transfer.rawValue] = stored }
             }
         }
-        var byLeg: [UInt64: Stored<Donation>] = [:]
-        for stored in donations { for leg in stored.record.legs { byLeg[leg.transfer.rawValue] = stored } }
         let events = Array(try await statementEvents(donations.flatMap { $0.record.legs.map(\.event) }).values)
         var found: [(builder: StatementBuilder, gifts: [PaidGift])] = []
         for id in Set(events.map(\.organizationID)).sorted() where id == wanted ?? id {

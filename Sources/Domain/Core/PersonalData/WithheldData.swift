@@ -5,7 +5,7 @@ import KVStore
 package struct WithheldData: Record, Hashable {
     /// The charities that have corrected the address.
     package var organizations: Set<OrganizationID> = []
-    /// The ids of the gifts to them, and of those gifts' payments, transfers and refunds.
+    /// The ids of the gifts with a share for them, of those gifts' payments and refunds, and of those shares' transfers.
     package var records: Set<UInt64> = []
     package var unknownFields = UnknownFields()
 

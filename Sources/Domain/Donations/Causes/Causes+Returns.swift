@@ -5,7 +5,16 @@ package import KVStore
 extension Snapshot {
     /// Returns the amounts of a donation that have gone back to the donor.
     package func returns(of donation: Donation) async throws(TransactionError) -> PaymentReturns {
-        try await PaymentReturns(
+        if donation.isPart {
+            return try await PaymentReturns(
+                ofSharesFor: Set(donation.legs.map(\.event)),
+                in: .init(.donation, donation.id),
+                paidBy: donation.payment,
+                payer: donation.donor,
+                in: self
+            )
+        }
+        return try await PaymentReturns(
             of: .init(.donation, donation.id),
             paidBy: donation.payment,
             payer: donation.donor,
@@ -20,7 +29,8 @@ extension Snapshot {
         let payments = try await payments(paid.map { ($1, $0.donor) })
         var amounts: [DonationID: Int64] = [:]
         for ((donation, _), payment) in zip(paid, payments) {
-            let disputed = try await chargeback(of: payment.record, for: .donation)
+            var disputed = try await chargeback(of: payment.record, for: .donation)
+            if donation.isPart, disputed > 0 { disputed = try await returns(of: donation).chargedBack }
             let amount = min(disputed, donation.total.amount - donation.refunded)
             if amount > 0 { amounts[donation.id] = amount }
         }

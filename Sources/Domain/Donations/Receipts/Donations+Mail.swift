@@ -32,9 +32,11 @@ extension DonationsCapability: MailDecorator {
 }
 
 extension MailContext {
-    /// Returns the donation if this email carries its receipt, and otherwise nil.
+    /// Returns the donation if this email carries its receipt, and otherwise nil. It has only the email's shares.
     package func receiptedDonation() async throws -> Donation? {
         guard notice.rawValue == Notices.donationReceipt.rawValue, let user else { return nil }
-        return try await snapshot.donation(DonationID(subject.id), of: user)?.record
+        let donation = try await snapshot.donation(DonationID(subject.id), of: user)?.record
+        guard let donation, let part else { return donation }
+        return donation.without(Set(donation.legs.map(\.event)).subtracting(part.events))
     }
 }

@@ -36,8 +36,11 @@ extension DonorData {
                 }
             }
             for try await stored in snapshot.all(RecurringGift.self, under: RecurringGiftKeys.gifts(of: payer)) {
-                if withheld.contains(stored.record.id) { continue }
-                let gift = stored.record.gift
+                var spared: Set<EventID> = []
+                if withheld.contains(stored.record.id) {
+                    spared = try await snapshot.withheldEvents(of: stored.record, from: user)
+                }
+                guard let gift = stored.record.without(spared)?.gift else { continue }
                 guard stored.record.status != .ended, reader == user || !gift.isAnonymous else { continue }
                 let interval = stored.record.interval
                 ending.append(EndingGift(money: gift.total, interval: interval, guestName: gift.guest?.name))
@@ -63,7 +66,8 @@ extension DonorData {
                 let addresses = try await export.snapshot.confirmedAddresses(of: owner)
                 ids += try await reader.contacts(mergedWith: record, provedBy: addresses).map(\.id)
             }
-            rows += try await DonorRecordExport(donor, reader, receipts: receipts).rows(of: ids)
+            let records = try await DonorRecordExport(donor, reader, receipts: receipts)
+            rows += try await records.rows(of: ids, beside: export.withheld)
         }
         return (rows, page.next)
     }

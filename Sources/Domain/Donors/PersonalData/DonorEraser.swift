@@ -1,3 +1,4 @@
+import DomainAccounts
 import DomainCore
 import DomainDonations
 import DomainRecurringGifts
@@ -32,13 +33,13 @@ struct DonorEraser: Sendable {
         let reader = DonorReader(of: organization, in: try await context.database.snapshot())
         try await reader.load(records.map(\.id))
         for record in records {
-            let correctedAt = reader.correction(of: record.id).map { _ in reader.snapshot.timestamp.instant }
+            let correction = reader.correction(of: record.id)
             for eraser in context.mentionErasers where !record.isNameless {
                 try await eraser.eraseMentions(of: record, in: context.database)
             }
             repeat {
-                try await eraseTexts(ofGiftsFrom: record)
-            } while try await !finish(record, emailCorrectedAt: correctedAt)
+                try await eraseTexts(ofGiftsFrom: record, correction)
+            } while try await !finish(record, correction)
         }
     }
 
@@ -63,7 +64,7 @@ struct DonorEraser: Sendable {
         }
     }
 
-    private func eraseTexts(ofGiftsFrom record: DonorRecord) async throws {
+    private func eraseTexts(ofGiftsFrom record: DonorRecord, _ correction: AddressCorrection?) async throws {
         let organization = record.organization
         let snapshot = try await context.database.snapshot()
         let remainder = try await Remainder(of: record, DonorReader(of: organization, in: snapshot))
@@ -72,8 +73,10 @@ struct DonorEraser: Sendable {
             gift.reference = nil
         }
         for (series, share) in remainder.series where share.amount > 0 {
+            let donor = series.gift.donor
+            let address = try await lastAddress(for: series, correction, snapshot)
             try await commit { txn in
-                _ = try await recurring.end(series.id, of: series.gift.donor, for: organization, in: txn)
+                _ = try await recurring.end(series.id, of: donor, for: organization, notifying: address, in: txn)
             }
         }
         guard let user = record.user, !remainder.online.isEmpty else { return }
@@ -97,15 +100,30 @@ struct DonorEraser: Sendable {
         }
     }
 
+    /// Returns the address for the email about the end of a recurring gift, if the erasure leaves the gift without one.
+    private func lastAddress(
+        for series: RecurringGift,
+        _ correction: AddressCorrection?,
+        _ snapshot: Snapshot
+    ) async throws -> String? {
+        guard let correction else { return nil }
+        guard correction.address.isEmpty else { return correction.address }
+        // The record was erased before. A gift that was made since has the address that came with it.
+        guard !correction.isLater(than: series.made), let user = try await snapshot.user(series.gift.donor) else {
+            return nil
+        }
+        return try await snapshot.currentAddress(of: user)
+    }
+
     /// Erases the record itself, and returns true. Returns false if it has got another gift meanwhile.
-    private func finish(_ known: DonorRecord, emailCorrectedAt: Instant?) async throws -> Bool {
+    private func finish(_ known: DonorRecord, _ correction: AddressCorrection?) async throws -> Bool {
         try await context.database.transact { txn in
             txn.allowDiskReserve()
             let book = try await DonorBook(of: known.organization, in: txn, context)
             let remainder = try await Remainder(of: known, book.reader)
             guard remainder.offline.isEmpty, remainder.online.isEmpty else { return false }
-            // A guest's name selects the record whose corrected address gets the email about the end of the gift. If
-            // the name went before the record, that email would go to the former address.
+            // A guest's name selects the record whose corrected address gets the gift's waiting emails. If the name went
+            // before the record, those emails would go to the former address.
             for (series, share) in remainder.series where share.amount > 0 {
                 try await txn.eraseDetails(ofEnded: series.id, of: series.gift.donor)
             }
@@ -113,7 +131,8 @@ struct DonorEraser: Sendable {
             book.delete(record.id)
             if remainder.hasUser {
                 book[record.id] = record.erased
-                book[record.id]?.emailCorrectedAt = emailCorrectedAt
+                // An earlier time would make a renewal that began during the erasure count as a new gift.
+                if correction != nil { book[record.id]?.emailCorrectedAt = try await txn.now() }
             }
             try await book.save()
             return true

@@ -31,6 +31,17 @@ struct DonorRecordExport {
         return rows
     }
 
+    /// Like ``rows(of:)``, for a reader from whom some gifts are withheld.
+    ///
+    /// An export omits each row that has a withheld id. A divided gift's own ids are withheld because of another
+    /// organization's share, so these rows lack them. A row with a withheld share still has the id of its transfer.
+    func rows(of ids: [DonorID], beside withheld: WithheldData) async throws -> [ExportValue] {
+        let donations = shares.values.joined().map(\.donation)
+        let gifts = donations.map(\.id.rawValue) + donations.compactMap(\.recurringGift?.rawValue)
+        let omitted = withheld.records.intersection(gifts)
+        return try await rows(of: ids).map { omitted.isEmpty ? $0 : $0.omitting(omitted) }
+    }
+
     private func row(of record: DonorRecord) async throws -> ExportValue {
         let online = shares[record.id] ?? []
         let all =
@@ -78,6 +89,17 @@ struct DonorRecordExport {
             "id": .init(series.id), "money": .init(share), "interval": .text(series.interval.name),
             "status": .text((share.amount > 0 ? series.status : .ended).name), "createdAt": .init(series.made),
         ]
+    }
+}
+
+extension ExportValue {
+    /// Returns the value with null in place of each text that mentions one of some ids.
+    fileprivate func omitting(_ ids: Set<UInt64>) -> ExportValue {
+        switch self {
+        case .list(let values): .list(values.map { $0.omitting(ids) })
+        case .object(let members): .object(members.map { ($0.name, $0.value.omitting(ids)) })
+        default: mentions(ids) ? .null : self
+        }
     }
 }
 

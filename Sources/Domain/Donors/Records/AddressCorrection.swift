@@ -12,14 +12,15 @@ package import KVStore
 // address, and the links that the old address has got no longer open those gifts. Nobody has proved the new address, so
 // it gets no such links. The correction lasts until the donor confirms an address, or staff restore the old one.
 //
-// A correction does not apply to an anonymous gift. It applies to a gift for several organizations only if all of them
-// have entered the same address, because none may redirect another's emails.
+// A correction does not apply to an anonymous gift. Of a divided gift, it applies only to the organization's own shares.
+// Each address then gets an email about its shares alone (`GiftMail.swift`), and the old links open only the other
+// organizations' shares (`Snapshot+WithheldData.swift`).
 //
 // The emails about the tickets and promises of earlier orders follow too. A later order keeps its buyer's address,
 // because it may need the link in its email.
 //
 // A correction outlasts the donor's erasure by staff. Its address is then empty, and the emails about earlier gifts go
-// to nobody.
+// to nobody. The ``DonorEraser`` sends the last email, about the end of a recurring gift.
 
 /// An address that staff have entered in place of a user's own.
 struct AddressCorrection {
@@ -102,46 +103,39 @@ extension DonorReader {
     }
 }
 
-extension Snapshot {
-    /// Returns the address that gets the emails about a donation or a recurring gift in place of the user's own.
-    /// Returns nil for any other subject.
-    package func correctedAddress(forGift subject: NoticeSubject, of user: UserID) async throws -> String? {
-        switch subject.type {
-        case "donation":
-            guard let stored = try await donation(DonationID(subject.id), of: user), !stored.record.isAnonymous else {
-                return nil
-            }
-            let gift = stored.record
-            let made = gift.made ?? stored.version.instant
-            return try await correctedAddress(of: user, gift.guest, givingTo: gift.legs.map(\.event), at: made)
-        case "recurring-gift":
-            guard let series = try await recurringGift(RecurringGiftID(subject.id), of: user)?.record,
-                !series.gift.isAnonymous
-            else { return nil }
-            let causes = series.gift.allocations.map(\.event)
-            return try await correctedAddress(of: user, series.gift.guest, givingTo: causes, at: series.made)
-        default: return nil
-        }
+/// A donation or a recurring gift that is not anonymous, with what decides whether a correction applies to it.
+struct NamedGift {
+    let donor: UserID
+    let guestName: String?
+    let made: Instant
+    let events: [EventID]
+
+    init?(_ stored: Stored<Donation>) {
+        if stored.record.isAnonymous { return nil }
+        donor = stored.record.donor
+        guestName = stored.record.guest?.name
+        made = stored.record.made ?? stored.version.instant
+        events = stored.record.legs.map(\.event)
     }
 
-    private func correctedAddress(
-        of user: UserID,
-        _ guest: GuestMark?,
-        givingTo ids: [EventID],
-        at time: Instant
-    ) async throws -> String? {
-        var addresses: [String] = []
-        for organization in Set(try await events(ids).compactMap { $0?.organizationID }).sorted() {
-            guard let reader = try await DonorReader.reading(correctionsOf: user, by: organization, self),
-                let correction = try await reader.correction(of: user, named: guest?.name)
-            else { return nil }
-            // After an erasure, the address that comes with a new gift is the only one that the organization has.
-            if correction.address.isEmpty, let erasedAt = correction.madeAt, erasedAt < time { return nil }
-            addresses.append(correction.address)
-        }
-        // One organization's erasure must not give a divided gift back to the former address.
-        if addresses.contains("") { return "" }
-        return Self.commonAddress(of: addresses)
+    init?(_ series: RecurringGift) {
+        if series.gift.isAnonymous { return nil }
+        donor = series.gift.donor
+        guestName = series.gift.guest?.name
+        made = series.made
+        events = series.gift.allocations.map(\.event)
+    }
+}
+
+extension Snapshot {
+    /// Returns the address that gets the emails about an organization's shares of a gift, in place of the donor's own.
+    func correctedAddress(for gift: NamedGift, by organization: OrganizationID) async throws -> String? {
+        guard let reader = try await DonorReader.reading(correctionsOf: gift.donor, by: organization, self),
+            let correction = try await reader.correction(of: gift.donor, named: gift.guestName)
+        else { return nil }
+        // After an erasure, the address that comes with a new gift is the only one that the organization has.
+        if correction.address.isEmpty, let erasedAt = correction.madeAt, erasedAt < gift.made { return nil }
+        return correction.address
     }
 
     /// Returns the address that gets the emails about some of a user's orders for an event, if one replaces the user's
@@ -162,25 +156,49 @@ extension Snapshot {
             else { return nil }
             addresses.append(correction.address)
         }
-        return Self.commonAddress(of: addresses)
-    }
-
-    private static func commonAddress(of addresses: [String]) -> String? {
-        Set(addresses.map { FoldedAddress($0).text }).count == 1 ? addresses[0] : nil
+        return Set(addresses.map { FoldedAddress($0).text }).count == 1 ? addresses[0] : nil
     }
 }
 
 extension DonorsCapability: AddressBook {
+    package static func mailCopies(
+        of notification: Notification,
+        tracking: MailTracking?,
+        _ snapshot: Snapshot
+    ) async throws -> [MailCopy] {
+        let user = notification.user
+        var subject = notification.subject
+        var refund: Refund?
+        var purpose: Payment.Purpose?
+        if subject.type == "payment" {
+            purpose = try await snapshot.payment(PaymentID(subject.id), of: user)?.record.purpose
+        } else if subject.type == "refund" {
+            refund = try await snapshot.refund(RefundID(subject.id), of: user)?.record
+            purpose = refund?.purpose
+        }
+        if let purpose { subject = NoticeSubject(purpose.kind.name, purpose.id) }
+        if let mail = try await GiftMail(notification, about: subject, refund: refund, snapshot) {
+            return try await mail.copies(snapshot)
+        }
+        return [MailCopy(to: try await correctedAddress(for: subject, to: user, tracking: tracking, snapshot))]
+    }
+
     package static func correctedAddress(
+        ofBuyer user: UserID,
+        at event: EventID,
+        _ snapshot: Snapshot
+    ) async throws -> String? {
+        try await snapshot.correctedAddress(of: user, at: event)
+    }
+
+    /// Returns the corrected address for an email that is not about a gift.
+    private static func correctedAddress(
         for subject: NoticeSubject,
         to user: UserID,
         tracking: MailTracking?,
         _ snapshot: Snapshot
     ) async throws -> String? {
-        let purpose: Payment.Purpose?
         switch subject.type {
-        case "payment": purpose = try await snapshot.payment(PaymentID(subject.id), of: user)?.record.purpose
-        case "refund": purpose = try await snapshot.refund(RefundID(subject.id), of: user)?.record.purpose
         case "event": return try await snapshot.correctedAddress(of: user, at: EventID(subject.id))
         case "reservation":
             guard let order = try await snapshot.reservation(ReservationID(subject.id), of: user) else { return nil }
@@ -196,15 +214,8 @@ extension DonorsCapability: AddressBook {
             let reader = DonorReader(of: OrganizationID(tracking.part), in: snapshot)
             try await reader.load([id])
             return reader.correction(of: id)?.address
-        default: return try await snapshot.correctedAddress(forGift: subject, of: user)
+        default: return nil
         }
-        guard let purpose else { return nil }
-        return try await correctedAddress(
-            for: NoticeSubject(purpose.kind.name, purpose.id),
-            to: user,
-            tracking: nil,
-            snapshot
-        )
     }
 
     package static func address(

@@ -1,10 +1,9 @@
 import DomainAccounts
 package import DomainCore
-import DomainDonations
+package import DomainDonations
 import DomainEvents
-import DomainNotifications
 import DomainPayments
-import DomainRecurringGifts
+package import DomainRecurringGifts
 package import KVStore
 
 /// What the holder of a guest's address loses when staff correct it. `AddressCorrection.swift` has the rules.
@@ -25,29 +24,47 @@ extension Snapshot {
         return listed.intersection(try await corrections(ofGuest: payer).map(\.organization))
     }
 
+    /// Returns the events whose shares of a donation are closed to a reader.
+    package func withheldEvents(of donation: Stored<Donation>, from reader: UserID) async throws -> Set<EventID> {
+        try await withheldEvents(of: NamedGift(donation), from: reader)
+    }
+
+    /// Returns the events whose shares of a recurring gift are closed to a reader.
+    package func withheldEvents(of series: RecurringGift, from reader: UserID) async throws -> Set<EventID> {
+        try await withheldEvents(of: NamedGift(series), from: reader)
+    }
+
+    private func withheldEvents(of gift: NamedGift?, from reader: UserID) async throws -> Set<EventID> {
+        guard let gift, gift.donor.isGuest else { return [] }
+        // An account loses only the gifts that were corrected before it confirmed the guest's address.
+        let listed = try await reader == gift.donor ? nil : user(reader)?.organizationsWithholding(giftsOf: gift.donor)
+        if listed?.isEmpty == true { return [] }
+        var withheld: Set<EventID> = []
+        for case let event? in try await events(gift.events) where listed?.contains(event.organizationID) != false {
+            if try await correctedAddress(for: gift, by: event.organizationID) != nil { withheld.insert(event.id) }
+        }
+        return withheld
+    }
+
+    /// A divided gift is withheld as a whole, because its records have the total. The reader exports and erases its other
+    /// shares with their organizations' donor records.
     package func withheldData(of payer: UserID, from reader: UserID) async throws -> WithheldData {
         var data = WithheldData()
         data.organizations = try await organizationsWithholding(giftsOf: payer, from: reader)
         if data.isEmpty { return data }
         let snapshot = remembering()
-        func isWithheld(_ subject: NoticeSubject, givenTo ids: [EventID]) async throws -> Bool {
-            let recipients = try await snapshot.events(ids).compactMap { $0?.organizationID }
-            if data.organizations.isDisjoint(with: recipients) { return false }
-            return try await snapshot.correctedAddress(forGift: subject, of: payer) != nil
-        }
         var ids: Set<UInt64> = []
-        for try await stored in snapshot.all(RecurringGift.self, under: RecurringGiftKeys.gifts(of: payer)) {
-            let subject = NoticeSubject("recurring-gift", stored.record.id.rawValue)
-            if try await isWithheld(subject, givenTo: stored.record.gift.allocations.map(\.event)) {
-                ids.insert(subject.id)
-            }
+        for try await stored in snapshot.all(RecurringGift.self, under: RecurringGiftKeys.gifts(of: payer))
+        where try await !snapshot.withheldEvents(of: stored.record, from: reader).isEmpty {
+            ids.insert(stored.record.id.rawValue)
         }
         for try await stored in snapshot.all(Donation.self, under: DonationKeys.history(of: payer)) {
             let gift = stored.record
-            guard try await isWithheld(NoticeSubject("donation", gift.id.rawValue), givenTo: gift.legs.map(\.event))
-            else { continue }
-            ids.formUnion([gift.id.rawValue] + gift.legs.map(\.transfer.rawValue))
-            if let payment = gift.payment { ids.insert(payment.rawValue) }
+            let events = try await snapshot.withheldEvents(of: stored, from: reader)
+            if events.isEmpty { continue }
+            ids.formUnion(gift.legs.filter { events.contains($0.event) }.map(\.transfer.rawValue))
+            // The recurring gift's earlier notifications list the share, even if it has ended since.
+            ids.formUnion([gift.id.rawValue, gift.payment?.rawValue, gift.recurringGift?.rawValue].compactMap(\.self))
         }
         for try await stored in snapshot.refunds(to: payer) where ids.contains(stored.record.purpose.id) {
             ids.insert(stored.record.id.rawValue)

@@ -38,6 +38,8 @@ public struct Delivery: Record, Hashable {
     /// The email of a delivery to an address. It is removed once the delivery is delivered or has failed, so that the
     /// address is not kept.
     var mail: AddressMail?
+    /// The organizations whose ``MailCopy/Part`` of the email is sent, while another part is being retried.
+    var servedOrganizations: Set<OrganizationID> = []
     public var unknownFields = UnknownFields()
 
     /// The maximum number of attempts kept in ``tries``.
@@ -144,6 +146,7 @@ public struct Delivery: Record, Hashable {
         sender = try reader.payer(17, for: 18)
         let hash = try reader.number(ifPresent: 19)
         mail = try reader.record(ifPresent: 20)
+        for number in try reader.numbers(21) { servedOrganizations.insert(OrganizationID(number)) }
         if let user, let notification {
             target = .user(user, notification, device: device)
         } else if let webhook, let organization {
@@ -181,6 +184,7 @@ public struct Delivery: Record, Hashable {
         writer.id(18, sender?.organization)
         if case .address(let hash) = target { writer.number(19, hash) }
         writer.record(20, mail)
+        if !servedOrganizations.isEmpty { writer.numbers(21, servedOrganizations.map(\.rawValue).sorted()) }
     }
 
     /// False while the delivery is under way, and for an email to an address that is no longer stored.

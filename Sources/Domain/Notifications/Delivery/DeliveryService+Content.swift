@@ -13,12 +13,7 @@ extension DeliveryService {
         attempt: Int
     ) async throws -> (text: NoticeText, content: MailContent)? {
         guard var content = try await templates.mailContent(for: mail) else { return nil }
-        let sender = try await templates.sender(
-            of: mail.subject,
-            for: mail.user,
-            or: content.organization,
-            mail.snapshot
-        )
+        let sender = try await sender(of: mail, or: content.organization)
         if mail.isRedirected { content.paragraphs.append(Self.redirectionNote(in: mail.language)) }
         content.letterhead = sender.letterhead
         content.senderName = sender.displayName(or: settings.sender.name)
@@ -40,6 +35,11 @@ extension DeliveryService {
         let note = await testModeNote.text(for: mail.notice, mail.facts, in: mail.language)
         text.mailText = note + (try await greeting(content.greeting, of: mail)) + text.mailText
         return (text, content)
+    }
+
+    private func sender(of mail: MailContext, or known: OrganizationID?) async throws -> NoticeSender {
+        if let part = mail.part { return try await NoticeSender(known ?? part.sender, mail.snapshot) }
+        return try await templates.sender(of: mail.subject, for: mail.user, or: known, mail.snapshot)
     }
 
     private static func redirectionNote(in language: Language) -> String {

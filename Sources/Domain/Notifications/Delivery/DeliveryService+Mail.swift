@@ -7,37 +7,12 @@ import KVStore
 extension DeliveryService {
     // MARK: The current address
 
-    /// Returns where the email of a notification goes. Returns nil if an erasure has removed that address: a guest's
-    /// own, that of the account that has claimed the guest, or the one that staff had entered.
-    func address(
-        of user: User,
-        _ notification: Notification,
-        _ delivery: Delivery,
-        _ snapshot: Snapshot
-    ) async throws -> (address: String, isRedirected: Bool)? {
-        if let fixed = notification.recipient { return (fixed, false) }
-        let corrected = try await templates.addressBook?.correctedAddress(
-            for: notification.subject,
-            to: user.id,
-            tracking: delivery.tracking,
-            snapshot
-        )
-        if let corrected { return corrected.isEmpty ? nil : (corrected, true) }
-        return try await snapshot.currentAddress(of: user).map { ($0, false) }
-    }
-
     /// Returns nil if the email's addressee is erased or no longer has an address.
     private func address(of mail: AddressMail, _ snapshot: Snapshot) async throws -> String? {
         switch mail.addressee {
         case nil: return mail.address
         case .buyer(let id, let event):
-            let subject = NoticeSubject("event", event.rawValue)
-            if let corrected = try await templates.addressBook?.correctedAddress(
-                for: subject,
-                to: id,
-                tracking: nil,
-                snapshot
-            ) {
+            if let corrected = try await templates.addressBook?.correctedAddress(ofBuyer: id, at: event, snapshot) {
                 return corrected.isEmpty ? nil : corrected
             }
             return try await snapshot.currentAddress(ofUser: id)

@@ -146,25 +146,13 @@ final class DeliveryService: Sendable {
         switch delivery.channel {
         case .email:
             let recipient = try Stored<User>(userEntry, at: keys[0].bytes).record
-            guard let (address, isRedirected) = try await address(of: recipient, storedNotification, delivery, snapshot)
-            else { return .obsolete }
-            let context = MailContext(
-                notice: notice,
-                subject: storedNotification.subject,
-                facts: storedNotification.facts,
-                user: user,
-                address: address,
-                isRedirected: isRedirected,
-                language: language,
-                snapshot: snapshot,
-                settings: settings,
-                tokens: mailTokens,
-                siteAccess: .access(under: policy)
-            )
-            return try await sendMail(
+            return try await sendCopies(
+                of: storedNotification,
+                notice,
+                to: recipient,
+                in: language,
                 delivery,
-                context,
-                links: links(of: storedNotification, notice, in: language),
+                snapshot,
                 run
             )
         case .sms:
@@ -278,6 +266,7 @@ final class DeliveryService: Sendable {
             }
         }
         if delivery.status == .delivered || delivery.status == .failed { delivery.mail = nil }
+        if end == .over { delivery.servedOrganizations = [] }
         try await txn.save(delivery, replacing: old)
         if end == .over {
             try await templates.record(result.mailFate, reason: result.reason, of: id, old.tracking, at: now, txn)

@@ -3,14 +3,16 @@ package import KVStore
 
 /// The capability in which organizations keep and correct the addresses of their donors.
 package protocol AddressBook: Capability {
-    /// Returns the address that an organization's staff have entered in place of a user's own, if the email is that
-    /// organization's and may go there. The result is empty if staff have erased that address since.
-    static func correctedAddress(
-        for subject: NoticeSubject,
-        to user: UserID,
+    /// Returns the copies in which a notification is emailed. There is one, unless the notification is about a gift
+    /// whose shares have different addresses.
+    static func mailCopies(
+        of notification: Notification,
         tracking: MailTracking?,
         _ snapshot: Snapshot
-    ) async throws -> String?
+    ) async throws -> [MailCopy]
+
+    /// Returns the ``MailCopy/correctedAddress`` for the emails about a user's orders for an event.
+    static func correctedAddress(ofBuyer user: UserID, at event: EventID, _ snapshot: Snapshot) async throws -> String?
 
     /// Returns the current address of one of an organization's records, or nil if it is deleted or has none.
     static func address(

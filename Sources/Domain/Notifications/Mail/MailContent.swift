@@ -7,6 +7,8 @@ package struct MailContext: Sendable {
     package let notice: Notice
     package let subject: NoticeSubject
     package let facts: [NoticeArgument]
+    /// Set if the email may speak of only some shares of its gift.
+    package var part: MailCopy.Part?
     /// The recipient, or nil for an ``AddressMail``.
     package let user: UserID?
     package let address: String
@@ -21,11 +23,19 @@ package struct MailContext: Sendable {
     package let siteAccess: SiteRoleUse
 
     /// The organization that ``NoticeArgument/init(organization:)`` names.
+    package var organization: OrganizationID? { facts.organization }
+
+    /// Returns the value of a text argument.
+    package func text(_ name: String) -> String? { facts.text(name) }
+}
+
+extension [NoticeArgument] {
+    /// The organization that ``NoticeArgument/init(organization:)`` names.
     package var organization: OrganizationID? { text("organizationId").flatMap { OrganizationID($0) } }
 
     /// Returns the value of a text argument.
     package func text(_ name: String) -> String? {
-        guard case .text(let text)? = facts.first(where: { $0.name == name })?.value else { return nil }
+        guard case .text(let text)? = first(where: { $0.name == name })?.value else { return nil }
         return text
     }
 }

@@ -37,8 +37,25 @@ package struct PaymentReturns: Hashable, Sendable {
             if purpose == paid.record.purpose { reclaimed = paid.record.reclaimed }
         }
         for refund in try await snapshot.refunds(of: purpose, paidBy: payment, payer: payer, sum: refunded) {
-            add(refund)
-            if !refund.isResend, try await snapshot.isOwed(refund) { owed += refund.money.amount }
+            try await add(refund.money.amount, of: refund, snapshot)
+        }
+    }
+
+    /// Reads the returns of only some events' shares of a donation.
+    package init(
+        ofSharesFor events: Set<EventID>,
+        in purpose: Payment.Purpose,
+        paidBy payment: PaymentID?,
+        payer: UserID,
+        in snapshot: Snapshot
+    ) async throws(TransactionError) {
+        if let payment, let paid = try await snapshot.payment(payment, of: payer)?.record {
+            let chargebacks = try await snapshot.giftChargebacks(of: paid)
+            chargedBack = events.reduce(0) { $0 + chargebacks[$1, default: 0] }
+        }
+        for refund in try await snapshot.refunds(of: purpose, paidBy: payment, payer: payer, sum: .max) {
+            let own = refund.shares.filter { $0.event.map(events.contains) == true }
+            try await add(own.reduce(0) { $0 + $1.amount }, of: refund, snapshot)
         }
     }
 
@@ -52,13 +69,14 @@ package struct PaymentReturns: Hashable, Sendable {
         owed += other.owed
     }
 
-    private mutating func add(_ refund: Refund) {
+    private mutating func add(_ amount: Int64, of refund: Refund, _ snapshot: Snapshot) async throws(TransactionError) {
+        if !refund.isResend, try await snapshot.isOwed(refund) { owed += amount }
         // A withheld refund has not reached the payer. If its money is sent later, that is a separate refund.
         if refund.isWithheld { return }
         switch (refund.target, refund.status) {
-        case (.card, .processing): onWayToCard += refund.money.amount
-        case (.card, .succeeded): toCard += refund.money.amount
-        case (.wallet, _): toWallet += refund.money.amount
+        case (.card, .processing): onWayToCard += amount
+        case (.card, .succeeded): toCard += amount
+        case (.wallet, _): toWallet += amount
         // Only orders are paid in cash.
         case (.cash, _): break
         }

@@ -87,7 +87,7 @@ extension RecurringGift {
     ///
     /// - Parameter last: The donation ``lastDonation``.
     fileprivate func dueDate(after last: Donation, at now: Instant) -> Instant? {
-        guard isFromCard, hasLapsed || status == .active && failures > 0 else { return nil }
+        guard isFromCard, !isPart, hasLapsed || status == .active && failures > 0 else { return nil }
         if date <= now { return dates(until: now).last }
         return last.status == .declined ? last.date : nil
     }

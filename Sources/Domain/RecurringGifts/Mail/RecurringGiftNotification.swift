@@ -48,6 +48,10 @@ struct RecurringGiftNotification: Job {
     var organization: OrganizationID?
     /// The member of ``organization`` whose quota the email counts against, if they can cause it repeatedly.
     var actor: UserID?
+    /// The only shares that the notification is about, if the donor could not change the others. Otherwise empty.
+    var shares: [Gift.Allocation] = []
+    /// The address that gets the email, if ``organization`` is erasing its record of that address.
+    var address: String?
     var subject: UInt64 { gift.rawValue }
     var revision: UInt64 {
         content.isSinceLevel9 ? content.rawValue << 56 | giftRevision : giftRevision << 3 | content.rawValue % 8
@@ -70,6 +74,8 @@ struct RecurringGiftNotification: Job {
         giftRevision = try reader.number(5)
         organization = try reader.id(ifPresent: 6)
         actor = try reader.id(ifPresent: 7)
+        shares = try reader.records(8, as: RecurringGift.Share.self).map(\.allocation)
+        address = try reader.text(ifPresent: 9)
     }
 
     func write(to writer: inout RecordWriter) {
@@ -80,6 +86,8 @@ struct RecurringGiftNotification: Job {
         writer.number(5, giftRevision)
         writer.id(6, organization)
         writer.id(7, actor)
+        writer.records(8, shares.map { RecurringGift.Share($0) })
+        writer.text(9, address)
     }
 
     /// Returns the template and its variant.
@@ -116,34 +124,61 @@ extension RecurringGifts {
             guard let recurring = try await run.snapshot.recurringGift(job.gift, of: job.donor)?.record else {
                 throw RecordError("recurring gift \(job.gift) is missing")
             }
-            let events = try await run.snapshot.requiredEvents(recurring.gift.allocations.map(\.event))
+            let events = try await run.snapshot.requiredEvents((recurring.gift.allocations + job.shares).map(\.event))
             let installment = installment(of: recurring, among: events, at: run.now)
             let isDue = recurring.status == .active && recurring.revision == job.giftRevision && installment.gift != nil
             if job.content == .upcoming, !isDue { return { _ in } }
-            let gift = installment.gift ?? recurring.gift
+            var gift = installment.gift ?? recurring.gift
+            var shares = NotifiedShares(charged: gift.allocations, of: recurring.gift)
+            if !job.shares.isEmpty {
+                gift.allocations = job.shares
+                shares = NotifiedShares(charged: job.shares, of: gift)
+            }
             let (notice, variant) = job.template(for: installment)
             var facts = [NoticeArgument("amount", .money(gift.total)), NoticeArgument("time", .instant(job.time))]
-            // No email repeats the name of a hidden event, which may be why the event is hidden.
-            for share in gift.allocations where job.content != .endedByOrganization {
-                guard let event = events.first(where: { $0.id == share.event }), !event.isHidden else { continue }
-                facts.append(
-                    NoticeArgument("causes", .share(of: event.details.name, Money(share.amount, gift.currency)))
-                )
+            if job.content != .endedByOrganization {
+                facts += [NoticeArgument].causes(of: gift.allocations, among: events, in: gift.currency)
             }
+            if events.count > 1 { facts += shares.arguments }
             if let id = job.organization {
                 facts.append(NoticeArgument("sender", .text(try await run.snapshot.displayName(of: id) ?? "")))
                 facts.append(NoticeArgument(organization: id))
             }
             if job.content == .dataLost { facts.append(NoticeArgument("next", .instant(recurring.nextTry))) }
             if let variant { facts.append(.variant(variant)) }
-            let message = Notifier.Message(
-                user: job.donor,
-                notice: notice,
-                subject: NoticeSubject("recurring-gift", job.gift.rawValue),
-                facts: facts,
-                cause: job.cause(for: gift)
-            )
-            return try await notifier.notify(message, run)
+            return try await send(notice, facts, about: gift, job, run)
+        }
+    }
+
+    private func send(
+        _ notice: Notice,
+        _ facts: [NoticeArgument],
+        about gift: Gift,
+        _ job: RecurringGiftNotification,
+        _ run: JobRun
+    ) async throws -> JobChanges {
+        let subject = NoticeSubject("recurring-gift", job.gift.rawValue)
+        let cause = job.cause(for: gift)
+        var message = Notifier.Message(user: job.donor, notice: notice, subject: subject, facts: facts, cause: cause)
+        guard let address = job.address else { return try await notifier.notify(message, run) }
+        // An `AddressMail` keeps the address only until it is sent, and has no link that opens the gift.
+        message.omitsMail = true
+        var language = gift.guest?.language.flatMap(Language.init(rawValue:))
+        if language == nil { language = try await run.snapshot.noticePreferences(of: job.donor)?.language }
+        let mail = AddressMail(
+            to: address,
+            notice: notice,
+            subject: subject,
+            facts: facts,
+            language: language ?? .english,
+            isLimited: false,
+            cause: cause
+        )
+        let notify = try await notifier.notify(message, run)
+        let queue = try await notifier.notify([mail], run.group)
+        return { txn in
+            try await notify(txn)
+            try await queue(txn)
         }
     }
 }

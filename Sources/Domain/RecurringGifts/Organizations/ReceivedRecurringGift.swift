@@ -34,7 +34,7 @@ package struct ReceivedRecurringGift: Sendable {
     }
 
     package var mayPause: Bool { record.status == .active && !isWithheld }
-    package var mayResume: Bool { isWithheld && record.mayBeResumedByOrganization }
+    package var mayResume: Bool { isWithheld && record.mayOrganizationResume(shares.map(\.event)) }
 
     private var isWithheld: Bool { shares.allSatisfy { record.withheld.contains($0.event) } }
 }

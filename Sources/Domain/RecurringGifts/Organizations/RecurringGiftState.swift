@@ -61,7 +61,8 @@ extension RecurringGift {
             .init(status: .paused, reason: reason)
         }
         if event.status != .open { return paused(.eventClosed) }
-        if pauseReason == .donor { return paused(.donor) }
+        if unpaid.contains(event.id) { return lapsed(.notPaid) }
+        if pauseReason == .donor || pausedByDonor.contains(event.id) { return paused(.donor) }
         if status == .paused, stopCause == .cardUnusable { return lapsed(.cardUnusable) }
         if status == .paused, stopCause == .disputed { return lapsed(.disputed) }
         if pauseReason == .notPaid { return lapsed(.notPaid) }

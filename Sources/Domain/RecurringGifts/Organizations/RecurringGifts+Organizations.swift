@@ -12,26 +12,23 @@ package import KVStore
 extension RecurringGifts {
     /// Ends an organization's shares, and the gift if it has no others.
     ///
+    /// - Parameter address: The address that gets the email, if the organization is about to lose it.
     /// - Returns: False if the organization had no running share.
     package func end(
         _ id: RecurringGiftID,
         of donor: UserID,
         for organization: OrganizationID,
+        notifying address: String? = nil,
         in txn: Transaction
     ) async throws -> Bool {
         guard let (old, own) = try await shares(of: organization, in: id, of: donor, txn) else { return false }
         var gift = old
-        let rest = part(of: old.gift, for: Set(old.gift.allocations.map(\.event)).subtracting(own))
-        if rest.allocations.isEmpty {
-            try await end(&gift, in: txn)
-        } else {
-            try gift.revise(in: txn) { $0.gift = rest }
-            gift.skipped.removeAll(where: own.contains)
-            gift.withheld.removeAll(where: own.contains)
-            try await followShares(of: &gift, in: txn)
-        }
+        try await endShares(for: own, of: &gift, in: txn)
         try await txn.update(gift, replacing: old)
-        try notify(.endedByOrganization, of: gift, from: organization, by: nil, in: txn)
+        var job = RecurringGiftNotification(gift, .endedByOrganization, services.now)
+        job.organization = organization
+        job.address = address
+        try txn.schedule(job, at: Home(of: donor), due: services.now)
         return true
     }
 
@@ -63,7 +60,7 @@ extension RecurringGifts {
             try gift.revise(in: txn) { $0.withheld += own }
             try notify(.pausedByOrganization, of: gift, from: organization, by: user, in: txn)
         } else if change.isActive == true, isWithheld || gift.status == .paused {
-            guard isWithheld, gift.mayBeResumedByOrganization else { throw illegal }
+            guard isWithheld, gift.mayOrganizationResume(own) else { throw illegal }
             try gift.revise(in: txn) { $0.withheld.removeAll(where: own.contains) }
             if gift.status == .paused {
                 // Shares that are too small together can only return one after the other.
@@ -77,18 +74,6 @@ extension RecurringGifts {
         try await followShares(of: &gift, in: txn)
         try await txn.update(gift, replacing: old)
         return true
-    }
-
-    /// Pauses or marks the whole gift after an organization's change, without waiting for its next date.
-    private func followShares(of gift: inout RecurringGift, in txn: Transaction) async throws {
-        let installment = try await installment(of: gift, in: txn)
-        if gift.status == .paused {
-            if installment.isFinal, txn.level >= .managedRecurringGifts { gift.isTooSmall = installment.isTooSmall }
-        } else if gift.gift.allocations.map(\.event).allSatisfy(gift.withheld.contains) {
-            try gift.pause(.organizer, at: services.now, in: txn)
-        } else {
-            try gift.follow(installment, at: services.now, in: txn)
-        }
     }
 
     /// Returns the recurring gift that a payment belongs to, given the gateway's id of the payment.
@@ -134,7 +119,7 @@ extension RecurringGifts {
         _ content: RecurringGiftNotification.Content,
         of gift: RecurringGift,
         from organization: OrganizationID,
-        by user: UserID?,
+        by user: UserID,
         in txn: Transaction
     ) throws(TransactionError) {
         var job = RecurringGiftNotification(gift, content, services.now)
@@ -145,6 +130,9 @@ extension RecurringGifts {
 }
 
 extension RecurringGift {
-    /// Whether nothing but pauses by organizations keeps the gift from being charged.
-    var mayBeResumedByOrganization: Bool { status == .active || pauseReason == .organizer && stopCause == nil }
+    /// Returns whether nothing but pauses by organizations keeps the shares of some events from being charged.
+    func mayOrganizationResume(_ events: [EventID]) -> Bool {
+        if events.contains(where: pausedByDonor.contains) { return false }
+        return status == .active || pauseReason == .organizer && stopCause == nil
+    }
 }

@@ -86,15 +86,20 @@ extension RecurringGift {
 
     /// Schedules a notification to the donor.
     ///
-    /// - Parameter time: The time mentioned in the notification.
+    /// - Parameters:
+    ///   - time: The time mentioned in the notification.
+    ///   - shares: The only shares that the notification is about. By default, it is about all.
     func notify(
         _ content: RecurringGiftNotification.Content,
         _ time: Instant,
+        listing shares: [Gift.Allocation] = [],
         at now: Instant,
         in txn: Transaction
     ) throws(TransactionError) {
         // Below the level, confirmations are omitted, and skipped shares are announced on a later date.
         if content.isSinceLevel9, txn.level < .managedRecurringGifts { return }
-        try txn.schedule(RecurringGiftNotification(self, content, time), at: home, due: now)
+        var job = RecurringGiftNotification(self, content, time)
+        job.shares = shares
+        try txn.schedule(job, at: home, due: now)
     }
 }

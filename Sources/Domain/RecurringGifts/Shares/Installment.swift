@@ -29,6 +29,8 @@ extension RecurringGifts {
     package func installment(of recurring: RecurringGift, among events: [Event], at now: Instant) -> Installment {
         let whole = recurring.gift
         func isTooSmall(_ part: Gift) -> Bool {
+            // The shares that a part lacks are charged together with its own.
+            if recurring.isPart { return recurring.isTooSmall }
             guard recurring.isFromCard, !part.allocations.isEmpty, let gateway = donations.payments?.gateway,
                 gateway.fault(in: part.total) != nil
             else { return false }

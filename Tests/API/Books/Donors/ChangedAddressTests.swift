@@ -14,8 +14,8 @@ import Testing
 
 /// Vera gives monthly as a guest, and then her address changes.
 @Suite struct ChangedAddressTests {
-    private static let old = GuestScene.address
-    private static let new = "vera@example.com"
+    static let old = GuestScene.address
+    static let new = "vera@example.com"
     private static let monthly = #", "interval": "monthly""#
 
     /// Returns the id of a new monthly gift.
@@ -29,19 +29,19 @@ import Testing
         return try await scene.make("/v1/recurring-gifts", body, scene.visit(name))
     }
 
-    private static func donor(_ scene: GuestScene, named name: String = "Vera Verity") async throws -> String {
+    static func donor(_ scene: GuestScene, named name: String = "Vera Verity") async throws -> String {
         try await scene.runJobs()
         let donors = "/v1/organizations/\(scene.organizer.id)/donors"
         let items = try await scene.send(.get, donors, scene.organizer.accessToken).json["items"].array ?? []
         return donors + "/" + (try require(items.first { $0["donor"]["name"].string == name }?["donor"]["id"].string))
     }
 
-    private static func correct(_ scene: GuestScene, to address: String) async throws {
+    static func correct(_ scene: GuestScene, to address: String) async throws {
         try await scene.patch(donor(scene), #"{"email": "\#(address)"}"#, scene.organizer.accessToken)
     }
 
     /// Lets a month pass, and returns the receipts that the old and the new address get in it.
-    private static func renew(_ scene: GuestScene) async throws -> (old: [String], new: [String]) {
+    static func renew(_ scene: GuestScene) async throws -> (old: [String], new: [String]) {
         func receipts(_ address: String) async throws -> [String] {
             try await scene.mails(to: address).filter { $0.contains("Gala-Notice: donation-receipt") }
         }
@@ -50,7 +50,7 @@ import Testing
         return try await (Array(receipts(old).dropFirst(before.old)), Array(receipts(new).dropFirst(before.new)))
     }
 
-    private static func signUp(_ name: String, _ scene: GuestScene) async throws -> TestUser {
+    static func signUp(_ name: String, _ scene: GuestScene) async throws -> TestUser {
         let user = try await scene.client.signedUp(name, email: old)
         try await confirm(old, of: user, scene)
         return user
@@ -163,26 +163,6 @@ import Testing
                 try await Self.correct(scene, to: address)
                 try await expectEqual(scene.open(link).status, status)
             }
-        }
-    }
-
-    @Test func oneCharitysErasureDoesNotGiveADividedGiftBackToTheOldAddress() async throws {
-        try await GuestScene.run { scene in
-            let other = try await scene.client.user("otto")
-            let cause = try await scene.make("/v1/events", #"{"name": "A roof", "currency": "USD"}"#, other.accessToken)
-            let gift = """
-                {"allocations": [{"eventId": "\(scene.event)", "amount": 500}, {"eventId": "\(cause)", "amount": 500}], \
-                "currency": "USD", "source": {"type": "card", "token": "tok_ok"}}
-                """
-            _ = try await scene.make("/v1/donations", gift, scene.visit("Vera Verity"))
-            let link = try require(try await scene.links("/guest/open").first)
-            let donor = try await Self.donor(scene)
-            try await Self.correct(scene, to: Self.new)
-            let elsewhere = donor.replacing(scene.organizer.id, with: other.id)
-            try await scene.patch(elsewhere, #"{"email": "\#(Self.new)"}"#, other.accessToken)
-            try await expectEqual(scene.open(link).status, 410)
-            try await expectEqual(scene.send(.delete, donor, scene.organizer.accessToken).status, 204)
-            try await expectEqual(scene.open(link).status, 410)
         }
     }
 

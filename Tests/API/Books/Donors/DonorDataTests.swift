@@ -162,12 +162,16 @@ import Testing
             let formerMailbox = try await scene.ownBrowser()
             let uri = world.uri + "/donors/\(scene.donor)"
             _ = try await world.client.send(.patch, uri, as: world.owner, body: #"{"email": "new@example.org"}"#)
-            try await world.browser(world.owner).open(scene.page + "/erase").text.expect(has: "may get no email")
+            try await world.browser(world.owner).open(scene.page + "/erase").text.expect(has: "told by email")
             try await world.runJobs()
             let sent = world.sentMails.count
             try await expectEqual(world.client.send(.delete, uri, as: world.owner).status, 204)
             try await world.runJobs(after: .seconds(10))
-            expectEqual(world.sentMails(after: sent).map(\.recipient), [])
+            expectEqual(world.sentMails(after: sent).map(\.recipient), ["new@example.org"])
+            for mail in world.sentMails(after: sent) {
+                expectEqual(mail.content.value("Gala-Notice"), "recurring-gift-ended")
+                String(decoding: mail.content.body, as: UTF8.self).expect(lacks: "/guest", "/me/")
+            }
             func expectNothingOfTheEarlierGifts() async throws {
                 try await formerMailbox.open("/guest/data/export.json").text
                     .expect(has: "donorRecords", lacks: ":1200", ":44400", "new@example.org", "Toboso")
@@ -179,6 +183,17 @@ import Testing
             try await world.runJobs(after: .seconds(10))
             expectContains(world.sentMails(after: sent).map(\.recipient), scene.email)
             try await expectNothingOfTheEarlierGifts()
+
+            // A gift that was made after the erasure has the address that came with it.
+            try await scene.give(700, #", "interval": "monthly""#)
+            try await world.runJobs(after: .seconds(10))
+            let later = world.sentMails.count
+            let listedAgain = world.uri + "/donors/\(scene.user)"
+            try await expectEqual(world.client.send(.delete, listedAgain, as: world.owner).status, 204)
+            try await world.runJobs(after: .seconds(10))
+            expectEqual(world.sentMails(after: later).map(\.recipient), [scene.email])
+            try await scene.expireResponses()
+            try expectEqual(scene.tables(containing: ["new@example.org"]), [])
         }
     }
 

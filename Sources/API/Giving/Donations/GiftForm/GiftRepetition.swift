@@ -8,7 +8,13 @@ protocol GiftRepetitionProvider: Capability {
     static var repetitions: [GiftRepetition] { get }
 
     /// How `donation` relates to the series that it is part of, or nil if it is not part of one.
-    static func series(of donation: Donation, _ platform: Platform) async throws -> DonationSeries?
+    ///
+    /// - Parameter pass: Set if the caller acts as a guest user.
+    static func series(
+        of donation: Donation,
+        for pass: GuestPass?,
+        _ platform: Platform
+    ) async throws -> DonationSeries?
 }
 
 /// One choice of how often to give.

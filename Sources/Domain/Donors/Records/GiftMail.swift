@@ -1,0 +1,103 @@
+import DomainAccounts
+import DomainCore
+import DomainDonations
+import DomainEvents
+import DomainNotifications
+import DomainPayments
+import DomainRecurringGifts
+import KVStore
+
+/// The email of a notification about a gift that is not anonymous, or about its payment or refund.
+///
+/// Each organization's shares have one address. If these addresses differ, each gets a copy about its own shares, unless
+/// the notification reports nothing about them.
+struct GiftMail {
+    private enum Subject {
+        case donation(Donation)
+        case refund(Refund)
+        case recurringGift(NotifiedShares)
+    }
+
+    private let notification: Notification
+    private let gift: NamedGift
+    private let subject: Subject
+
+    /// Returns nil unless the record is a named donation or recurring gift.
+    ///
+    /// - Parameter record: The notification's subject or, for a payment or a refund, its purpose.
+    init?(_ notification: Notification, about record: NoticeSubject, refund: Refund?, _ snapshot: Snapshot) async throws
+    {
+        self.notification = notification
+        switch record.type {
+        case "donation":
+            guard let stored = try await snapshot.donation(DonationID(record.id), of: notification.user),
+                let named = NamedGift(stored)
+            else { return nil }
+            gift = named
+            subject = refund.map(Subject.refund) ?? .donation(stored.record)
+        case "recurring-gift":
+            guard let series = try await snapshot.recurringGift(RecurringGiftID(record.id), of: notification.user),
+                let named = NamedGift(series.record)
+            else { return nil }
+            gift = named
+            subject = .recurringGift(NotifiedShares(of: notification, about: series.record.gift))
+        default: return nil
+        }
+    }
+
+    func copies(_ snapshot: Snapshot) async throws -> [MailCopy] {
+        var ids = gift.events
+        if case .recurringGift(let shares) = subject { ids = Set(ids + shares.events).sorted() }
+        let events = try await snapshot.events(ids).compactMap(\.self)
+        // An organization's change concerns only its own shares, which it may have ended.
+        let actor = notification.facts.organization
+        var organizations = Set(events.map(\.organizationID))
+        if let actor { organizations.insert(actor) }
+        let groups = try await groups(of: organizations, snapshot)
+        guard groups.count > 1 else { return [MailCopy(to: groups.first?.address)] }
+        return groups.compactMap { address, organizations in
+            if let actor, !organizations.contains(actor) { return nil }
+            let own = events.filter { organizations.contains($0.organizationID) }
+            return arguments(limitedTo: own).map {
+                MailCopy(to: address, part: .init(organizations: organizations, events: Set(own.map(\.id)), facts: $0))
+            }
+        }
+    }
+
+    /// Groups organizations by their corrected address, which is nil for those that have none.
+    private func groups(
+        of organizations: Set<OrganizationID>,
+        _ snapshot: Snapshot
+    ) async throws -> [(address: String?, organizations: Set<OrganizationID>)] {
+        var groups: [(address: String?, organizations: Set<OrganizationID>)] = []
+        for organization in organizations.sorted() {
+            let address = try await snapshot.correctedAddress(for: gift, by: organization)
+            let folded = address.map { FoldedAddress($0) }
+            if let index = groups.firstIndex(where: { $0.address.map { FoldedAddress($0) } == folded }) {
+                groups[index].organizations.insert(organization)
+            } else {
+                groups.append((address, [organization]))
+            }
+        }
+        return groups
+    }
+
+    /// Returns nil if the notification reports nothing about the shares of these events.
+    private func arguments(limitedTo events: [Event]) -> [NoticeArgument]? {
+        let shares: [Gift.Allocation]
+        let currency: Currency
+        switch subject {
+        case .recurringGift(let notified): return notified.arguments(of: notification, limitedTo: events)
+        case .donation(let donation):
+            shares = donation.legs.map { Gift.Allocation(event: $0.event, amount: $0.amount) }
+            currency = donation.currency
+        case .refund(let refund):
+            shares = refund.shares.compactMap { share in share.event.map { .init(event: $0, amount: share.amount) } }
+            currency = refund.money.currency
+            // Money that is sent again belongs to the payment, and no longer to any share.
+            if shares.isEmpty { return notification.facts }
+        }
+        let own = shares.filter { share in events.contains { $0.id == share.event } }
+        return own.isEmpty ? nil : notification.facts.limited(to: own, of: events, in: currency)
+    }
+}
