@@ -59,6 +59,7 @@ SETS = {
     "progress": Set("their deadlines", "Progress/*.patch", "galasim run --workload progress", 50),
     "leases": Set("the ages of leases, and etcd's mutexes", "Leases/*.patch", TESTS, None),
     "payment-gateway": Set("the budget of gateway calls", "PaymentGateway/*.patch", TESTS, None),
+    "reports": Set("the rows of the default reports", "Reports/*.patch", TESTS, None),
     "gaps": Set("lost payments and renewals", "Gaps/*.patch", TESTS, None),
     "background": Set("pacing and shared commits of jobs", "Background/*.patch", TESTS, None),
     "locality": Set("where the rows of a gift lie", "Locality/*.patch", TESTS, None),
