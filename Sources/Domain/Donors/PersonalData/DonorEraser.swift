@@ -1,4 +1,3 @@
-import DomainAccounts
 import DomainCore
 import DomainDonations
 import DomainRecurringGifts
@@ -30,15 +29,20 @@ struct DonorEraser: Sendable {
     func erase(_ records: [DonorRecord]) async throws {
         guard let organization = records.first?.organization else { return }
         // A corrected address may be stored in another of the donor's records, so it is looked up before any change.
+        // For the same reason, the recurring gifts whose last email needs that address end first.
         let reader = DonorReader(of: organization, in: try await context.database.snapshot())
         try await reader.load(records.map(\.id))
+        for record in records where reader.correction(of: record.id) != nil {
+            let remainder = try await Remainder(of: record, DonorReader(of: organization, in: reader.snapshot))
+            try await endRecurringGifts(in: remainder, for: organization)
+        }
         for record in records {
             let correction = reader.correction(of: record.id)
             for eraser in context.mentionErasers where !record.isNameless {
                 try await eraser.eraseMentions(of: record, in: context.database)
             }
             repeat {
-                try await eraseTexts(ofGiftsFrom: record, correction)
+                try await eraseTexts(ofGiftsFrom: record)
             } while try await !finish(record, correction)
         }
     }
@@ -64,7 +68,7 @@ struct DonorEraser: Sendable {
         }
     }
 
-    private func eraseTexts(ofGiftsFrom record: DonorRecord, _ correction: AddressCorrection?) async throws {
+    private func eraseTexts(ofGiftsFrom record: DonorRecord) async throws {
         let organization = record.organization
         let snapshot = try await context.database.snapshot()
         let remainder = try await Remainder(of: record, DonorReader(of: organization, in: snapshot))
@@ -72,13 +76,7 @@ struct DonorEraser: Sendable {
             gift.note = nil
             gift.reference = nil
         }
-        for (series, share) in remainder.series where share.amount > 0 {
-            let donor = series.gift.donor
-            let address = try await lastAddress(for: series, correction, snapshot)
-            try await commit { txn in
-                _ = try await recurring.end(series.id, of: donor, for: organization, notifying: address, in: txn)
-            }
-        }
+        try await endRecurringGifts(in: remainder, for: organization)
         guard let user = record.user, !remainder.online.isEmpty else { return }
         // A guest's records can be derived from their gifts only while the gifts have their names.
         try await commit { txn in
@@ -100,19 +98,14 @@ struct DonorEraser: Sendable {
         }
     }
 
-    /// Returns the address for the email about the end of a recurring gift, if the erasure leaves the gift without one.
-    private func lastAddress(
-        for series: RecurringGift,
-        _ correction: AddressCorrection?,
-        _ snapshot: Snapshot
-    ) async throws -> String? {
-        guard let correction else { return nil }
-        guard correction.address.isEmpty else { return correction.address }
-        // The record was erased before. A gift that was made since has the address that came with it.
-        guard !correction.isLater(than: series.made), let user = try await snapshot.user(series.gift.donor) else {
-            return nil
+    private func endRecurringGifts(in remainder: Remainder, for organization: OrganizationID) async throws {
+        for (series, share) in remainder.series where share.amount > 0 {
+            let donor = series.gift.donor
+            let address = try await context.database.snapshot().lastAddress(for: series, of: organization)
+            try await commit { txn in
+                _ = try await recurring.end(series.id, of: donor, for: organization, notifying: address, in: txn)
+            }
         }
-        return try await snapshot.currentAddress(of: user)
     }
 
     /// Erases the record itself, and returns true. Returns false if it has got another gift meanwhile.

@@ -20,7 +20,7 @@ package import KVStore
 // because it may need the link in its email.
 //
 // A correction outlasts the donor's erasure by staff. Its address is then empty, and the emails about earlier gifts go
-// to nobody. The ``DonorEraser`` sends the last email, about the end of a recurring gift.
+// to nobody. Only the email that says that the organization has ended a recurring gift is still sent.
 
 /// An address that staff have entered in place of a user's own.
 struct AddressCorrection {
@@ -130,12 +130,26 @@ struct NamedGift {
 extension Snapshot {
     /// Returns the address that gets the emails about an organization's shares of a gift, in place of the donor's own.
     func correctedAddress(for gift: NamedGift, by organization: OrganizationID) async throws -> String? {
-        guard let reader = try await DonorReader.reading(correctionsOf: gift.donor, by: organization, self),
-            let correction = try await reader.correction(of: gift.donor, named: gift.guestName)
-        else { return nil }
+        guard let correction = try await correction(of: gift, by: organization) else { return nil }
         // After an erasure, the address that comes with a new gift is the only one that the organization has.
         if correction.address.isEmpty, let erasedAt = correction.madeAt, erasedAt < gift.made { return nil }
         return correction.address
+    }
+
+    /// Returns the present address for an organization's shares of a recurring gift, if the donor's erasure would leave
+    /// them without an address. The email about the end of these shares must outlast that erasure.
+    func lastAddress(for series: RecurringGift, of organization: OrganizationID) async throws -> String? {
+        guard let gift = NamedGift(series), try await correction(of: gift, by: organization) != nil else { return nil }
+        if let corrected = try await correctedAddress(for: gift, by: organization) {
+            return corrected.isEmpty ? nil : corrected
+        }
+        guard let user = try await user(gift.donor) else { return nil }
+        return try await currentAddress(of: user)
+    }
+
+    private func correction(of gift: NamedGift, by organization: OrganizationID) async throws -> AddressCorrection? {
+        let reader = try await DonorReader.reading(correctionsOf: gift.donor, by: organization, self)
+        return try await reader?.correction(of: gift.donor, named: gift.guestName)
     }
 
     /// Returns the address that gets the emails about some of a user's orders for an event, if one replaces the user's
@@ -189,6 +203,18 @@ extension DonorsCapability: AddressBook {
         _ snapshot: Snapshot
     ) async throws -> String? {
         try await snapshot.correctedAddress(of: user, at: event)
+    }
+
+    package static func correctedAddress(
+        ofDonor user: UserID,
+        of gift: NoticeSubject,
+        to organization: OrganizationID,
+        _ snapshot: Snapshot
+    ) async throws -> String? {
+        guard let series = try await snapshot.recurringGift(RecurringGiftID(gift.id), of: user)?.record,
+            let named = NamedGift(series)
+        else { return nil }
+        return try await snapshot.correctedAddress(for: named, by: organization)
     }
 
     /// Returns the corrected address for an email that is not about a gift.

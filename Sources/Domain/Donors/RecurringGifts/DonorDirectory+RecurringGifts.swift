@@ -142,9 +142,13 @@ extension DonorDirectory {
         _ organization: OrganizationID,
         _ user: UserID
     ) async throws {
+        let donor = gift.gift.donor
+        let address = try await context.database.snapshot().lastAddress(for: gift, of: organization)
         _ = try await context.database.transact { txn in
             try await context.authorize(user, for: organization, in: txn)
-            guard try await recurring.end(gift.id, of: gift.gift.donor, for: organization, in: txn) else { return }
+            guard try await recurring.end(gift.id, of: donor, for: organization, notifying: address, in: txn) else {
+                return
+            }
             try await context.services.recordActivity(
                 .recurringGiftEnded,
                 by: user,

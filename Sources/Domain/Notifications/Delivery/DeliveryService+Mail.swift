@@ -16,6 +16,13 @@ extension DeliveryService {
                 return corrected.isEmpty ? nil : corrected
             }
             return try await snapshot.currentAddress(ofUser: id)
+        case .donor(let id, let organization):
+            let book = templates.addressBook
+            if let corrected = try await book?.correctedAddress(ofDonor: id, of: mail.about, to: organization, snapshot)
+            {
+                return corrected.isEmpty ? mail.address : corrected
+            }
+            return try await snapshot.currentAddress(ofUser: id)
         case .user(let id): return try await snapshot.currentAddress(ofUser: id)
         case .record(let id, let organization):
             return try await templates.addressBook?.address(ofRecord: id, of: organization, snapshot)

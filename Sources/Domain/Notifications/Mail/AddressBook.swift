@@ -14,6 +14,14 @@ package protocol AddressBook: Capability {
     /// Returns the ``MailCopy/correctedAddress`` for the emails about a user's orders for an event.
     static func correctedAddress(ofBuyer user: UserID, at event: EventID, _ snapshot: Snapshot) async throws -> String?
 
+    /// Returns the ``MailCopy/correctedAddress`` for the emails about an organization's shares of a recurring gift.
+    static func correctedAddress(
+        ofDonor user: UserID,
+        of gift: NoticeSubject,
+        to organization: OrganizationID,
+        _ snapshot: Snapshot
+    ) async throws -> String?
+
     /// Returns the current address of one of an organization's records, or nil if it is deleted or has none.
     static func address(
         ofRecord id: UInt64,

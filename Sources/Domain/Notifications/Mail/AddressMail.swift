@@ -39,12 +39,15 @@ package struct AddressMail: Record, Hashable {
         case user(UserID)
         /// A user as the buyer of tickets for an event, whose organizer may have corrected their address.
         case buyer(UserID, at: EventID)
+        /// A user as the donor of the recurring gift that the email is about, whose address an organization has corrected.
+        /// If the organization erases that address, the email still goes to ``AddressMail/address``.
+        case donor(UserID, to: OrganizationID)
         /// A record in an organization's ``AddressBook``.
         case record(UInt64, of: OrganizationID)
 
         var user: UserID? {
             switch self {
-            case .user(let id), .buyer(let id, _): id
+            case .user(let id), .buyer(let id, _), .donor(let id, _): id
             case .record: nil
             }
         }
@@ -99,6 +102,8 @@ package struct AddressMail: Record, Hashable {
             addressee = .record(record, of: try reader.id(26))
         } else if let user, let event = try reader.id(ifPresent: 27, as: EventID.self) {
             addressee = .buyer(user, at: event)
+        } else if let user, let organization = try reader.id(ifPresent: 28, as: OrganizationID.self) {
+            addressee = .donor(user, to: organization)
         } else {
             addressee = user.map(Addressee.user)
         }
@@ -123,6 +128,9 @@ package struct AddressMail: Record, Hashable {
         case .buyer(let user, let event):
             writer.id(24, user)
             writer.id(27, event)
+        case .donor(let user, let organization):
+            writer.id(24, user)
+            writer.id(28, organization)
         case .record(let record, let organization):
             writer.number(25, record)
             writer.id(26, organization)

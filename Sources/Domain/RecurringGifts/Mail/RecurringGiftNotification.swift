@@ -50,7 +50,7 @@ struct RecurringGiftNotification: Job {
     var actor: UserID?
     /// The only shares that the notification is about, if the donor could not change the others. Otherwise empty.
     var shares: [Gift.Allocation] = []
-    /// The address that gets the email, if ``organization`` is erasing its record of that address.
+    /// The address that gets the email even if ``organization`` erases its record of the donor first.
     var address: String?
     var subject: UInt64 { gift.rawValue }
     var revision: UInt64 {
@@ -167,6 +167,7 @@ extension RecurringGifts {
         if language == nil { language = try await run.snapshot.noticePreferences(of: job.donor)?.language }
         let mail = AddressMail(
             to: address,
+            addressee: job.organization.map { .donor(job.donor, to: $0) },
             notice: notice,
             subject: subject,
             facts: facts,

@@ -12,7 +12,7 @@ package import KVStore
 extension RecurringGifts {
     /// Ends an organization's shares, and the gift if it has no others.
     ///
-    /// - Parameter address: The address that gets the email, if the organization is about to lose it.
+    /// - Parameter address: The address that gets the email even if the organization erases the donor first.
     /// - Returns: False if the organization had no running share.
     package func end(
         _ id: RecurringGiftID,

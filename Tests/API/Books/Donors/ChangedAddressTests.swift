@@ -166,6 +166,29 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func theWaitingEmailAboutAStoppedGiftFollowsACorrectionAndOutlastsAnErasure(isErased: Bool) async throws {
+        try await GuestScene.run { scene in
+            let staff = scene.organizer.accessToken
+            _ = try await Self.giveMonthly(scene)
+            let donor = try await Self.donor(scene)
+            try await Self.correct(scene, to: isErased ? Self.new : "typo@example.org")
+            let gifts = "/v1/organizations/\(scene.organizer.id)/recurring-gifts"
+            let gift = try require(
+                try await scene.send(.get, gifts, staff).json["items"].array?.first?["transactionId"].string
+            )
+            let sent = scene.outside.accepted.withLockedValue { $0.count }
+            try await expectEqual(scene.send(.delete, gifts + "/" + gift, staff).status, 204)
+            if isErased {
+                try await expectEqual(scene.send(.delete, donor, staff).status, 204)
+            } else {
+                try await scene.patch(donor, #"{"email": "\#(Self.new)"}"#, staff)
+            }
+            try await scene.runJobs()
+            expectEqual(scene.outside.accepted.withLockedValue { $0.dropFirst(sent).map(\.recipient) }, [Self.new])
+        }
+    }
+
     /// Who holds the replaced address after the correction.
     enum Holder: CaseIterable { case guest, account, accountThatHasMoved }
 
