@@ -46,6 +46,24 @@ import Testing
         try await expectEqual(outcomeOfQueuedPut { world, _ in world.model.advance(by: .seconds(60)) }, .overloaded)
     }
 
+    @Test(arguments: ["put", "delete"])
+    func aWriteWithoutATaskKeepsAQueuedReadFromBeingShed(write: String) async throws {
+        let (world, shop) = try await World.make()
+        try await shop.put("a")
+        let reads = shop.runtime.shared.pools.reads
+        let held = try require(reads.take(reads.maxShare, for: shop.namespace.id))
+        let get = Task { try await shop.queueing().keys.get(b("a")) }
+        await until { shop.load.queuedRequests == 1 }
+        world.model.advance(by: .seconds(60))
+        let permit: Permit? =
+            write == "put"
+            ? shop.beginPut([], at: b("a"), timeout: .seconds(1), trace: "") { _ in }
+            : shop.beginDelete(b("a"), trace: "") { _ in }
+        expect(permit != nil)
+        held.shrink(to: 0)
+        try await expectNil(code { try await get.value })
+    }
+
     @Test func aRequestThatOutwaitsItsNamespaceWritesNothing() async throws {
         let code = try await outcomeOfQueuedPut { world, _ in
             _ = try await world.service.delete("shop")

@@ -16,7 +16,10 @@ extension NamespaceView {
             let put = try? scope.put(value, at: scope.stored(key)), let permit = runtime.admitNow(bytes: value.count)
         else { return nil }
         countPut(value, at: key)
-        direct.write(put, timeout: timeout, trace: trace, reply: reply)
+        direct.write(put, timeout: timeout, trace: trace) { [runtime] result in
+            if case .success = result { runtime.noteSuccess() }
+            reply(result)
+        }
         return permit
     }
 

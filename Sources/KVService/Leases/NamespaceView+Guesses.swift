@@ -21,9 +21,11 @@ extension NamespaceView {
         guard let permit = runtime.admitNow(bytes: 0) else { return nil }
         var isBuilt = false
         guard let prepared = try? database.prepare({ isBuilt = (try? build($0)) != nil }), isBuilt else { return nil }
-        let isStarted = database.commit(prepared, patience: Self.guessTimeout, trace: trace) { result in
+        let isStarted = database.commit(prepared, patience: Self.guessTimeout, trace: trace) { [runtime] result in
             switch result {
-            case .success(let timestamp): reply(.success(timestamp))
+            case .success(let timestamp):
+                runtime.noteSuccess()
+                reply(.success(timestamp))
             // The general form may find that it can use a reserve of the disks.
             case .failure(.refused), .failure(.conflict), .failure(.snapshotTooOld), .failure(.diskFull):
                 reply(.success(nil))

@@ -96,7 +96,7 @@ final class NamespaceRuntime: Sendable {
     let locks = LockCache()
     let mutexes = MutexCache()
     private let state = Mutex(State())
-    /// Counts the requests that have succeeded after ``waitForAdmission(bytes:reading:)``.
+    /// Counts the requests that have succeeded, for ``waitForAdmission(bytes:reading:)``.
     private let successes = Atomic(0)
 
     init(_ id: NamespaceID, _ shared: SharedRuntime) {
