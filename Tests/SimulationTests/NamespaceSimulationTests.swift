@@ -17,6 +17,8 @@ import Testing
             "declined reads", "waits for a revision",
             "partitions: split", "partitions: merge", "partitions: abandoned split", "compactions", "progress reports",
             "usages compared", "shared puts", "puts over the quota",
+            "locks guessed", "locks guessed wrongly", "releases guessed", "mutexes guessed", "mutexes guessed wrongly",
+            "deletes guessed", "deletes guessed wrongly",
         ]
         runner.run(seeds: 1...TestTier.choose(short: 12, long: 200), covering: required)
     }

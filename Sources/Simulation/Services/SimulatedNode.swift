@@ -127,6 +127,24 @@ extension SimulatedNode: LoopTransactionBackend {
         return timestamp
     }
 
+    /// Commits with a callback and the same faults; see ``Database/commit(_:patience:trace:reply:)``.
+    public func commit(
+        _ draft: TransactionDraft,
+        _ attempt: TransactionAttempt,
+        patience: Duration,
+        trace: String,
+        reply: @escaping @Sendable (Result<Timestamp, TransactionError>) -> Void
+    ) -> Bool {
+        begin { [self] in
+            do throws(TransactionError) {
+                reply(.success(try await commit(draft, attempt, patience: patience)))
+            } catch {
+                reply(.failure(error))
+            }
+        }
+        return true
+    }
+
     /// Runs something on the loop, unless the process is dead.
     public func tell(_ body: @escaping @Sendable (StoreLoop) -> Void) {
         guard !process.isDead else { return }

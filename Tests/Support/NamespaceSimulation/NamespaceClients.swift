@@ -23,7 +23,7 @@ package final class NamespaceClients: Sendable {
     private static let holders = 4
     private static let watchers = 5
     /// An operation that began on a slow disk may last for a minute after the last fault.
-    private static let maxExpiryWait = Duration.seconds(100)
+    static let maxExpiryWait = Duration.seconds(100)
 
     /// Returns keys of the store that lie among the rows of a namespace.
     ///

@@ -27,6 +27,7 @@ package final class NamespaceWorkload: ApplicationWorkload {
         var namespace: UInt64 = 0
         var clients: NamespaceClients?
         var revisions: RevisionClients?
+        var mutexCuts: [[UInt8]] = []
         var backgroundErrors: [String] = []
     }
 
@@ -46,7 +47,7 @@ package final class NamespaceWorkload: ApplicationWorkload {
 
     package var cuts: [[UInt8]] {
         state.withLock { NamespaceClients.cuts(in: $0.namespace, recent: $0.clients?.latest.rawValue ?? 0) }
-            + (state.withLock { $0.revisions }?.cuts ?? [])
+            + (state.withLock { $0.revisions }?.cuts ?? []) + state.withLock { $0.mutexCuts }
     }
 
     package func start(on node: SimulatedNode) -> Node {
@@ -75,10 +76,12 @@ package final class NamespaceWorkload: ApplicationWorkload {
             async let revised: Void = revisions.run()
             cluster.opened()
             async let verified: Void = verifyDuringFaults(connection)
+            async let contended: Void = contendForMutex(MutexClients(cluster))
             async let large: Void = hasLargeLease ? LargeLeaseClient(cluster).run() : ()
             for violation in try await clients.run() { cluster.fail(violation) }
             try await verified
             try await large
+            try await contended
             for figure in clients.figures { cluster.count(figure.name, by: figure.count) }
             try await revised
             try await close(connection)
@@ -86,6 +89,12 @@ package final class NamespaceWorkload: ApplicationWorkload {
             cluster.fail("a request was rejected without cause: \(error)")
         }
         for error in state.withLock({ $0.backgroundErrors }) { cluster.fail("background work failed: \(error)") }
+    }
+
+    private func contendForMutex(_ clients: MutexClients) async throws {
+        let cuts = try await clients.create()
+        state.withLock { $0.mutexCuts = cuts }
+        try await clients.run()
     }
 
     private func verifyDuringFaults(_ connection: SimulatedConnection) async throws {

@@ -231,7 +231,7 @@ final class RevisionClients: Sendable {
         return records
     }
 
-    private static func root(of namespace: UInt64) -> [UInt8] {
+    static func root(of namespace: UInt64) -> [UInt8] {
         [KeySpace.namespaces] + withUnsafeBytes(of: namespace.bigEndian) { Array($0) }
     }
 }

@@ -18,10 +18,10 @@ struct SimulatedConnection: NamespaceConnection {
 
     func sleep(_ duration: Duration) async throws { try await cluster.sleep(duration) }
 
-    func create() async throws -> NamespaceID {
+    func create(hasKeyMetadata: Bool = false) async throws -> NamespaceID {
         try await call { node in
             do {
-                return try await node.service.create(name).id
+                return try await node.service.create(name, hasKeyMetadata: hasKeyMetadata).id
             } catch let error as ServiceError where error.code == .namespaceExists {
                 return try await node.service.namespace(name).id
             }
@@ -94,16 +94,46 @@ struct SimulatedConnection: NamespaceConnection {
         _ = try await open { view, _ in try await view.revokeLease(id) }
     }
 
+    /// Most requests for a lock or its release begin with a guess, as on the fast path. The others go to the router.
     func lock(_ name: [UInt8], lease: LeaseID, wait: Duration) async throws -> Timestamp {
+        let isDirect = percent(70)
         let token = try await open(wait: wait) { view, _ in
-            try await view.lock(name, lease: lease, value: [], wait: wait).token
+            let guessed: LockRequest? = try await guess("locks") { reply in
+                isDirect ? view.beginLock(name, lease: lease, value: [], trace: "", reply: reply) : nil
+            }
+            if let guessed { return guessed.token }
+            return try await view.lock(name, lease: lease, value: [], wait: wait).token
         }
         cluster.note(token.rawValue, "the lease \(lease) holds \(text(name)) with the token \(token)")
         return token
     }
 
     func unlock(_ name: [UInt8], token: Timestamp) async throws {
-        _ = try await open { view, _ in try await view.unlock(name, token: token) }
+        let isDirect = percent(70)
+        try await open { view, _ in
+            let guessed: Timestamp? = try await guess("releases") { reply in
+                isDirect ? view.beginUnlock(name, token: token, trace: "", reply: reply) : nil
+            }
+            if guessed == nil { try await view.unlock(name, token: token) }
+        }
+    }
+
+    /// Waits for a commit that rests on the node's guess, and counts it under `kind`.
+    ///
+    /// - Returns: Nil if the node made no guess, or a wrong one.
+    func guess<Value: Sendable>(
+        _ kind: String,
+        _ begin: (@escaping NamespaceView.GuessReply<Value>) -> Permit?
+    ) async throws -> Value? {
+        var permit: Permit?
+        defer { withExtendedLifetime(permit) {} }
+        let result: Result<Value?, TransactionError> = await withCheckedContinuation { continuation in
+            permit = begin { continuation.resume(returning: $0) }
+            if permit == nil { continuation.resume(returning: .success(nil)) }
+        }
+        let value = try result.get()
+        if permit != nil { cluster.count(value == nil ? "\(kind) guessed wrongly" : "\(kind) guessed") }
+        return value
     }
 
     // MARK: Delivery
@@ -115,12 +145,14 @@ struct SimulatedConnection: NamespaceConnection {
         try await call(wait: wait) { try await body($0.service.open(name), $0.host) }
     }
 
+    /// - Parameter target: Nil for a random node.
     func call<Response: Sendable>(
+        _ target: NodeID? = nil,
         wait: Duration = .zero,
         _ body: @escaping @Sendable (Node) async throws -> Response
     ) async throws -> Response {
         let began = elapsed
-        let result = try? await cluster.call(pick(cluster.nodes), timeout: wait + .seconds(2)) {
+        let result = try? await cluster.call(target ?? pick(cluster.nodes), timeout: wait + .seconds(2)) {
             (node) -> Result<Response, any Error> in
             do { return .success(try await body(node)) } catch { return .failure(error) }
         }
