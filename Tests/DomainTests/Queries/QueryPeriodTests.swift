@@ -91,15 +91,25 @@ import Testing
         }
         expectComparison(nonEmpty, >, 120)
 
-        func rowsRead(_ query: String) async throws -> Int {
+        func rowsRead(_ query: String, _ scope: QueryScope) async throws -> Int {
             let before = world.model.rowsRead
-            _ = try await run(query, world.scope, .report)
+            _ = try await run(query, scope, .report)
             return world.model.rowsRead - before
         }
         for table in tables {
             let query = "select count(*) from \(table) where day(at) = '2027-04-26'"
-            let saved = try await rowsRead(query + fullScan) - rowsRead(query)
+            let saved = try await rowsRead(query + fullScan, world.scope) - rowsRead(query, world.scope)
             expectComparison(saved, >, table == "all_gifts" ? 60 : 0, "\(table)")
         }
+
+        // The earlier periods of a schedule add no reads of the ledger.
+        var daily = world.scope
+        let start = NamedTimeZone.utc.startOfDay(Self.firstDay.adding(days: 50))
+        daily.from = start
+        daily.to = start.advanced(by: .hours(24))
+        let query = "select id from movements where at >= :from and at < :to"
+        let ownReads = try await rowsRead(query, daily)
+        daily.lateEntries = LateEntries(from: Instant(milliseconds: 1), to: start, recordedSince: start)
+        try await expectEqual(rowsRead(query, daily), ownReads)
     }
 }

@@ -104,7 +104,7 @@ class Generator:
         n = self.pick(0, 2, 3, 7, 100, -3)
         return self.pick(
             f"{a} + {b}", f"{a} - {b}", f"{a} - ({b})", f"{a} * {n}", f"{n} * ({a})", f"{a} / {n}",
-            f"({a}) % {spelled(n, kind)}", f"-({a})", f"{a}-{spelled(150, kind)}",
+            f"({a}) % {spelled(n, kind)}", f"-({a})", f"({a}-minor(150))" if kind == "money" else f"{a}-150",
         )
 
     def number(self):

@@ -75,7 +75,6 @@ package struct QueryRun: Sendable {
         filter = plan.filter.map(evaluator.bound)
         let finder = PeriodFinder(plan, zone)
         var period = finder.period(with: evaluator)
-        if let late { period = period.hull(finder.period(with: late.evaluator)) }
         if scope.sumsOpeningBalance, plan.table == .movements { period.from = nil }
         table = TableReader(
             plan,
@@ -83,6 +82,7 @@ package struct QueryRun: Sendable {
             in: snapshot,
             zone,
             period: period,
+            latePeriod: late.map { finder.period(with: $0.evaluator) },
             receipts: receipts,
             openBooks: openBooks,
             limits: limits,

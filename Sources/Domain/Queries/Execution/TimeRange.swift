@@ -11,8 +11,6 @@ struct TimeRange: Hashable, Sendable {
     /// A time whose date exists in every time zone.
     private static let lastDatedTime = Instant.latest.advanced(by: .hours(-48))
 
-    var isEmpty: Bool { to.map { $0 <= from ?? Instant(milliseconds: 0) } ?? false }
-
     func intersection(_ other: TimeRange) -> TimeRange {
         TimeRange(from: [from, other.from].compactMap(\.self).max(), to: [to, other.to].compactMap(\.self).min())
     }

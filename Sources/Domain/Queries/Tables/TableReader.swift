@@ -19,7 +19,9 @@ import KVStore
 struct TableReader: Sendable {
     private(set) var position: TablePosition
     /// The query needs only the rows whose `at` is in this range. The reader may return others too.
-    let period: TimeRange
+    private let period: TimeRange
+    /// Also covers the ``LateEntries``, none of which is in the ledger.
+    private let offlinePeriod: TimeRange
 
     private let table: QueryTable
     private let organization: OrganizationID
@@ -48,6 +50,7 @@ struct TableReader: Sendable {
         in snapshot: Snapshot,
         _ zone: NamedTimeZone,
         period: TimeRange,
+        latePeriod: TimeRange?,
         receipts: (any GiftReceiptProvider.Type)?,
         openBooks: @escaping BookScan.Opener,
         limits: QueryLimits,
@@ -57,8 +60,9 @@ struct TableReader: Sendable {
         self.organization = organization
         self.zone = zone
         self.period = period
+        offlinePeriod = period.hull(latePeriod ?? period)
         self.receipts = receipts
-        bookSelection = BookSelection(for: plan, of: organization, during: period)
+        bookSelection = BookSelection(for: plan, of: organization, during: offlinePeriod)
         self.openBooks = openBooks
         self.limits = limits
         self.position = position
@@ -125,7 +129,8 @@ struct TableReader: Sendable {
         case .books: preconditionFailure("the books have their own scan")
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
         case .offlineSales: return reversed([OfflineSale.keys(of: organization)])
-        case .offlineGifts(let count) where table == .allGifts && period != .all: return offlineGiftScan(among: count)
+        case .offlineGifts(let count) where table == .allGifts && offlinePeriod != .all:
+            return offlineGiftScan(among: count)
         case .offlineGifts, .refundsOfOfflineGifts: return forward(GiftScan.offlineGifts(of: organization))
         case .orders: return reversed([OrderKeys.orders(of: organization)])
         case .event(let event):
@@ -147,7 +152,7 @@ struct TableReader: Sendable {
             of: organization,
             events: events,
             total: total,
-            days: period.days(in: zone),
+            days: offlinePeriod.days(in: zone),
             after: position.after,
             limit: limits.scanEntries
         )

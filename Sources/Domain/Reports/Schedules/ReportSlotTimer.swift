@@ -3,6 +3,11 @@ import DomainCalendar
 import DomainCore
 import KVStore
 
+extension FeatureLevel {
+    /// The level from which a schedule's year is the tax year. A node below it would report the calendar year.
+    fileprivate static let taxYearReports: FeatureLevel = 9
+}
+
 /// Queues the report of a schedule's next slot. The same commit moves ``ReportSchedule/nextAt``, so a slot gets at most
 /// one report. Unlike other timers it has its own type, because it schedules itself again while the queue is full.
 struct ReportSlotTimer: Job {
@@ -96,7 +101,8 @@ struct ReportSlotTimer: Job {
         // There may be none, if the rules of the time zone have changed since the timer was set.
         if let slot = reached.suffix(ReportLimits.missedSlots).first {
             let zone = NamedTimeZone(storedOrUTC: schedule.timeZone)
-            let yearStart = schedule.period == .year ? try await txn.yearStart(of: schedule.organization) : .january
+            let isTaxYear = schedule.period == .year && txn.level >= .taxYearReports
+            let yearStart = isTaxYear ? try await txn.yearStart(of: schedule.organization) : .january
             var report = Report(
                 id,
                 try await schedule.source.resolve(for: schedule.organization, in: txn),

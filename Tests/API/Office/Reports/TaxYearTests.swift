@@ -1,6 +1,8 @@
 import Domain
 import DomainHarness
 import HTTPTypes
+import KVStore
+import ModelStore
 import TestAssertions
 import Testing
 
@@ -10,7 +12,7 @@ import Testing
     @Test func periodsAndTheOverviewFollowTheTaxYear() async throws {
         try await CharityScene.run { scene in
             let profile = #"{"legalName": "River Homes Trust", "address": "1 Quay", "taxYearStart": "04-06"}"#
-            try await expectEqual(scene.put("/profile", profile).status, 200)
+            try await scene.put("/profile", profile)
             try await scene.advance(to: "2031-05-10T12:00:00Z")
             for (day, amount) in [("2030-04-05", 100), ("2030-04-06", 200), ("2031-04-05", 400), ("2031-04-06", 800)] {
                 let gift = #"{"eventId": "\#(scene.event)", "amount": \#(amount), "date": "\#(day)", "method": "cash"}"#
@@ -27,17 +29,21 @@ import Testing
                 expectContains(try await browser.send(form, ["period": period]).text, days)
             }
 
-            let yearly = """
-                {"organizationId": "\(scene.organization)", "report": "donations", "format": "csv", "period": "year", \
-                "start": "2031-05-11T08:00", "recurrence": "FREQ=YEARLY"}
-                """
-            let schedule = try await scene.create("/v1/report-schedules", yearly)
-            try await scene.advance(to: "2031-05-11T08:00:01Z")
-            let report = try require(
-                try await scene.get("/v1/reports?scheduleId=\(schedule)").json["items"].array?.first
-            )
-            expectEqual(report["from"].string?.prefix(10), "2030-04-06")
-            expectEqual(report["to"].string?.prefix(10), "2031-04-06")
+            let schedules: [(FeatureLevel, day: String, period: [String])] = [
+                (8, "2031-05-11", ["2030-01-01", "2031-01-01"]), (9, "2031-05-12", ["2030-04-06", "2031-04-06"]),
+            ]
+            for (level, day, period) in schedules {
+                scene.server.backend.level = level
+                let yearly = """
+                    {"organizationId": "\(scene.organization)", "report": "donations", "format": "csv", \
+                    "period": "year", "start": "\(day)T08:00", "recurrence": "FREQ=YEARLY"}
+                    """
+                let schedule = try await scene.create("/v1/report-schedules", yearly)
+                try await scene.advance(to: day + "T08:00:01Z")
+                let reports = try await scene.get("/v1/reports?scheduleId=\(schedule)").json["items"].array
+                let report = try require(reports?.first)
+                expectEqual(["from", "to"].map { String(report[$0].string?.prefix(10) ?? "") }, period)
+            }
         }
     }
 }
