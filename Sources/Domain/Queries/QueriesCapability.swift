@@ -15,7 +15,7 @@ import DomainDonors
 /// query that exceeds a limit fails with a ``QueryLimitError``, and its result is never truncated.
 ///
 /// A query cannot read another organization's data, because every key is derived from the organization. The query's
-/// text can only narrow the period. Hidden values, such as an anonymous donor, are null before any clause is evaluated.
+/// text can only narrow the selection. Hidden values, such as an anonymous donor, are null before any clause is evaluated.
 package enum QueriesCapability: CarryOverProvider {
     package static let tables: [any DeclaredTables] = []
 

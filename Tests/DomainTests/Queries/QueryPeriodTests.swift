@@ -17,10 +17,20 @@ import Testing
     private static func world() async throws -> QueryFixture {
         let world = try await QueryFixture()
         let events = [try await world.event("Well"), try await world.event("Roof")]
+        let seat = try await world.ticketType("Seat", price: 60, of: events[0])
+        let maker = try await OrderMaker(world.node.registry, world.model, manager: world.owner)
+        let service = try await maker.service("Cheer")
         for step in 0..<days {
+            if step % 3 == 0 {
+                let sale = try await world.buy([(seat, 1)], at: events[0], by: step % 4)
+                let scan = Scan(code: try require(sale.tickets?.first?.code), gate: "North", nonce: "n")
+                if step % 12 == 0 { _ = try await world.node.tickets.doors.scan(scan, by: world.owner) }
+                let order = try await maker.finished(service, for: world.donors[step % 4], minutes: 1, event: nil)
+                try await maker.confirmCash(order.id, tip: 0)
+            }
             let event = events[step % 3 / 2]
             let gift = try await world.give([(event, 60)], by: step % 4, card: step % 10 == 4 ? .late : nil)
-            if step % 10 == 1 { try await world.refund(gift, [(event, 5)]) }
+            if step % 2 == 1 { try await world.refund(gift, [(event, 5)]) }
             if step % 10 == 7 {
                 try await world.callBack()
                 try await world.runJobs()
@@ -58,7 +68,8 @@ import Testing
                 "day(at) \(comparison) '\(first)'", "week(at) \(comparison) '\(first.start(of: .week))'",
                 "month(at) \(comparison) '\(first.description.prefix(7))'", "quarter(at) \(comparison) '2027-Q2'",
                 "year(at) \(comparison) '2027'", "\(date) between '\(first)' and '\(first.adding(days: 2))'",
-                "day(at) in ('\(first)', '\(first.adding(days: 4))')", "day(at) \(comparison) 'soon'", "amount > 0.70",
+                "day(at) in ('\(first)', '\(first.adding(days: 4))')", "day(at) \(comparison) 'soon'", "event = 'Roof'",
+                table == "tickets" ? "usedAt \(comparison) '\(first)'" : "event in ('Well', 'None')",
             ])
         }
     }
@@ -74,13 +85,16 @@ import Testing
         }
         // No period can be derived from a test that this follows.
         let fullScan = " or id is null"
-        let tables = ["all_gifts", "gifts", "movements"]
+        let tables = ["all_gifts", "gifts", "movements", "refunds", "orders", "tickets", "sales"]
 
         var nonEmpty = 0
-        for seed in 0..<240 {
-            var filter = RandomFilter(generator: SeededGenerator(seed: UInt64(seed)), table: tables[seed % 3])
+        for seed in 0..<280 {
+            var filter = RandomFilter(
+                generator: SeededGenerator(seed: UInt64(seed)),
+                table: tables[seed % tables.count]
+            )
             let query =
-                "select id, at, amount from \(filter.table) where " + filter.test(depth: filter.pick([0, 1, 2]))
+                "select id, at, event from \(filter.table) where " + filter.test(depth: filter.pick([0, 1, 2]))
             var scope = world.scope
             scope.timeZone = filter.pick(["UTC", "Europe/Berlin", "Pacific/Kiritimati", "Pacific/Honolulu"])
             scope.from = NamedTimeZone.utc.startOfDay(filter.day())
@@ -97,9 +111,20 @@ import Testing
             return world.model.rowsRead - before
         }
         for table in tables {
-            let query = "select count(*) from \(table) where day(at) = '2027-04-26'"
+            let query = "select count(*) from \(table) where day(at) >= '2027-05-24'"
             let saved = try await rowsRead(query + fullScan, world.scope) - rowsRead(query, world.scope)
             expectComparison(saved, >, table == "all_gifts" ? 60 : 0, "\(table)")
+        }
+        for query in [
+            "select donor from all_gifts where event = 'Roof'",
+            "select holder from tickets where usedAt < '2027-04-01'",
+        ] {
+            try await expectComparison(
+                rowsRead(query, world.scope),
+                <,
+                rowsRead(query + fullScan, world.scope),
+                "\(query)"
+            )
         }
 
         // The earlier periods of a schedule add no reads of the ledger.

@@ -1,16 +1,18 @@
 import DomainCalendar
 import DomainCore
 
-/// Derives from a query's `where` the period that its table must read: a range that contains `at` of every row that
-/// can pass. The range may be wider than necessary, because the filter still tests each row.
+/// Derives from a query's `where` a period that contains the time in one column of every row that can pass.
+/// The period may be wider than necessary, because the filter still tests each row.
 struct PeriodFinder {
     /// The start of a day differs by less than this between any two time zones.
     private static let zoneDifference = Duration.hours(27)
 
+    private let field: QueryField
     private let plan: QueryPlan
     private let zone: NamedTimeZone
 
-    init(_ plan: QueryPlan, _ zone: NamedTimeZone) {
+    init(for field: QueryField, in plan: QueryPlan, _ zone: NamedTimeZone) {
+        self.field = field
         self.plan = plan
         self.zone = zone
     }
@@ -42,11 +44,11 @@ struct PeriodFinder {
         _ value: QueryValue
     ) -> TimeRange {
         switch (expression, value) {
-        case (.field(let index), .time(let time)) where plan.fields[index] == .at:
+        case (.field(let index), .time(let time)) where plan.fields[index] == field:
             return Self.range(comparison, equalFrom: time, greaterFrom: time.advanced(by: .milliseconds(1)))
-        case (.period(let period, .field(let index)), .text) where plan.fields[index] == .at:
+        case (.period(let period, .field(let index)), .text) where plan.fields[index] == field:
             return range(where: period, comparison, value)
-        case (.field(let index), .text) where plan.fields[index] == .date && plan.table == .allGifts:
+        case (.field(let index), .text) where plan.fields[index] == .date && field == .at && plan.table == .allGifts:
             // The column is in the organization's zone, which may not be the query's.
             return range(where: .day, comparison, value).widened(by: Self.zoneDifference)
         default: return .all

@@ -73,16 +73,12 @@ package struct QueryRun: Sendable {
         formatter = QueryFormatter(zone)
         evaluator = QueryEvaluator(scope, zone)
         filter = plan.filter.map(evaluator.bound)
-        let finder = PeriodFinder(plan, zone)
-        var period = finder.period(with: evaluator)
-        if scope.sumsOpeningBalance, plan.table == .movements { period.from = nil }
         table = TableReader(
             plan,
             of: scope.organization,
             in: snapshot,
             zone,
-            period: period,
-            latePeriod: late.map { finder.period(with: $0.evaluator) },
+            selection: RowSelection(for: plan, scope, zone),
             receipts: receipts,
             openBooks: openBooks,
             limits: limits,

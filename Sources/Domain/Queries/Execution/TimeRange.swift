@@ -11,6 +11,8 @@ struct TimeRange: Hashable, Sendable {
     /// A time whose date exists in every time zone.
     private static let lastDatedTime = Instant.latest.advanced(by: .hours(-48))
 
+    func contains(_ time: Instant) -> Bool { time >= from ?? time && to.map { time < $0 } != false }
+
     func intersection(_ other: TimeRange) -> TimeRange {
         TimeRange(from: [from, other.from].compactMap(\.self).max(), to: [to, other.to].compactMap(\.self).min())
     }

@@ -108,18 +108,3 @@ extension BookSelection {
         if let names = plan.requiredTexts(of: .account) { fund = Fund.allCases.first { names == [$0.name] } }
     }
 }
-
-extension QueryPlan {
-    /// Returns the texts of which a column must have one to pass the filter, or nil if the filter names none.
-    fileprivate func requiredTexts(of field: QueryField) -> [String]? {
-        func literals(_ test: Test) -> [Literal]? {
-            switch test {
-            case .compare(.field(let index), .equal, .literal(let literal)) where fields[index] == field: [literal]
-            case .isAmong(.field(let index), let literals) where fields[index] == field: literals
-            case .all(let parts): parts.compactMap(literals).first
-            default: nil
-            }
-        }
-        return filter.flatMap(literals)?.compactMap { if case .value(.text(let text)) = $0 { text } else { nil } }
-    }
-}

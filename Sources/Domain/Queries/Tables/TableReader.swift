@@ -14,16 +14,13 @@ import KVStore
 ///
 ///     organization ─▶ its events, meetings or orders ─▶ their entries ─▶ the records that an entry names
 ///
-/// **Isolation.** Every key is derived along this path. A query's text can only narrow the ``period``. Hidden values,
-/// such as an anonymous donor, are null in the source row, so no clause can depend on them.
+/// **Isolation.** Every key is derived along this path. A query's text can only narrow the ``RowSelection``. Hidden
+/// values, such as an anonymous donor, are null in the source row, so no clause can depend on them.
 struct TableReader: Sendable {
     private(set) var position: TablePosition
-    /// The query needs only the rows whose `at` is in this range. The reader may return others too.
-    private let period: TimeRange
-    /// Also covers the ``LateEntries``, none of which is in the ledger.
-    private let offlinePeriod: TimeRange
 
     private let table: QueryTable
+    private let selection: RowSelection
     private let organization: OrganizationID
     private let limits: QueryLimits
     private let zone: NamedTimeZone
@@ -37,8 +34,8 @@ struct TableReader: Sendable {
     /// The sum of the weights of the sections before each section, and of all.
     private var weightsBefore = [0]
     private var scan: SectionScan?
-    /// Nil until a ledger history is read.
-    private var window: LedgerWindow?
+    /// Nil until a list is read by period.
+    private var window: IDWindow?
     /// Nil until the books are read.
     private(set) var books: BookScan?
 
@@ -49,8 +46,7 @@ struct TableReader: Sendable {
         of organization: OrganizationID,
         in snapshot: Snapshot,
         _ zone: NamedTimeZone,
-        period: TimeRange,
-        latePeriod: TimeRange?,
+        selection: RowSelection,
         receipts: (any GiftReceiptProvider.Type)?,
         openBooks: @escaping BookScan.Opener,
         limits: QueryLimits,
@@ -59,10 +55,9 @@ struct TableReader: Sendable {
         table = plan.table
         self.organization = organization
         self.zone = zone
-        self.period = period
-        offlinePeriod = period.hull(latePeriod ?? period)
+        self.selection = selection
         self.receipts = receipts
-        bookSelection = BookSelection(for: plan, of: organization, during: offlinePeriod)
+        bookSelection = BookSelection(for: plan, of: organization, during: selection.offlinePeriod)
         self.openBooks = openBooks
         self.limits = limits
         self.position = position
@@ -88,7 +83,11 @@ struct TableReader: Sendable {
             for section in found { weightsBefore.append(weightsBefore[weightsBefore.count - 1] + section.weight) }
             sections = found
         }
-        guard let sections, !isAtEnd else { return [] }
+        guard let sections else { return [] }
+        while !isAtEnd, !isSelected(sections[position.section]) {
+            position = TablePosition(section: position.section + 1)
+        }
+        if isAtEnd { return [] }
         let section = sections[position.section]
         if case .books(let events) = section { return try await nextOfBooks(events: events) }
         var scan = if let scan { scan } else { try await startScan(of: section) }
@@ -103,6 +102,14 @@ struct TableReader: Sendable {
             position.entries += entries.count
         }
         return rows
+    }
+
+    private func isSelected(_ section: TableSection) -> Bool {
+        switch section {
+        case .event(let event): selection.includes(event)
+        case .meeting(_, let event): selection.includes(event)
+        default: true
+        }
     }
 
     private mutating func nextOfBooks(events: [EventID: String]) async throws -> [[QueryValue]] {
@@ -129,15 +136,16 @@ struct TableReader: Sendable {
         case .books: preconditionFailure("the books have their own scan")
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
         case .offlineSales: return reversed([OfflineSale.keys(of: organization)])
-        case .offlineGifts(let count) where table == .allGifts && offlinePeriod != .all:
+        case .offlineGifts(let count)
+        where table == .allGifts && (selection.offlinePeriod != .all || !selection.includesAllEvents):
             return offlineGiftScan(among: count)
         case .offlineGifts, .refundsOfOfflineGifts: return forward(GiftScan.offlineGifts(of: organization))
-        case .orders: return reversed([OrderKeys.orders(of: organization)])
+        case .orders: return try await orderScan()
         case .event(let event):
             let gifts = event.homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
             return switch table {
             case .tickets, .sales, .allSales: forward(TicketKeys.tickets(of: event.id))
-            case .refunds, .allRefunds: reversed([RefundKeys.refunds(of: event.id)])
+            case .refunds, .allRefunds: try await refundScan(of: event.id)
             case .recurringGifts: forward(RecurringGiftKeys.gifts(to: event.id))
             case .movements: try await ledgerScan(of: gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
             case .gifts, .allGifts: try await ledgerScan(of: gifts)
@@ -147,29 +155,63 @@ struct TableReader: Sendable {
     }
 
     private func offlineGiftScan(among total: Int) -> SectionScan {
-        let events = (sections ?? []).compactMap { if case .event(let event) = $0 { event.id } else { nil } }
+        let events = (sections ?? []).compactMap { if case .event(let event) = $0 { event } else { nil } }
         let scan = OfflineGiftScan(
             of: organization,
-            events: events,
+            events: events.filter(selection.includes).map(\.id),
             total: total,
-            days: offlinePeriod.days(in: zone),
+            days: selection.offlinePeriod.days(in: zone),
             after: position.after,
             limit: limits.scanEntries
         )
         return .offlineGifts(scan)
     }
 
-    /// Returns a scan of the part of some ledger histories that has the rows of the period.
     private mutating func ledgerScan(of lists: [DomainKey]) async throws -> SectionScan {
-        var window = if let window { window } else { LedgerWindow(try await timesOfPosting()) }
-        try await window.narrow(to: lists, in: snapshot)
+        try await periodScan(of: lists) { try $0.map { try Posting($0).at.instant } }
+    }
+
+    private mutating func refundScan(of event: EventID) async throws -> SectionScan {
+        try await periodScan(of: [RefundKeys.refunds(of: event)]) { [snapshot] in
+            try await snapshot.refunds(listedIn: $0).map(\.begun)
+        }
+    }
+
+    private mutating func orderScan() async throws -> SectionScan {
+        try await periodScan(of: [OrderKeys.orders(of: organization)]) { [snapshot] in
+            try await snapshot.orders(listedIn: $0).map(\.acceptedAt)
+        }
+    }
+
+    /// Returns a scan of the part of some lists that has the rows of the period.
+    private mutating func periodScan(of lists: [DomainKey], times: IDWindow.Times) async throws -> SectionScan {
+        var window = if let window { window } else { IDWindow(try await timesOfEntries()) }
+        try await window.narrow(to: lists, in: snapshot, times: times)
         self.window = window
         let after = max(position.after, window.after)
         return .reversed(OldestFirstScan(lists, after: after, through: window.through, entries: limits.scanEntries))
     }
 
+    /// Drops the tickets whose own records show that no row of theirs is selected, which saves reading their orders.
+    ///
+    /// Every ticket must be read, because staff can date an offline payment freely. A ticket with a price was paid
+    /// online, at the latest in the commit that last wrote it.
+    private func selectedTickets(among entries: [EntryPage.Entry]) throws -> [EntryPage.Entry] {
+        let earliest = selection.earliestChange?.advanced(by: .zero - IDWindow.margin)
+        guard earliest != nil || selection.admissions != .all else { return entries }
+        return try entries.filter { entry in
+            let stored = try Stored<Ticket>(entry.entry, at: entry.key)
+            let ticket = stored.record
+            if let earliest, ticket.price.amount > 0, stored.version.instant < earliest {
+                return false
+            }
+            return ticket.use.map { selection.admissions.contains($0.at) } ?? (selection.admissions == .all)
+        }
+    }
+
     /// In `all_gifts`, a card gift has the time of its charge, and may have been posted days later.
-    private func timesOfPosting() async throws -> TimeRange {
+    private func timesOfEntries() async throws -> TimeRange {
+        let period = selection.period
         guard table == .allGifts, let end = period.to else { return period }
         let start = period.from ?? Instant(milliseconds: 0)
         let last = try await snapshot.lastSettlement(ofGiftsTo: organization, from: start, before: end)
@@ -190,7 +232,7 @@ struct TableReader: Sendable {
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
         case (.orders(let events), _): try await builder.orders(entries, events: events)
         case (.event(let event), .tickets), (.event(let event), .sales), (.event(let event), .allSales):
-            try await builder.tickets(entries, of: event, in: table, zone)
+            try await builder.tickets(selectedTickets(among: entries), of: event, in: table, zone)
         case (.event(let event), .refunds), (.event(let event), .allRefunds):
             try await builder.refunds(entries, of: event)
         case (.event(let event), .recurringGifts): try await builder.recurringGifts(entries, of: event)

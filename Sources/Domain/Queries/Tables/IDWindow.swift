@@ -1,20 +1,21 @@
 import DomainCore
-import DomainLedger
 import KVStore
 
-/// Finds the ids between which the ledger entries of a period are.
+/// Finds the ids between which the ledger entries, refunds or orders of a period are.
 ///
-/// An entry's id is minted shortly before its commit, so ids follow the time of posting in all accounts. An entry that
-/// was posted well before the period therefore rules out all lower ids, and one that was posted well after it all
-/// higher ids. A binary search finds such entries, and what it has learned from one account shortens the next search.
-struct LedgerWindow: Sendable {
+/// The id of each is minted shortly before its commit, so ids follow time in all lists. An entry from well before the
+/// period therefore rules out all lower ids, and one from well after it all higher ids. A binary search finds such
+/// entries, and its result for one list shortens the search in the next.
+struct IDWindow: Sendable {
+    /// Returns the times of some entries of a list, in order.
+    typealias Times = ([EntryPage.Entry]) async throws -> [Instant]
+
     /// Far more than the time between minting an entry's id and committing it, even across an outage.
-    private static let margin = Duration.hours(24)
+    static let margin = Duration.hours(24)
 
     private var start: Boundary?
     private var end: Boundary?
 
-    /// - Parameter period: The times of posting that are wanted.
     init(_ period: TimeRange) {
         let searched = period.widened(by: Self.margin)
         start = searched.from.map { Boundary(time: $0) }
@@ -26,11 +27,11 @@ struct LedgerWindow: Sendable {
     /// No entry of the period has a higher id.
     var through: UInt64 { end?.later ?? .max }
 
-    /// Narrows the window until it contains few other entries of these histories.
-    mutating func narrow(to lists: [DomainKey], in snapshot: Snapshot) async throws(TransactionError) {
+    /// Narrows the window until it contains few other entries of these lists, whose keys end in an inverted id.
+    mutating func narrow(to lists: [DomainKey], in snapshot: Snapshot, times: Times) async throws {
         for list in lists {
-            try await start?.search(list, in: snapshot)
-            try await end?.search(list, in: snapshot)
+            try await start?.search(list, in: snapshot, times: times)
+            try await end?.search(list, in: snapshot, times: times)
         }
     }
 }
@@ -40,12 +41,12 @@ private struct Boundary: Sendable {
     private static let probeSize = 4
 
     let time: Instant
-    /// The id of an entry that was posted before ``time``, or 0.
+    /// The id of an entry from before ``time``, or 0.
     var earlier: UInt64 = 0
-    /// The id of an entry that was posted at or after ``time``, or the highest number.
+    /// The id of an entry from at or after ``time``, or the highest number.
     var later = UInt64.max
 
-    mutating func search(_ list: DomainKey, in snapshot: Snapshot) async throws(TransactionError) {
+    mutating func search(_ list: DomainKey, in snapshot: Snapshot, times: IDWindow.Times) async throws {
         // The list's entries that remain to be classified have ids above `low` and up to `high`.
         var low = earlier
         var high = later - 1
@@ -53,9 +54,9 @@ private struct Boundary: Sendable {
         while low < high {
             let range = KeyRange(list.appendingNewestFirst(probe).bytes, list.appendingNewestFirst(low).bytes)
             let page = try await snapshot.scan(range, limit: Self.probeSize)
-            for entry in page.entries {
+            for (entry, entryTime) in zip(page.entries, try await times(page.entries)) {
                 let id = ~list.number(following: entry.key)
-                guard try Posting(entry).at.instant >= time else {
+                guard entryTime >= time else {
                     earlier = id
                     break
                 }
