@@ -31,6 +31,11 @@ package final class MemoryBudget: Sendable {
     /// The limit for memory that only saves work. It leaves space for requests that need half of the budget free.
     func staysThreeQuartersFree(with bytes: Int) -> Bool { held + bytes <= limitBytes / 4 }
 
+    /// Reserves memory for a cache. Returns nil unless three quarters of the budget stay free.
+    package func reserveForCache(_ bytes: Int) -> Reservation? {
+        staysThreeQuartersFree(with: bytes) ? reserve(bytes) : nil
+    }
+
     /// Reserves memory for the lifetime of the returned object. Returns nil if the budget is exhausted.
     package func reserve(_ bytes: Int) -> Reservation? { try? reserve(bytes, refusal: "") }
 

@@ -14,21 +14,23 @@ package struct DonorExport: Sendable {
     /// The number of attempts to read a page, a second apart, so that a download survives a change of leader.
     private static let attempts = 20
     /// The approximate memory for one page of rows and its records.
-    private static let pageBytes = 1 << 20
+    private static let reservedBytes = 1 << 20
 
     private let name: String
     private let header: [String]
-    private var reservedBytes = pageBytes
-    /// Returns the rows after a cursor, which is nil for the first page. A nil cell is empty.
-    private let read: @Sendable ([UInt8]?) async throws -> Page<[String?]>
+    /// Creates the reader of one download, which may keep a cache within the budget.
+    private let makeReader: @Sendable (MemoryBudget) -> Reader
 
-    package init(name: String, header: [String], read: @escaping @Sendable ([UInt8]?) async throws -> Page<[String?]>) {
+    /// Returns the rows after a cursor, which is nil for the first page. A nil cell is empty.
+    package typealias Reader = @Sendable ([UInt8]?) async throws -> Page<[String?]>
+
+    package init(name: String, header: [String], read: @escaping Reader) {
         self.name = name
         self.header = header
-        self.read = read
+        makeReader = { _ in read }
     }
 
-    package init(gifts: @escaping DonorLists.Export<ReceivedGift>) {
+    package init(gifts: @escaping DonorLists.GiftExport) {
         name = "gifts"
         header = [
             "Date", "Cause", "Name", "Email", "Postal address", "Amount", "Refunded", "Charged back", "Net", "Currency",
@@ -36,8 +38,10 @@ package struct DonorExport: Sendable {
             "Gift ID", "Donor ID", "Event ID", "Covered fee", "Gateway fee", "Returns", "Receipt number", "Gateway ID",
             "Donation ID", "Payment ID", "Gift Aid", "Value received", "No tax receipt",
         ]
-        read = { try await gifts($0).map(Self.row) }
-        reservedBytes += OfflineDonorCache.maxBytes
+        makeReader = { budget in
+            let read = gifts { budget.reserveForCache($0) }
+            return { try await read($0).map(Self.row) }
+        }
     }
 
     package init(donors: @escaping DonorLists.Export<DonorSummary>) {
@@ -47,7 +51,7 @@ package struct DonorExport: Sendable {
             "Given in other currencies", "Last gift", "Recurring", "Kind", "Donor ID", "First name", "Last name",
             "Company",
         ]
-        read = { try await donors($0).map(Self.row) }
+        makeReader = { _ in { try await donors($0).map(Self.row) } }
     }
 
     private static func row(_ gift: ReceivedGift) -> [String?] {
@@ -98,16 +102,17 @@ package struct DonorExport: Sendable {
     }
 
     package func response(within budget: MemoryBudget) throws -> Response {
-        let reservation = try budget.reserve(responseBytes: reservedBytes)
+        let reservation = try budget.reserve(responseBytes: Self.reservedBytes)
         let headers: HTTPFields = [
             .contentType: "text/csv; charset=utf-8", .cacheControl: "no-store", .xContentTypeOptions: "nosniff",
             .contentDisposition: "attachment; filename=\"\(name).csv\"",
         ]
         let body = ResponseBody { writer in
+            let read = makeReader(budget)
             var rest = ByteBuffer(bytes: SpreadsheetRow.byteOrderMark + SpreadsheetRow.bytes(header))
             var cursor: [UInt8]?
             repeat {
-                let page = try await page(after: cursor)
+                let page = try await page(after: cursor, read)
                 for row in page.items { rest.writeBytes(SpreadsheetRow.bytes(row)) }
                 while rest.readableBytes > 0,
                     let chunk = rest.readSlice(length: min(ResponseBody.partBytes, rest.readableBytes))
@@ -123,7 +128,7 @@ package struct DonorExport: Sendable {
         return Response(status: .ok, headers: headers, body: body)
     }
 
-    private func page(after cursor: [UInt8]?) async throws -> Page<[String?]> {
+    private func page(after cursor: [UInt8]?, _ read: Reader) async throws -> Page<[String?]> {
         for _ in 1..<Self.attempts {
             do {
                 return try await read(cursor)

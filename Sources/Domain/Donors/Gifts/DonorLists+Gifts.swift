@@ -17,23 +17,29 @@ extension DonorLists {
         try await withCurrentConsent(reader(of: organization, filter, for: user), filter, page)
     }
 
-    /// Logs an export, and returns a reader whose pages are all from one snapshot.
+    /// Creates the reader of an export of gifts, given the source of memory for its cache of donors.
+    package typealias GiftExport = @Sendable (@escaping OfflineDonorCache.Reserve) -> Export<ReceivedGift>
+
+    /// Logs an export whose pages are all from one snapshot.
     package func exportGifts(
         of organization: OrganizationID,
         _ filter: ReceivedGiftFilter,
         for user: UserID
-    ) async throws -> Export<ReceivedGift> {
-        var reader = try await reader(of: organization, filter, for: user)
-        reader.offlineDonors = OfflineDonorCache()
+    ) async throws -> GiftExport {
+        let uncached = try await reader(of: organization, filter, for: user)
         try await context.services.recordSensitive(.giftsExported, by: user, for: organization, event: filter.event)
-        let giftAid = try await receipts?.giftAidLookup(of: organization, in: reader.snapshot)
-        return { [reader] cursor in
-            let page = try await withCurrentConsent(reader, filter, PageRequest(limit: 500, after: cursor))
-            guard let covered = try await giftAid?(page.items) else { return page }
-            return page.map { gift in
-                var gift = gift
-                gift.hasGiftAid = covered.contains(gift.id)
-                return gift
+        let giftAid = try await receipts?.giftAidLookup(of: organization, in: uncached.snapshot)
+        return { reserve in
+            var reader = uncached
+            reader.offlineDonors = OfflineDonorCache(reserving: reserve)
+            return { [reader] cursor in
+                let page = try await withCurrentConsent(reader, filter, PageRequest(limit: 500, after: cursor))
+                guard let covered = try await giftAid?(page.items) else { return page }
+                return page.map { gift in
+                    var gift = gift
+                    gift.hasGiftAid = covered.contains(gift.id)
+                    return gift
+                }
             }
         }
     }

@@ -121,6 +121,15 @@ import Testing
         }
     }
 
+    @Test func aSmallExportReservesLittleMemory() async throws {
+        var options = HTTPOptions(host: "127.0.0.1", port: 0)
+        options.heldBytesLimit = 5 << 20
+        try await TestServer(options).test { client async throws in
+            let tess = try await client.user("tess")
+            try await expectEqual(client.send(.get, "/v1/organizations/\(tess.id)/gifts.csv", as: tess).status, 200)
+        }
+    }
+
     @Test func theLedgersExportSkipsImportedGifts() async throws {
         try await DonorScene.run { scene in
             let id = try await scene.give(77, by: scene.client.user("amelie"))
