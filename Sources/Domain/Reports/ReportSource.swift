@@ -3,11 +3,6 @@ package import DomainCore
 package import DomainQueries
 import KVStore
 
-extension FeatureLevel {
-    /// The level from which every node knows the tables `books` and `sales`.
-    static let bookTables: FeatureLevel = 9
-}
-
 /// The query that a report or a schedule runs.
 package enum ReportSource: Hashable, Sendable {
     case builtIn(DefaultReport)

@@ -12,6 +12,7 @@ extension BookEntry {
         subject = line.subject
         method = line.method
         reference = line.reference
+        recordedAt = line.correctedAt
         if line.kind == .gift || line.kind == .tickets || line.kind == .refund {
             fund = line.isSale ? .sales : .gifts
         }

@@ -120,12 +120,16 @@ package struct BookLine: Record, Hashable {
     /// The number of a cheque or invoice, or the bank's reference.
     package internal(set) var reference: String?
     package internal(set) var gatewayID: String?
+    /// When the line was booked, if it changes an offline payment of a closed month.
+    var correctedAt: Instant?
     /// Whether the line concerns tickets. The flag is not stored, but follows from the ledger account or the
     /// ``Booking``.
     package internal(set) var isSale = false
     package var unknownFields = UnknownFields()
 
     package var isTicketRefund: Bool { kind == .refund && isSale }
+    /// Whether the line is an offline gift or sale, or a reversal or refund of one.
+    var isOfOfflinePayment: Bool { asset != .online && [.gift, .tickets, .refund].contains(kind) }
     package var debit: BookAccount { money.amount < 0 ? kind.account : asset }
     package var credit: BookAccount { money.amount < 0 ? asset : kind.account }
 
@@ -163,6 +167,7 @@ package struct BookLine: Record, Hashable {
         method = try reader.text(ifPresent: 8)
         reference = try reader.text(ifPresent: 9)
         gatewayID = try reader.text(ifPresent: 10)
+        correctedAt = try reader.instant(ifPresent: 11)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -176,6 +181,7 @@ package struct BookLine: Record, Hashable {
         writer.text(8, method)
         writer.text(9, reference)
         writer.text(10, gatewayID)
+        writer.instant(11, correctedAt)
     }
 }
 

@@ -32,20 +32,33 @@ private struct BookWindowReader: BookEntrySource {
         period.ledger.filter { selection.fund == nil || selection.fund == Fund(of: $0.account) }
     }
 
+    private var lastSkippedCommit: Timestamp {
+        guard let day = selection.firstLedgerDay?.daysSince1970 else { return period.commits.after }
+        let commit = calendar.lastCommit(throughDay: day - 1, upTo: period.snapshot.timestamp)
+        return min(max(commit, period.commits.after), period.commits.through)
+    }
+
     func openingBalances() async throws -> [BookEntry.Asset: DonorSums] {
         let carried = try await BookSummary(of: period).carried
-        return BookAccount.allCases.filter(\.isCarried).reduce(into: [:]) { balances, account in
-            guard let asset = BookEntry.Asset(account) else { return }
+        var balances: [BookEntry.Asset: DonorSums] = [:]
+        for account in BookAccount.allCases where account.isCarried {
+            guard let asset = BookEntry.Asset(account) else { continue }
             balances[asset] = carried.filter { $0.account == account }.reduce(into: DonorSums()) {
                 $0.add(Money($1.opening, $1.currency))
             }
         }
+        let end = lastSkippedCommit
+        for history in period.ledger where end > period.commits.after {
+            let skipped = try await history.totals(through: end) - history.totals(through: period.commits.after)
+            for (key, sum) in skipped.sums { balances[.online]?.add(Money(Int64(clamping: sum.amount), key.currency)) }
+        }
+        return balances
     }
 
     func window(from start: BookWindow.Bound, about count: Int) async throws -> BookWindow {
         let finalDay = period.days.upperBound.daysSince1970
         let firstDay = max(start.day, period.days.lowerBound.daysSince1970)
-        let after = max(start.commit, period.commits.after)
+        let after = max(start.commit, lastSkippedCommit)
         var lastDay = period.offline?.day(reaching: count, in: firstDay..<finalDay + 1) ?? finalDay
         var through = calendar.lastCommit(throughDay: lastDay, upTo: period.snapshot.timestamp)
         let histories = ledger

@@ -26,12 +26,16 @@ struct Booking: DatedRecord, Hashable {
     }
 
     /// Keeps the lines of closed months, and books their difference from `wanted` on open days.
-    mutating func correct(to wanted: [BookLine], closedThrough lastClosed: CalendarDate?) {
+    ///
+    /// A correction of a closed payment is kept too, and the next one gets its own line, because a scheduled report may
+    /// have listed the first.
+    mutating func correct(to wanted: [BookLine], closedThrough lastClosed: CalendarDate?, at now: Instant) {
         let firstOpen = lastClosed?.adding(days: 1) ?? CalendarDate(daysSince1970: 0)
-        let closed = lines.filter { $0.bookedOn < firstOpen }
+        let kept = lines.filter { $0.bookedOn < firstOpen || $0.correctedAt != nil && !isHistory($0) }
         var open: [BookLine] = []
-        for var line in wanted + closed.compactMap(counterpart) {
+        for var line in wanted + kept.compactMap(counterpart) {
             line.bookedOn = max(line.date, firstOpen)
+            if !kept.isEmpty, line.date < firstOpen, line.isOfOfflinePayment { line.correctedAt = now }
             let same = open.firstIndex {
                 ($0.kind, $0.asset, $0.date, $0.event, $0.subject, $0.money.currency) == (
                     line.kind, line.asset, line.date, line.event, line.subject, line.money.currency
@@ -39,7 +43,7 @@ struct Booking: DatedRecord, Hashable {
             }
             if let same { open[same].add(line) } else { open.append(line) }
         }
-        lines = closed + open.filter { $0.money.amount != 0 }.sorted { $0.bookedOn < $1.bookedOn }
+        lines = kept + open.filter { $0.money.amount != 0 }.sorted { $0.bookedOn < $1.bookedOn }
     }
 
     func isHistory(_ line: BookLine) -> Bool { historyBefore.map { line.date < $0 } ?? false }

@@ -101,7 +101,7 @@ final class Bookkeeper {
         let old = try await stored(id)
         var booking = old ?? Booking(id, of: organization, derived.old)
         booking.historyBefore = historyBefore
-        booking.correct(to: wanted, closedThrough: lastClosed)
+        booking.correct(to: wanted, closedThrough: lastClosed, at: try await txn.now())
         booking.isSummed = true
         if let old, old.isSummed { sums.add(old, inPlaceOf: derived.old, sign: -1) }
         sums.add(booking, inPlaceOf: derived.new, sign: 1)

@@ -58,7 +58,7 @@ package struct BookEntry: Sendable {
     package var method: String?
     /// The number of a cheque or invoice, or the bank's reference.
     package var reference: String?
-    /// When an accrual was booked.
+    /// When the entry was recorded. The books know that only of an accrual and of a change to a closed month.
     package var recordedAt: Instant?
 
     package init(_ kind: Kind, _ money: Money, date: CalendarDate, bookedOn: CalendarDate, origin: Origin) {

@@ -25,6 +25,8 @@ package struct BookSelection: Sendable {
     package let organization: OrganizationID
     /// The days in the books.
     package let days: ClosedRange<CalendarDate>
+    /// The first day whose ledger entries are needed, if that is later than the first of ``days``.
+    package var firstLedgerDay: CalendarDate?
     package var kinds = Set(BookEntry.Kind.allCases)
     /// Nil for all entries, also those without a fund.
     package var fund: Fund?
@@ -37,7 +39,7 @@ package struct BookSelection: Sendable {
 
 /// The entries of a ``BookSelection`` at one snapshot.
 package protocol BookEntrySource: Sendable {
-    /// Returns the balances before the selection's first day, for each asset whose balance the books carry forward.
+    /// Returns the sums of the entries before the selection, for each asset whose balance the books carry forward.
     func openingBalances() async throws -> [BookEntry.Asset: DonorSums]
 
     /// Returns the next entries.

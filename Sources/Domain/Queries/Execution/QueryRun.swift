@@ -121,7 +121,7 @@ package struct QueryRun: Sendable {
     }
 
     /// Returns the balances to which the selected rows add, for each asset whose balance is known. The run must have
-    /// read all rows. A late entry is selected, so the balances equal the closing ones of a schedule's last statement.
+    /// read all rows. A late entry that the run has selected is not in them.
     func openingBalances() async throws -> [BookEntry.Asset: DonorSums] {
         var balances = try await table.books?.source.openingBalances() ?? [.online: DonorSums()]
         for (asset, sums) in earlierRows?.sums ?? [:] {

@@ -94,10 +94,12 @@ struct BookScan: Sendable {
 }
 
 extension BookSelection {
-    /// Selects at least the entries whose rows a query can select within a period.
-    init(for plan: QueryPlan, of organization: OrganizationID, during period: TimeRange) {
+    /// Selects at least the entries whose rows a query can select.
+    init(for plan: QueryPlan, of organization: OrganizationID, rows: RowSelection) {
         // The books count days in the organization's time zone, and a query may have another.
-        self.init(of: organization, days: period.widened(by: .hours(24)).days(in: .utc))
+        func days(of range: TimeRange) -> ClosedRange<CalendarDate> { range.widened(by: .hours(24)).days(in: .utc) }
+        self.init(of: organization, days: days(of: rows.offlinePeriod))
+        firstLedgerDay = days(of: rows.period).lowerBound
         if plan.table == .sales {
             kinds = Set(BookEntry.Kind.returns)
             fund = .sales

@@ -16,12 +16,11 @@ private struct RecordedOfflinePayment {
     /// a correction.
     func movements(in stored: BookEntry) -> [BookEntry] {
         var entry = stored
-        let removedAt = payment.status == .removed ? voidedAt : nil
+        if entry.kind == .correction, entry.money.amount < 0, entry.date == payment.bouncedOn { entry.kind = .bounce }
+        guard entry.recordedAt == nil else { return [entry] }
         switch entry.kind {
         case .gift, .tickets: entry.recordedAt = recordedAt
-        case .correction where entry.money.amount < 0 && entry.date == payment.bouncedOn:
-            entry.kind = .bounce
-            entry.recordedAt = voidedAt
+        case .bounce: entry.recordedAt = voidedAt
         case .refund where entry.money.amount < 0:
             let refunds = payment.refunds.filter { $0.date == entry.date }
             entry.recordedAt = refunds.map(\.recordedAt).max()
@@ -32,7 +31,7 @@ private struct RecordedOfflinePayment {
                 part.recordedAt = refund.recordedAt
                 return part
             }
-        default: entry.recordedAt = removedAt
+        default: entry.recordedAt = payment.status == .removed ? voidedAt : nil
         }
         return [entry]
     }

@@ -27,9 +27,11 @@ extension RowBuilder {
             reservations = try await snapshot.reservations(of: tickets)
         }
         var times = needs(.at) ? try await saleTimes(of: reservations) : [:]
-        // The books have a card payment on the day of its charge.
+        // The books have a card payment on the day of its charge, whose report may have run before it was settled.
+        var settled: [ReservationID: Instant] = [:]
         for sale in reservations where table == .sales {
-            if let charged = sale.onlinePayments.first?.charged { times[sale.id] = charged }
+            guard let charged = sale.onlinePayments.first?.charged else { continue }
+            settled[sale.id] = times.updateValue(charged, forKey: sale.id)
         }
         let returned = hasReturns ? try await returnedAmounts(of: reservations, to: event) : [:]
         let types = needs(.type) ? try await typeNames(tickets.map(\.type).withoutDuplicates(), of: event.id) : [:]
@@ -65,7 +67,7 @@ extension RowBuilder {
             case .id: QueryValue(id: ticket.id)
             case .at:
                 (income.map { zone.startOfDay($0.date) } ?? times[ticket.reservation]).map(QueryValue.time) ?? .null
-            case .recordedAt: income?.recordedAt ?? .null
+            case .recordedAt: income?.recordedAt ?? settled[ticket.reservation].map(QueryValue.time) ?? .null
             case .currency: .text(ticket.price.currency.code)
             case .amount: .money(share(order?.isPricedOffline == true ? order?.total : nil) ?? ticket.price)
             case .returned: .money(returnedOnline)

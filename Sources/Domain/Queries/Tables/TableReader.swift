@@ -57,7 +57,7 @@ struct TableReader: Sendable {
         self.zone = zone
         self.selection = selection
         self.receipts = receipts
-        bookSelection = BookSelection(for: plan, of: organization, during: selection.offlinePeriod)
+        bookSelection = BookSelection(for: plan, of: organization, rows: selection)
         self.openBooks = openBooks
         self.limits = limits
         self.position = position

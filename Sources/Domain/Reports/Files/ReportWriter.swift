@@ -42,7 +42,7 @@ struct ReportWriter: Sendable {
         var scope = QueryScope(organization: report.organization, from: report.from, to: report.to)
         scope.timeZone = report.timeZone
         scope.lateEntries = report.lateEntries
-        scope.sumsOpeningBalance = builtIn == .statement
+        scope.sumsOpeningBalance = builtIn == .statement && isPDF
         query = try queries.start(plan, scope, in: snapshot, limits: limits, after: progress.cursor)
         let format: QueryEncoder.Format = report.format == .csv ? .csv : .json
         encoder =

@@ -73,6 +73,8 @@ import Testing
                 let body = #"{"organizationId": "\#(scene.organization)", "report": "\#(report)", "format": "csv"}"#
                 try await expectContains(scene.post("/v1/reports", body).json["query"].plain, "from all_\(report)")
             }
+            let own = #"{"organizationId": "\#(scene.organization)", "query": "select id from books", "format": "csv"}"#
+            try await expectEqual(scene.post("/v1/reports", own).code, "upgrade-not-finished")
         }
     }
 }

@@ -35,7 +35,8 @@ extension CharityYear {
         expectEqual(Set(examples), Set(predictions.keys), "Each example of the manual needs a prediction.")
         for example in examples {
             let text = example.replacing("'EUR'", with: "'USD'")
-            let body = #"{"organizationId": "\#(scene.organization)", "query": "\#(text)"\#(bounds(of: days))}"#
+            let period = text.contains(":from") ? bounds(of: days) : ""
+            let body = #"{"organizationId": "\#(scene.organization)", "query": "\#(text)"\#(period)}"#
             let result = try await send(.post, "/v1/queries", body).json
             expect(
                 example,

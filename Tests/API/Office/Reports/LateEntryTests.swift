@@ -6,6 +6,7 @@ import ModelStore
 import TestAssertions
 import Testing
 
+@testable import APIOffice
 @testable import APISiteServices
 @testable import APITestSupport
 
@@ -65,6 +66,44 @@ import Testing
             for (schedule, amounts) in [(gifts, []), (sales, ["-7.00"]), (refunds, [])] {
                 try await expectEqual(scene.amounts(of: schedule, on: "2031-03-12"), amounts)
             }
+        }
+    }
+
+    @Test func eachCorrectionOfAClosedMonthIsListedOnce() async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let schedule = try await scene.scheduleDaily("select paid from books", period: "day")
+            let payment = scene.uri + "/offline-payments/" + (try await scene.recordGift(10_000, on: "2031-03-05"))
+            _ = try await scene.report(of: schedule, on: "2031-04-02")
+            try await expectComparison(
+                scene.post(scene.uri + "/closed-months", #"{"month": "2031-03"}"#).status,
+                <,
+                300
+            )
+            for (amount, day, listed) in [(6_000, "03", "-40.00"), (10_000, "04", "40.00")] {
+                try await scene.create(payment + "/correct", #"{"amount": \#(amount)}"#)
+                try await expectEqual(scene.amounts(of: schedule, on: "2031-04-" + day), [listed])
+            }
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-04-05"), [])
+        }
+    }
+
+    @Test func aTicketThatIsSettledAfterTheReportOfItsChargeIsLate() async throws {
+        try await CheckoutScene.run { scene in
+            let body = #"{"name": "Seat", "price": 700}"#
+            let type = try await scene.asOrganizer("/v1/events/\(scene.event)/ticket-types", body).requiredID()
+            let order = #"{"eventId": "\#(scene.event)", "items": [{"ticketTypeId": "\#(type)", "quantity": 1}]}"#
+            let path = "/v1/reservations/" + (try await scene.post("/v1/reservations", order).requiredID())
+            try await scene.pay(scene.post(path + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#, key: "pay"))
+            let reported = scene.server.backend.estimatedNow.instant.advanced(by: .hours(1))
+            try await scene.runJobs(after: .hours(2))
+
+            let organizer = try require(UserID(scene.organizer.id))
+            var scope = QueryScope(organization: .personal(organizer), from: reported)
+            let query = "select paid from sales where at >= :from and at < :to"
+            try await expectEqual(scene.server.platform.queries.run(query, scope, by: organizer).rows.count, 0)
+            scope.lateEntries = LateEntries(from: Instant(milliseconds: 0), to: reported, recordedSince: reported)
+            try await expectEqual(scene.server.platform.queries.run(query, scope, by: organizer).rows.count, 1)
         }
     }
 
