@@ -65,10 +65,19 @@ struct FuzzCommands: FuzzTarget {
         primaryCommit.participants = [[200]]
         primaryCommit.settlements = [CleanupBatch.Settlement(id: id, primary: [5])]
         packed.isPacked = true
+        var puts = TransactionDraft(changes: [[1], [1], [2]].map { .init(key: $0, .put([6])) })
+        puts.isShared = true
+        let shared = OneRoundCommit(
+            epoch: 0,
+            term: Term(1),
+            timestamp: Timestamp(9),
+            deadline: Timestamp(99),
+            draft: puts
+        )
         return [
             .commitOnce(once), .prepare(prepare), .commit(commit), .resolve(id, anchor: [5], .committed(Timestamp(9))),
             .resolve(id, anchor: [5], .rolledBack), .decide(id, primary: [5], now: Timestamp(21), mustEnd: false),
-            .settle(id, primary: [5]), .commitOnce(primaryCommit), .prepare(packed),
+            .settle(id, primary: [5]), .commitOnce(primaryCommit), .prepare(packed), .commitOnce(shared),
             .collect(safePoint: Timestamp(8), records: Timestamp(8), from: [5, 0, 1], limit: 10),
             .reserveTimestamps(below: Timestamp(9)),
             .describe(PartitionDescriptor(id: PartitionID(1), range: KeyRange([1], [100]), epoch: 1)),

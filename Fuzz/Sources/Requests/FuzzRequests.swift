@@ -66,6 +66,9 @@ struct FuzzRequests: FuzzTarget {
         var sizes = history
         sizes.includesEveryWrite = false
         sizes.sizeBoundaries = [Timestamp(3), Timestamp(5)]
+        var puts = TransactionDraft(changes: [[1], [1], [2]].map { .init(key: $0, .put([6])) })
+        puts.isShared = true
+        let shared = OneRoundRequest(id: id, age: age, mintedAt: .zero, epoch: 1, deadline: Timestamp(99), draft: puts)
         return [
             .changes(bounds), .changes(sizes),
             .timestamps(count: 3, clock: 1_000, hasTime: true, term: Term(4)),
@@ -75,7 +78,7 @@ struct FuzzRequests: FuzzTarget {
             .scan(KeyRange([1], [9]), at: Timestamp(8), limit: ScanLimit(entries: 10, valueBytes: 25)),
             .scan(KeyRange([1], [9]), at: Timestamp(8), limit: .counting),
             .revisionRead(RevisionRead(keys: [namespace + [1, 7], namespace + [2, 8]], floor: Timestamp(6))),
-            .commitOnce(once), .prepare(prepare), .commit(commit),
+            .commitOnce(once), .commitOnce(shared), .prepare(prepare), .commit(commit),
             .resolve(id, anchor: [5], .committed(Timestamp(9))), .resolve(id, anchor: [5], .rolledBack),
             .decide(id, primary: [5], mustEnd: true), .settle(id, primary: [5]), .changes(changes),
             .changes(history), .scan(KeyRange([1], [9]), at: Timestamp(8), limit: reversed),

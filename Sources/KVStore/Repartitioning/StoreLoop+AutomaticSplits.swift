@@ -16,7 +16,7 @@ struct LoadSample {
     }
 
     mutating func note(_ request: PartitionRequest) {
-        if request.commitCount > 1, case .commitOnce(let shared) = request {
+        if request.isShared, case .commitOnce(let shared) = request {
             for put in shared.draft.parts.changes { note(Array(put.key)) }
             return
         }

@@ -124,12 +124,12 @@ extension Transactions {
     /// Gives each put of a failed shared draft an outcome of its own.
     private func separate(_ puts: [QueuedPut], after error: TransactionError) {
         switch error {
-        case .unknown, .noLeader, .overloaded, .stopping, .timeIsLate, .snapshotTooOld:
+        case .unknown, .noLeader, .overloaded, .diskFull, .stopping, .timeIsLate, .snapshotTooOld:
             for put in puts { finish(put, .failure(error)) }
-        case .refused, .conflict, .diskFull, .invalid, .unreadable:
+        case .refused, .conflict, .invalid, .unreadable:
             // One of the keys may be the cause, so the error is not for the callers of the others.
             guard loop.ticks < puts[0].lastTick else {
-                for put in puts { finish(put, .failure(error == .diskFull ? error : .interrupted)) }
+                for put in puts { finish(put, .failure(.interrupted)) }
                 return
             }
             counts.separatedPuts += puts.count

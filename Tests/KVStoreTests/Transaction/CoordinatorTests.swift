@@ -50,6 +50,25 @@ import Testing
         }
     }
 
+    @Test(arguments: [.died(key: [1]), .timedOut(key: [1]), .copiesTooMuch, .unreadable("")] as [PartitionResponse])
+    func aSharedDraftIsFencedBeforeItsPutsAreSentAlone(refusal: PartitionResponse) throws {
+        let shared = draft(.put("a", "1"), .put("b", "2")).shared
+        let attempt = TransactionAttempt(id: 7, age: age(1))
+        var coordinator = Coordinator(shared, attempt)
+        _ = coordinator.begin(
+            try require(TwoPartitions().shares(of: shared, attempt)),
+            home: Self.left,
+            mintedAt: LogIndex(3),
+            expires: 50,
+            deadline: 1_000,
+            primaryPrepares: false
+        )
+        let fence = PartitionRequest.decide(attempt.id, primary: bytes("a"), mustEnd: true)
+        expectEqual(coordinator.received(refusal, by: Self.left, isCertain: true), [.send(Self.left, fence)])
+        let ending = coordinator.received(.outcome(.rolledBack), by: Self.left, isCertain: true)
+        expectEqual(ending, [.finish(.failed(.interrupted)), .end])
+    }
+
     /// Advances a two-partition transaction until its commit is sent.
     private func committing() -> Coordinator {
         var (coordinator, _) = begun("a", "x")

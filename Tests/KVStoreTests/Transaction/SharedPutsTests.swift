@@ -98,6 +98,26 @@ import Testing
         try expectEqual(["a", "b"].map { try started.latest(Self.key($0))?.version }, versions)
     }
 
+    /// The holder of a latch waits only for its timestamp and the log, and separate puts would add to their load.
+    @Test func aSlowLatchDoesNotSeparateThePuts() throws {
+        let started = try StartedCluster(partitions: 2)
+        defer { started.cluster.end() }
+        let cluster = started.cluster
+        // The leaders are spread first.
+        cluster.run(milliseconds: 5_000)
+        let partition = try require(cluster.loop(1).routing.partition(of: Self.key("a")))
+        let loop = cluster.loop(try require(cluster.loop(1).leader(of: partition)).rawValue)
+        cluster.loses = { if case .raft(let envelope) = $0, case .append = envelope.message { true } else { false } }
+        let deletion = TransactionDraft(changes: [.init(key: Self.key("a"), .delete)])
+        loop.commit(deletion, loop.transactionAttempt(age: nil), patience: .seconds(5)) { _ in }
+        let turn = Turn([Self.put("a", "1"), Self.put("b", "2")], at: loop)
+        cluster.run(milliseconds: 200)
+        cluster.loses = { _ in false }
+        _ = try turn.versions(in: cluster)
+        expectComparison(loop.transactionCounts.waits, >, 0)
+        expectEqual(loop.transactionCounts.separatedPuts, 0)
+    }
+
     /// The node that coordinates the puts hears nothing, while the others commit them.
     @Test func putsWithAnUnknownOutcomeAreNotSentAgain() throws {
         let started = try StartedCluster(partitions: 2)

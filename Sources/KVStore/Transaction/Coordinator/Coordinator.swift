@@ -22,6 +22,8 @@ struct Coordinator: Hashable {
     let attempt: TransactionAttempt
     /// The draft, until `begin` moves it into the requests.
     private var draft: TransactionDraft
+    /// See ``TransactionDraft/isShared``.
+    private let isShared: Bool
     private var phase = Phase.routing
     private var parts: [Part] = []
     private var primary: [UInt8] = []
@@ -92,6 +94,7 @@ struct Coordinator: Hashable {
     init(_ draft: TransactionDraft, _ attempt: TransactionAttempt) {
         self.draft = draft
         self.attempt = attempt
+        isShared = draft.isShared
     }
 
     var isOver: Bool { phase == .over }
@@ -228,9 +231,9 @@ struct Coordinator: Hashable {
             return report(.failed(failure(of: response))) + finished()
         case .expired:
             return report(.failed(.unknown)) + finished()
-        case .died:
-            // The lock may be gone long before the deadline, and a duplicate could then commit on a restarted node.
-            tentativeError = failure(of: response)
+        case _ where isShared && response.mayConcernOneKey:
+            // The puts will be sent alone, so no duplicate of their draft may commit later on a restarted node.
+            tentativeError = .interrupted
             return fence()
         default:
             if isCertain { return report(.failed(failure(of: response))) + finished() }
@@ -428,6 +431,16 @@ struct Coordinator: Hashable {
         case .outdated(let key), .blocked(let key, _), .needsNewerTimestamp(let key): .conflict(key: key)
         case .tooOld: .snapshotTooOld
         case .wrongPartition, .wrongTerm, .tooLate, .rolledBack, .pending, .committed, .prepared, .done: .interrupted
+        }
+    }
+}
+
+extension PartitionResponse {
+    /// Whether a leader has refused a request without its log, for a reason that one of the keys may have caused.
+    fileprivate var mayConcernOneKey: Bool {
+        switch self {
+        case .died, .timedOut, .copiesTooMuch, .unreadable: true
+        default: false
         }
     }
 }

@@ -13,7 +13,8 @@ extension Participant {
     /// Makes a step wait until a transaction is resolved.
     mutating func wait(_ number: UInt64, for holder: IntentHolder, at key: [UInt8], _ claims: Claims, _ now: NodeTime) {
         let isYounger = requests[number]?.age.map { holder.age < $0 } ?? false
-        begin(number, at: key, claims, mayDie: isYounger, now)
+        let isShared = requests[number]?.body.isShared == true
+        begin(number, at: key, claims, mayDie: isYounger || isShared, now)
         waitingForTransaction[holder.id, default: []].append(number)
         holders[holder.id] = HeldAt(holder: holder, key: key)
     }
@@ -24,10 +25,9 @@ extension Participant {
         request.stage = .waiting
         request.waitsSince = now.tick
         request.key = key
-        // A one-round transaction holds nothing while it waits, so it cannot deadlock.
-        request.mayDie = mayDie && request.body.mayHoldIntents
-        // The puts of a shared draft must not wait long for the key of one of them. Each is then sent alone.
-        if request.body.commitCount > 1 { request.mayDie = true }
+        // A one-round transaction holds nothing while it waits, so it cannot deadlock. A shared draft gives up all the
+        // same, because its puts must not wait long for the key of one of them.
+        request.mayDie = mayDie && (request.body.mayHoldIntents || request.body.isShared)
         requests[number] = request
         if !queue.holds(number) { queue.acquire(claims, for: number) }
         nextDeadline = min(nextDeadline, deadlineTick(request))

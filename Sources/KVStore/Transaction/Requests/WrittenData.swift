@@ -48,5 +48,8 @@ extension PartitionRequest {
         if case .commitOnce(let commit) = self { commit.draft.commitCount } else { 1 }
     }
 
+    /// Whether the request has a shared draft.
+    var isShared: Bool { commitCount > 1 }
+
     var isBulkWrite: Bool { draftBytes >= 64 << 10 }
 }
