@@ -20,7 +20,7 @@ import Testing
             "locks guessed", "locks guessed wrongly", "releases guessed", "mutexes guessed", "mutexes guessed wrongly",
             "deletes guessed", "deletes guessed wrongly",
         ]
-        runner.run(seeds: 1...TestTier.choose(short: 12, long: 200), covering: required)
+        runner.run(seeds: 1...200, atLeast: TestTier.choose(short: 12, long: 200), covering: required)
     }
 
     @Test func leasesLocksAndWatchesMeetTheirDeadlinesUnderBusyWriters() {

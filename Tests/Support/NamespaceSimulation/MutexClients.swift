@@ -59,7 +59,7 @@ struct MutexClients {
         let nodes = connection.cluster.nodes
         let node = connection.percent(85) ? nodes[session % nodes.count] : nil
         do {
-            try await connection.call(node) { try await body($0.service.open(connection.name)) }
+            try await connection.open(on: node) { view, _ in try await body(view) }
         } catch is Unavailable {}
     }
 

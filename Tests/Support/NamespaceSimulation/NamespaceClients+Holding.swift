@@ -8,19 +8,41 @@ extension NamespaceClients {
         let key = Array("e/\(index)".utf8)
         while connection.isFaultPhase {
             let ttl = Int64(connection.pick([1, 1, 2]))
-            var sentAt = Duration.zero
-            let lease = try await connection.persist {
-                sentAt = connection.elapsed
-                return try await connection.grantLease(ttlSeconds: ttl)
-            }
-            history.withLock { $0.leases[lease] = .init(guaranteedUntil: sentAt + .seconds(ttl)) }
-            count("leases")
+            let lease = try await grantLease(ttlSeconds: ttl)
             try await withThrowingTaskGroup(of: Void.self) { group in
                 group.addTask { try await self.untilEnd(of: lease) { try await self.renew(lease, ttlSeconds: ttl) } }
                 group.addTask { try await self.untilEnd(of: lease) { try await self.work(with: lease, key) } }
                 for try await _ in group {}
             }
         }
+    }
+
+    /// Takes and releases ``quietLock`` in quick succession. A node only guesses that a lock is free if it has recently
+    /// seen its only holder leave, which seldom happens to the contended locks.
+    func retakeLock(pausingUpTo milliseconds: Int) async throws {
+        while connection.isFaultPhase {
+            let lease = try await grantLease(ttlSeconds: 4)
+            try await untilEnd(of: lease) {
+                while connection.isFaultPhase {
+                    try await connection.pause(upTo: milliseconds)
+                    let wait = Duration.seconds(connection.draw(2))
+                    guard let (token, tenure) = try await acquire(Self.quietLock, lease, wait: wait) else { continue }
+                    try await write(under: Self.quietLock, token)
+                    try await release(Self.quietLock, token, tenure: tenure)
+                }
+            }
+        }
+    }
+
+    private func grantLease(ttlSeconds: Int64) async throws -> LeaseID {
+        var sentAt = Duration.zero
+        let lease = try await connection.persist {
+            sentAt = connection.elapsed
+            return try await connection.grantLease(ttlSeconds: ttlSeconds)
+        }
+        history.withLock { $0.leases[lease] = .init(guaranteedUntil: sentAt + .seconds(ttlSeconds)) }
+        count("leases")
+        return lease
     }
 
     private func untilEnd(of lease: LeaseID, _ body: () async throws -> Void) async throws {
@@ -88,14 +110,8 @@ extension NamespaceClients {
             return count("locks refused")
         }
         count("locks")
-        func write() async throws {
-            var request = TransactionRequest(timeout: .seconds(2))
-            request.lockChecks = [(name, token)]
-            request.writes = [put(name)]
-            if try await commitUnlessConflicting(request) { count("fenced writes") }
-        }
         for _ in 0..<connection.pick([1, 1, 1, 2, 20]) where connection.isFaultPhase {
-            try await write()
+            try await write(under: name, token)
             try await connection.pause(upTo: 250)
         }
         if connection.percent(20), try await acquire(name, lease, wait: .zero)?.token != token {
@@ -105,18 +121,29 @@ extension NamespaceClients {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { [self] in
                 try await connection.pause(upTo: 10)
-                try await connection.persist { try await connection.unlock(name, token: token) }
-                let timestamp = try await newTimestamp()
-                history.withLock { $0.tenures[tenure].releasedBy = timestamp }
+                try await release(name, token, tenure: tenure)
             }
             do {
                 try await connection.pause(upTo: 20)
-                if connection.percent(50) { try await write() }
+                if connection.percent(50) { try await write(under: name, token) }
             } catch let error as ServiceError where error.code == .staleToken {
                 count("released tokens refused")
             }
             try await group.waitForAll()
         }
+    }
+
+    private func write(under name: [UInt8], _ token: Timestamp) async throws {
+        var request = TransactionRequest(timeout: .seconds(2))
+        request.lockChecks = [(name, token)]
+        request.writes = [put(name)]
+        if try await commitUnlessConflicting(request) { count("fenced writes") }
+    }
+
+    private func release(_ name: [UInt8], _ token: Timestamp, tenure: Int) async throws {
+        try await connection.persist { try await connection.unlock(name, token: token) }
+        let timestamp = try await newTimestamp()
+        history.withLock { $0.tenures[tenure].releasedBy = timestamp }
     }
 
     /// Returns the token and the index of its tenure, or nil if another lease holds the lock.

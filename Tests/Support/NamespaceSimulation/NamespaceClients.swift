@@ -7,7 +7,7 @@ import Synchronization  // impure: locks only
 ///     a/0 … b/4     written by everybody, with and without leases and TTLs
 ///     c/0 … c/2     counters
 ///     e/0 …         one for each holder, with its lease
-///     f/0, f/1      written under the locks of the same names
+///     f/0 … f/2     written under the locks of the same names
 ///     m/100 …       written and deleted by the hundred
 package final class NamespaceClients: Sendable {
     let connection: any NamespaceConnection
@@ -19,6 +19,8 @@ package final class NamespaceClients: Sendable {
     static let shared = ["a", "b"].flatMap { group in (0..<5).map { Array("\(group)/\($0)".utf8) } }
     static let counters = (0..<3).map { Array("c/\($0)".utf8) }
     static let locks = (0..<2).map { Array("f/\($0)".utf8) }
+    /// A lock that is usually free.
+    static let quietLock = Array("f/2".utf8)
     private static let writers = 2
     private static let holders = 4
     private static let watchers = 5
@@ -66,6 +68,7 @@ package final class NamespaceClients: Sendable {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for _ in 0..<Self.writers { group.addTask { try await self.write() } }
             for index in 0..<Self.holders { group.addTask { try await self.hold(as: index) } }
+            for pause in [50, 3_000] { group.addTask { try await self.retakeLock(pausingUpTo: pause) } }
             group.addTask { try await self.compareListings() }
             for try await _ in group {}
         }

@@ -97,7 +97,7 @@ struct SimulatedConnection: NamespaceConnection {
     /// Most requests for a lock or its release begin with a guess, as on the fast path. The others go to the router.
     func lock(_ name: [UInt8], lease: LeaseID, wait: Duration) async throws -> Timestamp {
         let isDirect = percent(70)
-        let token = try await open(wait: wait) { view, _ in
+        let token = try await open(on: node(for: name), wait: wait) { view, _ in
             let guessed: LockRequest? = try await guess("locks") { reply in
                 isDirect ? view.beginLock(name, lease: lease, value: [], trace: "", reply: reply) : nil
             }
@@ -110,12 +110,17 @@ struct SimulatedConnection: NamespaceConnection {
 
     func unlock(_ name: [UInt8], token: Timestamp) async throws {
         let isDirect = percent(70)
-        try await open { view, _ in
+        try await open(on: node(for: name)) { view, _ in
             let guessed: Timestamp? = try await guess("releases") { reply in
                 isDirect ? view.beginUnlock(name, token: token, trace: "", reply: reply) : nil
             }
             if guessed == nil { try await view.unlock(name, token: token) }
         }
+    }
+
+    /// Most requests for the quiet lock go to one node, which can then guess its state. Nil stands for any node.
+    private func node(for lock: [UInt8]) -> NodeID? {
+        lock == NamespaceClients.quietLock && percent(80) ? cluster.nodes.first : nil
     }
 
     /// Waits for a commit that rests on the node's guess, and counts it under `kind`.
@@ -139,10 +144,11 @@ struct SimulatedConnection: NamespaceConnection {
     // MARK: Delivery
 
     func open<Response: Sendable>(
+        on target: NodeID? = nil,
         wait: Duration = .zero,
         _ body: @escaping @Sendable (NamespaceView, SimulatedNode) async throws -> Response
     ) async throws -> Response {
-        try await call(wait: wait) { try await body($0.service.open(name), $0.host) }
+        try await call(target, wait: wait) { try await body($0.service.open(name), $0.host) }
     }
 
     /// - Parameter target: Nil for a random node.
