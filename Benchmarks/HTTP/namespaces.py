@@ -109,25 +109,25 @@ class Measurement:
     def run(self, target: Target, workload: str, clients: int, seconds: float) -> Figures:
         """Returns the generator's figures and the processor time, or nothing if the run failed."""
 
-        def processor_seconds() -> tuple[float, float]:
+        def generator_seconds() -> float:
             usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-            nodes = sum(clusters.processor_seconds(node.pid) for node in target.peer.processes.values())
-            return nodes, usage.ru_utime + usage.ru_stime
+            return usage.ru_utime + usage.ru_stime
 
+        processes = ",".join(str(node.pid) for node in target.peer.processes.values())
         load = [f"-endpoints={target.endpoints()}", f"-clients={clients}", f"-duration={seconds}s", workload]
         environment = untyped_peers.environment() | {"GALA_TOKEN": target.token}
-        before = processor_seconds()
+        before = generator_seconds()
         try:
-            command = [str(PROGRAM), *target.flags, *load]
+            command = [str(PROGRAM), *target.flags, f"-processes={processes}", *load]
             output = subprocess.check_output(command, env=environment, timeout=seconds + 90)
         except subprocess.SubprocessError as error:
             print(f"{target.label}: {error}", file=sys.stderr)
             self.has_failed = True
             return {}
         figures: Figures = json.loads(output)
-        nodes, generator = (1e6 * (now - then) for now, then in zip(processor_seconds(), before, strict=True))
+        generator = 1e6 * (generator_seconds() - before)
         count = figures.get("count", 1)
-        return figures | {"nodes": nodes / count, "generator": generator / count}
+        return figures | {"nodes": figures["nodes"] / count, "generator": generator / count}
 
     def compare(self, title: str, targets: list[Target], workload: str, clients: int, seconds: float) -> None:
         """Prints a row for each target. The ratios are to the first one, and are taken within each round."""

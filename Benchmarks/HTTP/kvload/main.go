@@ -57,7 +57,10 @@ func main() {
 	}
 	// The nodes need the processor more than this program needs a small heap.
 	debug.SetGCPercent(400)
-	must(json.NewEncoder(os.Stdout).Encode(workload()))
+	nodesTimeAtStart = nodesTime()
+	result := workload()
+	result["nodes"] = float64((nodesTime() - nodesTimeAtStart).Microseconds())
+	must(json.NewEncoder(os.Stdout).Encode(result))
 }
 
 // connect returns a client of a node; node 0 is the leader.

@@ -52,9 +52,10 @@ func saturate(request func(c client, key string)) figures {
 	return repeat(func(index int) { request(all[index], keyOf(rand.Intn(keyCount))) })
 }
 
-// repeat has each client repeat a step for the duration.
+// repeat has each client repeat a step for the duration. The nodes' earlier work, such as connecting, does not count.
 func repeat(step func(index int)) figures {
 	latencies := make([][]time.Duration, *clients)
+	nodesTimeAtStart = nodesTime()
 	began := time.Now()
 	inParallel(*clients, *clients, func(index int) {
 		for start := time.Now(); start.Sub(began) < *duration; start = time.Now() {
