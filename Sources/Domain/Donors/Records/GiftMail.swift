@@ -14,7 +14,8 @@ import KVStore
 struct GiftMail {
     private enum Subject {
         case donation(Donation)
-        case refund(Refund)
+        /// A refund, with the shares whose money it returns.
+        case refund(Money, [Gift.Allocation])
         case recurringGift(NotifiedShares)
     }
 
@@ -34,7 +35,11 @@ struct GiftMail {
                 let named = NamedGift(stored)
             else { return nil }
             gift = named
-            subject = refund.map(Subject.refund) ?? .donation(stored.record)
+            if let refund {
+                subject = .refund(refund.money, try await Self.shares(of: refund, from: stored.record, snapshot))
+            } else {
+                subject = .donation(stored.record)
+            }
         case "recurring-gift":
             guard let series = try await snapshot.recurringGift(RecurringGiftID(record.id), of: notification.user),
                 let named = NamedGift(series.record)
@@ -64,6 +69,32 @@ struct GiftMail {
         }
     }
 
+    /// Money that is sent again is that of the payment's withheld refunds, and the refund of a late charge returns the
+    /// whole donation. No event funds either, so they have no shares of their own.
+    private static func shares(
+        of refund: Refund,
+        from donation: Donation,
+        _ snapshot: Snapshot
+    ) async throws -> [Gift.Allocation] {
+        var origins = [refund]
+        if refund.isResend {
+            let withheld = try await snapshot.refunds(to: refund.payer).collect().map(\.record).filter {
+                $0.payment == refund.payment && $0.isWithheld && !$0.isResend
+            }
+            // The list begins with the newest. Refunds beyond the amount have been sent again before.
+            origins = []
+            var missing = refund.money.amount
+            for origin in withheld where missing > 0 {
+                origins.append(origin)
+                missing -= origin.money.amount
+            }
+        }
+        let shares = origins.flatMap(\.shares).compactMap { share in
+            share.event.map { Gift.Allocation(event: $0, amount: share.amount) }
+        }
+        return shares.isEmpty ? donation.shares : shares
+    }
+
     /// Groups organizations by their corrected address, which is nil for those that have none.
     private func groups(
         of organizations: Set<OrganizationID>,
@@ -85,19 +116,20 @@ struct GiftMail {
     /// Returns nil if the notification reports nothing about the shares of these events.
     private func arguments(limitedTo events: [Event]) -> [NoticeArgument]? {
         let shares: [Gift.Allocation]
-        let currency: Currency
+        let money: Money
         switch subject {
         case .recurringGift(let notified): return notified.arguments(of: notification, limitedTo: events)
-        case .donation(let donation):
-            shares = donation.legs.map { Gift.Allocation(event: $0.event, amount: $0.amount) }
-            currency = donation.currency
-        case .refund(let refund):
-            shares = refund.shares.compactMap { share in share.event.map { .init(event: $0, amount: share.amount) } }
-            currency = refund.money.currency
-            // Money that is sent again belongs to the payment, and no longer to any share.
-            if shares.isEmpty { return notification.facts }
+        case .donation(let donation): (money, shares) = (donation.total, donation.shares)
+        case .refund(let refunded, let returned): (money, shares) = (refunded, returned)
         }
         let own = shares.filter { share in events.contains { $0.id == share.event } }
-        return own.isEmpty ? nil : notification.facts.limited(to: own, of: events, in: currency)
+        if own.isEmpty { return nil }
+        // If the payer has got a part back in another way, the remainder cannot be divided among the shares.
+        let isRemainder = money.amount < shares.reduce(0) { $0 + $1.amount }
+        return isRemainder ? notification.facts : notification.facts.limited(to: own, of: events, in: money.currency)
     }
+}
+
+extension Donation {
+    fileprivate var shares: [Gift.Allocation] { legs.map { Gift.Allocation(event: $0.event, amount: $0.amount) } }
 }
