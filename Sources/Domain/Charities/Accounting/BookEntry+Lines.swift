@@ -43,6 +43,9 @@ extension Booking {
                 entry.recordedAt = time
             } else if index != receipt || line.money.amount < 0 {
                 entry.kind = .correction
+                // A payment that has moved from a closed month to an open day was recorded with its reversal.
+                entry.recordedAt =
+                    line.correctedAt ?? lines.last { $0.kind == line.kind && $0.correctedAt != nil }?.correctedAt
             }
             return [entry]
         }

@@ -39,14 +39,16 @@ extension OfflineSale {
 extension Sale {
     /// Returns the income of an order that is paid offline or in parts, oldest first. Any chargebacks are shown with
     /// the latest card payment.
-    func income(in zone: NamedTimeZone) -> [OfflineIncome] {
+    ///
+    /// - Parameter settled: The times at which card payments were settled. Any other counts as recorded at its charge.
+    func income(in zone: NamedTimeZone, settled: [TransferID: Instant]) -> [OfflineIncome] {
         let cards = reservation.cardParts.map { part in
             let chargedBack = part == reservation.cardParts.last ? returns.chargedBack : 0
             return OfflineIncome(
                 date: zone.date(at: part.charged ?? reservation.made),
                 paid: Money(part.amount, reservation.currency),
                 paidBack: Money(part.refunded + chargedBack, reservation.currency),
-                recordedAt: part.charged.map(QueryValue.time) ?? .null
+                recordedAt: (settled[part.transfer] ?? part.charged).map(QueryValue.time) ?? .null
             )
         }
         return (offlinePayments.flatMap(\.income) + cards).sorted { $0.date < $1.date }

@@ -46,7 +46,8 @@ extension RowBuilder {
         }
         let named = tickets.map { ticket in sales[ticket.reservation].map { ticket.namedHolder(soldBy: $0) } }
         let holders = needs(.holder) ? try await names(of: named) : []
-        let incomes = listsPayments ? orders.mapValues { $0.income(in: zone) } : [:]
+        let settledParts = table == .sales && needs(.recordedAt) ? try await cardPartTimes(of: ordered) : [:]
+        let incomes = listsPayments ? orders.mapValues { $0.income(in: zone, settled: settledParts) } : [:]
         let items = tickets.indices.flatMap { index -> [(index: Int, income: OfflineIncome?, isFirst: Bool)] in
             let own = incomes[tickets[index].reservation] ?? []
             return own.isEmpty ? [(index, nil, true)] : own.indices.map { (index, own[$0], $0 == 0) }
@@ -98,6 +99,12 @@ extension RowBuilder {
         let transfers = try await snapshot.transfers(sales.map(\.1))
         for (sale, transfer) in zip(sales, transfers) { times[sale.0] = transfer.version.instant }
         return times
+    }
+
+    /// Returns the time of the transfer of each card payment for a part of an order.
+    private func cardPartTimes(of orders: [Reservation]) async throws(TransactionError) -> [TransferID: Instant] {
+        let ids = orders.flatMap(\.cardParts).map(\.transfer)
+        return Dictionary(uniqueKeysWithValues: zip(ids, try await snapshot.transfers(ids).map(\.version.instant)))
     }
 
     private func typeNames(

@@ -85,6 +85,9 @@ import Testing
                 try await expectEqual(scene.amounts(of: schedule, on: "2031-04-" + day), [listed])
             }
             try await expectEqual(scene.amounts(of: schedule, on: "2031-04-05"), [])
+            // The schedule has already reported on the payment's new day.
+            try await scene.create(payment + "/correct", #"{"date": "2031-04-02"}"#)
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-04-06").sorted(), ["-100.00", "100.00"])
         }
     }
 
