@@ -38,8 +38,8 @@ package struct QueryResult: Sendable {
     package let formatter: QueryFormatter
 
     package func encoded(as format: QueryEncoder.Format) -> [UInt8] {
-        let encoder = QueryEncoder(format, columns: columns, warnings: warnings, at: at, formatter: formatter)
-        return encoder.header() + encoder.encode(rows, after: 0) + encoder.footer()
+        let encoder = QueryEncoder(format, columns: columns, at: at, formatter: formatter)
+        return encoder.header(warnings: warnings) + encoder.encode(rows, after: 0) + encoder.footer()
     }
 }
 

@@ -52,9 +52,11 @@ import Testing
             let query = "select id from all_gifts where \(test)"
             let result = try await world.queries.run(query, world.scope, by: world.owner)
             expectEqual(result.warnings.map(\.detail), details, "\(test)")
-            let report = try await world.request(query)
+            let report = try await world.request(query, .json)
             try await world.runReportJobs()
             try await expectEqual(world.report(report).warnings.map(\.detail), details, "\(test)")
+            let file = String(decoding: try await world.file(report), as: UTF8.self)
+            expectEqual(details.filter { file.contains($0) }, details, "\(test)")
         }
     }
 

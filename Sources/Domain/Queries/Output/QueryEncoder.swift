@@ -14,25 +14,17 @@ package struct QueryEncoder: Sendable {
 
     private let format: Format
     private let columns: [QueryColumn]
-    private let warnings: [QueryWarning]
     private let timestamp: Timestamp
     private let csv: CSVWriter
 
-    package init(
-        _ format: Format,
-        columns: [QueryColumn],
-        warnings: [QueryWarning] = [],
-        at timestamp: Timestamp,
-        formatter: QueryFormatter
-    ) {
+    package init(_ format: Format, columns: [QueryColumn], at timestamp: Timestamp, formatter: QueryFormatter) {
         self.format = format
         self.columns = columns
-        self.warnings = warnings
         self.timestamp = timestamp
         csv = CSVWriter(formatter: formatter)
     }
 
-    package func header() -> [UInt8] {
+    package func header(warnings: [QueryWarning] = []) -> [UInt8] {
         ByteWriter.array { bytes in
             guard format == .json else {
                 bytes.append(CSVWriter.byteOrderMark)

@@ -102,7 +102,7 @@ struct ReportWorker {
         if isStepwise { limits.scanEntries = 8 }
         var writer = try suspended ?? ReportWriter(report, reports.queries, in: snapshot, limits: limits)
         var deadline = began.advanced(by: ReportLimits.workingTime - .milliseconds(report.workedMilliseconds))
-        while let batch = try await writer.query.next() {
+        while let batch = try await writer.nextBatch(of: report) {
             try Task.checkCancellation()
             guard now < deadline else { throw ReportFailure.tooSlow }
             for start in stride(from: 0, to: batch.rows.count, by: Self.rowsPerGroup) {

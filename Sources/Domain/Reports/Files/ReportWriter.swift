@@ -45,20 +45,17 @@ struct ReportWriter: Sendable {
         scope.sumsOpeningBalance = builtIn == .statement && isPDF
         query = try queries.start(plan, scope, in: snapshot, limits: limits, after: progress.cursor)
         let format: QueryEncoder.Format = report.format == .csv ? .csv : .json
-        encoder =
-            isPDF
-            ? nil
-            : QueryEncoder(
-                format,
-                columns: plan.columns,
-                warnings: report.warnings,
-                at: snapshot.timestamp,
-                formatter: query.formatter
-            )
-        if progress.cursor == nil, let encoder { buffer = encoder.header() }
+        encoder = isPDF ? nil : QueryEncoder(format, columns: plan.columns, at: at, formatter: query.formatter)
     }
 
     var isPDF: Bool { encoder == nil }
+
+    /// Returns the query's next batch. It begins the file with the first, because only then are all warnings known.
+    mutating func nextBatch(of report: Report) async throws -> QueryBatch? {
+        let batch = try await query.next()
+        if progress.cursor == nil, let encoder { buffer = encoder.header(warnings: report.warnings + query.warnings) }
+        return batch
+    }
 
     mutating func append(_ rows: [[QueryValue]]) throws(ReportFailure) {
         if let encoder {
