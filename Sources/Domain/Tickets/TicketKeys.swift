@@ -58,7 +58,7 @@ package enum TicketKeys {
         DomainKey(.reservationHolders, in: id.bucket).appending(id)
     }
 
-    static func reservations(of event: EventID) -> DomainKey {
+    package static func reservations(of event: EventID) -> DomainKey {
         DomainKey(.reservationsOfEvents, in: Bucket(of: event)).appending(event)
     }
 
@@ -118,7 +118,7 @@ package enum TicketKeys {
     }
 
     /// Returns the key prefix of all scans of an event, or of the scans that need review.
-    static func checkIns(at event: EventID, isFlagged: Bool = false) -> DomainKey {
+    package static func checkIns(at event: EventID, isFlagged: Bool = false) -> DomainKey {
         DomainKey(isFlagged ? .flaggedCheckIns : .checkIns, in: Bucket(of: event)).appending(event)
     }
 }

@@ -11,6 +11,8 @@ import Testing
 @Suite struct QueryPeriodTests {
     private static let days = 60
     private static let firstDay = CalendarDate(daysSince1970: 20_904)
+    /// No period or event can be derived from a test that this follows, and it selects no row.
+    private static let fullScan = " or at is null"
 
     /// Gives online and by cheque on each day from 2027-03-27. The cheques are recorded in no order, and the gateway
     /// confirms some cards three days late.
@@ -40,6 +42,40 @@ import Testing
         for step in 0..<days {
             let day = firstDay.adding(days: step * 7 % days)
             try await world.recordCheque(100, to: events[step % 2], on: day.description)
+        }
+        return world
+    }
+
+    /// Sells and scans tickets on each day. The first event sells for two thirds of the time, the second throughout,
+    /// and the third at the end. Staff orders are paid long after they were made, or with a much earlier cheque.
+    private static func ticketWorld() async throws -> QueryFixture {
+        let world = try await QueryFixture()
+        var seats: [(event: EventID, type: TicketTypeID)] = []
+        for name in ["Spring", "Series", "Summer"] {
+            let event = try await world.event(name)
+            seats.append((event, try await world.ticketType("Seat", price: 20, of: event)))
+        }
+        var invoices: [Reservation] = []
+        var codes: [String] = []
+        for step in 0..<days {
+            let today = firstDay.adding(days: step)
+            let seat = seats[step % 2 == 1 ? 1 : step < 40 ? 0 : 2]
+            // The gateway confirms some cards a week after their charge.
+            let sale = try await world.buy([(seat.type, 3)], at: seat.event, card: step % 10 == 1 ? .late : .ok)
+            codes += (sale.tickets ?? []).compactMap(\.code)
+            if step % 10 == 8 { try await world.callBack() }
+            if step >= 9 {
+                let scan = Scan(code: codes.removeFirst(), gate: "North", nonce: "n")
+                _ = try await world.node.tickets.doors.scan(scan, by: world.owner)
+            }
+            switch step % 6 {
+            case 0, 1: invoices.append(try await world.order(seat, .invoice(payBy: nil)))
+            case 2: _ = try await world.order(seat, .offline(cheque(40, on: firstDay.adding(days: step / 4))))
+            case 3: _ = try await world.order(seat, .free)
+            default: break
+            }
+            if step >= 20, step % 4 == 0 { try await world.settle(invoices.removeFirst(), way: step / 4, on: today) }
+            world.model.advance(by: .hours(24))
         }
         return world
     }
@@ -76,19 +112,11 @@ import Testing
 
     @Test func aPeriodLimitsTheReadsAndNotTheResult() async throws {
         let world = try await Self.world()
-        let snapshot = try await world.node.database.snapshot()
-        func run(_ query: String, _ scope: QueryScope, _ limits: QueryLimits) async throws -> [[QueryValue]] {
-            var run = try world.queries.start(QueryPlan(query), scope, in: snapshot, limits: limits)
-            var rows: [[QueryValue]] = []
-            while let batch = try await run.next() { rows += batch.rows }
-            return rows
-        }
-        // No period can be derived from a test that this follows.
-        let fullScan = " or id is null"
-        let tables = ["all_gifts", "gifts", "movements", "refunds", "orders", "tickets", "sales"]
+        let fullScan = Self.fullScan
+        let tables = ["all_gifts", "gifts", "movements", "refunds", "orders", "tickets", "sales", "books"]
 
         var nonEmpty = 0
-        for seed in 0..<280 {
+        for seed in 0..<320 {
             var filter = RandomFilter(
                 generator: SeededGenerator(seed: UInt64(seed)),
                 table: tables[seed % tables.count]
@@ -99,17 +127,13 @@ import Testing
             scope.timeZone = filter.pick(["UTC", "Europe/Berlin", "Pacific/Kiritimati", "Pacific/Honolulu"])
             scope.from = NamedTimeZone.utc.startOfDay(filter.day())
             scope.to = scope.from?.advanced(by: .hours(filter.pick([0, 5, 24, 240])))
-            let rows = try await run(query, scope, filter.pick([.report, .small(entries: 4)]))
-            try await expectEqual(rows, run(query + fullScan, scope, .report), "seed \(seed): \(query)")
+            let rows = try await world.rows(query, scope, filter.pick([.report, .small(entries: 4)]))
+            try await expectEqual(rows, world.rows(query + fullScan, scope), "seed \(seed): \(query)")
             if !rows.isEmpty { nonEmpty += 1 }
         }
         expectComparison(nonEmpty, >, 120)
 
-        func rowsRead(_ query: String, _ scope: QueryScope) async throws -> Int {
-            let before = world.model.rowsRead
-            _ = try await run(query, scope, .report)
-            return world.model.rowsRead - before
-        }
+        let rowsRead = world.rowsRead
         for table in tables {
             let query = "select count(*) from \(table) where day(at) >= '2027-05-24'"
             let saved = try await rowsRead(query + fullScan, world.scope) - rowsRead(query, world.scope)
@@ -117,6 +141,7 @@ import Testing
         }
         for query in [
             "select donor from all_gifts where event = 'Roof'",
+            "select donor from books where event = 'Roof'",
             "select holder from tickets where usedAt < '2027-04-01'",
         ] {
             try await expectComparison(
@@ -136,5 +161,103 @@ import Testing
         let ownReads = try await rowsRead(query, daily)
         daily.lateEntries = LateEntries(from: Instant(milliseconds: 1), to: start, recordedSince: start)
         try await expectEqual(rowsRead(query, daily), ownReads)
+    }
+
+    @Test func aPeriodFindsItsTicketsWheneverTheyWereIssued() async throws {
+        let world = try await Self.ticketWorld()
+        let queries = ["tickets", "sales", "all_sales"].map {
+            "select id, at, paid from \($0) where at >= :from and at < :to"
+        }
+        let attendance = "select id, usedAt from tickets where usedAt >= :from and usedAt < :to"
+        func scope(fromDay first: Int, days: Int) throws -> QueryScope {
+            let zone = try require(NamedTimeZone(["UTC", "Pacific/Kiritimati", "Pacific/Honolulu"][first % 3]))
+            let start = Self.firstDay.adding(days: first)
+            var scope = world.scope
+            scope.timeZone = zone.name
+            scope.from = zone.startOfDay(start)
+            scope.to = zone.startOfDay(start.adding(days: days))
+            return scope
+        }
+        for query in queries + [attendance] {
+            for first in stride(from: 0, to: Self.days, by: 2) {
+                let scope = try scope(fromDay: first, days: 3)
+                let all = try await world.rows(query + Self.fullScan, scope)
+                try await expectEqual(world.rows(query, scope), all, "day \(first): \(query)")
+                guard first % 10 == 8 else { continue }
+                try await expectEqual(world.rowsResumingAfterEachBatch(query, scope), all, "day \(first): \(query)")
+            }
+            let last = try scope(fromDay: Self.days - 2, days: 2)
+            let full = try await world.rowsRead(query + Self.fullScan, last)
+            try await expectComparison(world.rowsRead(query, last), <, full / 2, "\(query)")
+        }
+    }
+}
+
+private func cheque(_ amount: Int64, on day: CalendarDate) -> OfflineSale.Entry {
+    OfflineSale.Entry(amount: amount, method: .cheque, date: day, reference: nil)
+}
+
+extension QueryFixture {
+    fileprivate func rows(
+        _ query: String,
+        _ scope: QueryScope,
+        _ limits: QueryLimits = .report
+    ) async throws -> [[QueryValue]] {
+        var run = try await queries.start(QueryPlan(query), scope, in: node.database.snapshot(), limits: limits)
+        var rows: [[QueryValue]] = []
+        while let batch = try await run.next() { rows += batch.rows }
+        return rows
+    }
+
+    fileprivate func rowsResumingAfterEachBatch(_ query: String, _ scope: QueryScope) async throws -> [[QueryValue]] {
+        let snapshot = try await node.database.snapshot()
+        let plan = try QueryPlan(query)
+        var run = try queries.start(plan, scope, in: snapshot, limits: .small(entries: 4))
+        var rows: [[QueryValue]] = []
+        while let batch = try await run.next() {
+            rows += batch.rows
+            guard !batch.isLast, !batch.rows.isEmpty else { continue }
+            run = try queries.start(plan, scope, in: snapshot, limits: .small(entries: 4), after: batch.cursor)
+        }
+        return rows
+    }
+
+    fileprivate func rowsRead(_ query: String, _ scope: QueryScope) async throws -> Int {
+        let before = model.rowsRead
+        _ = try await rows(query, scope)
+        return model.rowsRead - before
+    }
+
+    /// Adds a staff order for two places.
+    fileprivate func order(
+        _ seat: (event: EventID, type: TicketTypeID),
+        _ settlement: StaffOrders.Draft.Settlement
+    ) async throws -> Reservation {
+        let orders = node.registry[StaffOrders.self]
+        let item = ReservationDraft.Item(type: seat.type, quantity: 2)
+        let draft = StaffOrders.Draft(item, name: "Acme", email: "acme@example.org", settlement)
+        let id = try await send(as: owner) { key, respond in
+            try await orders.add(draft, to: seat.event, once: key) { respond($0.reservation.id.rawValue) }
+        }
+        return try await orders.sale(ReservationID(id), for: owner).reservation
+    }
+
+    /// Pays an invoice by card, by cheque and card, or by a cheque that bounces, in turn.
+    fileprivate func settle(_ order: Reservation, way: Int, on today: CalendarDate) async throws {
+        if way % 3 > 0 {
+            let entry = cheque(way % 3 == 1 ? 15 : 40, on: today.adding(days: -7))
+            try await send(as: owner) { key, respond in
+                try await node.registry[StaffOrders.self].recordPayment(entry, of: order.id, once: key) { _ in
+                    respond(1)
+                }
+            }
+        }
+        if way % 3 == 2 {
+            let payments = node.registry[OfflinePayments.self]
+            return try await payments.apply(.bounce(on: today), to: order.id, at: order.event, by: owner)
+        }
+        try await send(as: order.holder) { key, respond in
+            try await node.tickets.reservations.pay(order.id, fromCard: "tok_ok", once: key) { _ in respond(1) }
+        }
     }
 }

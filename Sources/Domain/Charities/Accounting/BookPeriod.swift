@@ -16,7 +16,8 @@ package import KVStore
 /// does not grow with the history before or after the period.
 package struct BookPeriod: Sendable {
     enum Extent: Sendable {
-        case days
+        /// The lines of the days. Of the ledger, it has only these accounts, or all if they are nil.
+        case days(accounts: [LedgerAccount]?)
         /// The entries of some ledger accounts between two payouts.
         case commits([LedgerAccount], after: Timestamp, through: Timestamp)
     }
@@ -48,7 +49,7 @@ package struct BookPeriod: Sendable {
     init(
         of organization: OrganizationID,
         days: ClosedRange<CalendarDate>,
-        extent: Extent = .days,
+        extent: Extent = .days(accounts: nil),
         _ calendar: BookCalendar,
         _ snapshot: Snapshot
     ) async throws {
@@ -62,14 +63,14 @@ package struct BookPeriod: Sendable {
             offline = nil
             commits = (after, through)
             ledger = try await LedgerHistory.all(accounts, of: calendar.events, in: snapshot)
-        case .days:
+        case .days(let accounts):
             base = calendar.closed.last { $0.lastDay < days.lowerBound }
             commits = (
                 calendar.lastCommit(throughDay: days.lowerBound.daysSince1970 - 1, upTo: snapshot.timestamp),
                 calendar.lastCommit(throughDay: days.upperBound.daysSince1970, upTo: snapshot.timestamp)
             )
             let events = calendar.events
-            ledger = try await LedgerHistory.all(events.flatMap(\.ledgerAccounts), of: events, in: snapshot)
+            ledger = try await LedgerHistory.all(accounts ?? events.flatMap(\.ledgerAccounts), of: events, in: snapshot)
             offline = try await OfflineLines(of: organization, in: snapshot)
         }
     }

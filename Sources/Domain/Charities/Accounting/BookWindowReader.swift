@@ -13,10 +13,17 @@ extension CharitiesCapability: BookProvider {
     ) async throws -> any BookEntrySource {
         let organization = selection.organization
         let calendar = try await BookCalendar(of: organization, from: selection.days.lowerBound, in: snapshot)
-        let period = try await BookPeriod(of: organization, days: selection.days, calendar, snapshot)
+        let accounts = calendar.events.filter { selection.includes($0.id) }.flatMap(\.ledgerAccounts)
+            .filter { selection.fund == nil || selection.fund == Fund(of: $0) }
+        let extent = BookPeriod.Extent.days(accounts: accounts)
+        let period = try await BookPeriod(of: organization, days: selection.days, extent: extent, calendar, snapshot)
         await period.storeHistories(in: database)
         return BookWindowReader(selection: selection, period: period)
     }
+}
+
+extension BookSelection {
+    fileprivate func includes(_ event: EventID) -> Bool { events?.contains(event) != false }
 }
 
 /// Reads a period's lines for queries, as ``BookEntry`` values.
@@ -28,9 +35,6 @@ private struct BookWindowReader: BookEntrySource {
     let period: BookPeriod
 
     private var calendar: BookCalendar { period.calendar }
-    private var ledger: [LedgerHistory] {
-        period.ledger.filter { selection.fund == nil || selection.fund == Fund(of: $0.account) }
-    }
 
     private var lastSkippedCommit: Timestamp {
         guard let day = selection.firstLedgerDay?.daysSince1970 else { return period.commits.after }
@@ -39,6 +43,7 @@ private struct BookWindowReader: BookEntrySource {
     }
 
     func openingBalances() async throws -> [BookEntry.Asset: DonorSums] {
+        precondition(selection.fund == nil && selection.events == nil, "a balance needs all accounts")
         let carried = try await BookSummary(of: period).carried
         var balances: [BookEntry.Asset: DonorSums] = [:]
         for account in BookAccount.allCases where account.isCarried {
@@ -61,7 +66,7 @@ private struct BookWindowReader: BookEntrySource {
         let after = max(start.commit, lastSkippedCommit)
         var lastDay = period.offline?.day(reaching: count, in: firstDay..<finalDay + 1) ?? finalDay
         var through = calendar.lastCommit(throughDay: lastDay, upTo: period.snapshot.timestamp)
-        let histories = ledger
+        let histories = period.ledger
         if let commit = try await LedgerHistory.commit(reaching: count, after: after, in: histories), commit < through {
             through = commit
             lastDay = calendar.days(of: commit).bookedOn.daysSince1970
@@ -138,7 +143,7 @@ private struct BookWindowReader: BookEntrySource {
         var entries: [BookEntry] = []
         // All that happens to a gift after its receipt is in a booking, unless it is history.
         let needsGifts = !selection.kinds.isDisjoint(with: [.gift, .correction]) || offline.hasRefundsInHistory
-        let events = needsGifts && selection.fund != .sales ? calendar.events.map(\.id) : []
+        let events = needsGifts && selection.fund != .sales ? calendar.events.map(\.id).filter(selection.includes) : []
         try await offline.forEachGift(to: events, on: days) { gift, booking in
             if gift.isHistory { entries += gift.historyEntries(beside: booking?.lines ?? gift.bookLines) }
             for line in lines(of: gift, missingFrom: booking) {

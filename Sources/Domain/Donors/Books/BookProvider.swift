@@ -30,6 +30,8 @@ package struct BookSelection: Sendable {
     package var kinds = Set(BookEntry.Kind.allCases)
     /// Nil for all entries, also those without a fund.
     package var fund: Fund?
+    /// Those of the organization's events whose entries are needed. Nil for all entries, also those without an event.
+    package var events: Set<EventID>?
 
     package init(of organization: OrganizationID, days: ClosedRange<CalendarDate>) {
         self.organization = organization
@@ -40,6 +42,7 @@ package struct BookSelection: Sendable {
 /// The entries of a ``BookSelection`` at one snapshot.
 package protocol BookEntrySource: Sendable {
     /// Returns the sums of the entries before the selection, for each asset whose balance the books carry forward.
+    /// The selection must have all funds and all events.
     func openingBalances() async throws -> [BookEntry.Asset: DonorSums]
 
     /// Returns the next entries.

@@ -36,9 +36,18 @@ struct RowSelection: Sendable {
     var includesAllEvents: Bool { eventIDs == nil && eventNames == nil }
 
     /// - Parameter event: Nil for the rows without an event.
-    func includes(_ event: EventSummary?) -> Bool {
+    func includes(_ event: EventSummary?) -> Bool { includes(event?.id, named: event?.name) }
+
+    /// - Parameter name: Nil unless the event is the organization's.
+    func includes(_ event: EventID?, named name: String?) -> Bool {
         guard let event else { return includesAllEvents }
-        return eventIDs?.contains(event.id.description) != false && eventNames?.contains(event.name) != false
+        return eventIDs?.contains(event.description) != false
+            && eventNames.map { names in names.contains { $0 == name } } != false
+    }
+
+    /// Returns whether an offline payment has a movement in ``offlinePeriod``.
+    func includes(_ payment: OfflinePayment, in zone: NamedTimeZone) -> Bool {
+        payment.movements.contains { offlinePeriod.contains(zone.startOfDay($0.date)) }
     }
 }
 

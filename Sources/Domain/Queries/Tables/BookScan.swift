@@ -50,13 +50,13 @@ struct BookScan: Sendable {
         return (entries, window.end.map { BookPosition(start: $0, returned: returned - window.entries.count) })
     }
 
-    /// Sorts entries, and joins those of one withdrawal from several of a cause's homes.
+    /// Sorts entries stably, and joins those of one withdrawal from several of a cause's homes.
     private static func ordered(_ entries: [BookEntry]) -> [BookEntry] {
         let keys = entries.map(SortKey.init)
         var ordered: [BookEntry] = []
         ordered.reserveCapacity(entries.count)
         var previous: SortKey?
-        for index in entries.indices.sorted(by: { keys[$0] == keys[$1] ? $0 < $1 : keys[$0] < keys[$1] }) {
+        for index in entries.indices.sorted(by: { keys[$0] < keys[$1] }) {
             let entry = entries[index]
             if keys[index] == previous, entry.posting != nil, let first = ordered.last {
                 ordered[ordered.count - 1].money = Money(first.money.amount + entry.money.amount, entry.money.currency)

@@ -1,7 +1,7 @@
 import DomainCore
 import KVStore
 
-/// Finds the ids between which the ledger entries, refunds or orders of a period are.
+/// Finds the ids between which the ledger entries, refunds, orders or ticket scans of a period are.
 ///
 /// The id of each is minted shortly before its commit, so ids follow time in all lists. An entry from well before the
 /// period therefore rules out all lower ids, and one from well after it all higher ids. A binary search finds such
@@ -52,7 +52,7 @@ private struct Boundary: Sendable {
         var high = later - 1
         var probe = high
         while low < high {
-            let range = KeyRange(list.appendingNewestFirst(probe).bytes, list.appendingNewestFirst(low).bytes)
+            let range = list.newestFirst(after: low, through: probe)
             let page = try await snapshot.scan(range, limit: Self.probeSize)
             for (entry, entryTime) in zip(page.entries, try await times(page.entries)) {
                 let id = ~list.number(following: entry.key)

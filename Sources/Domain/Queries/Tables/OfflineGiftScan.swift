@@ -53,11 +53,7 @@ struct OfflineGiftScan: Sendable {
             return []
         }
         let batch = ids.prefix(limit)
-        let keys = batch.map { GiftScan.offlineGifts(of: organization).appending($0) }
-        let entries = try await zip(keys, snapshot.neighboringEntries(at: keys)).map { key, entry in
-            guard let entry else { throw TransactionError.unreadable("an offline gift is listed that does not exist") }
-            return EntryPage.Entry(key: key.bytes, entry: entry)
-        }
+        let entries = try await snapshot.entries(under: GiftScan.offlineGifts(of: organization), withIDs: batch)
         ids = ids.dropFirst(batch.count)
         after = batch.last ?? after
         return entries

@@ -82,7 +82,7 @@ struct OldestFirstScan: Sendable {
 
     private func scan(upTo end: UInt64, limit: Int, in snapshot: Snapshot) async throws(TransactionError) -> [EntryPage]
     {
-        let ranges = lists.map { KeyRange($0.appendingNewestFirst(end).bytes, $0.appendingNewestFirst(after).bytes) }
+        let ranges = lists.map { $0.newestFirst(after: after, through: end) }
         return try await snapshot.scan(ranges, limit: limit)
     }
 
@@ -98,6 +98,11 @@ struct OldestFirstScan: Sendable {
 }
 
 extension DomainKey {
+    /// Returns the range of some ids in a list whose keys end in an inverted id.
+    func newestFirst(after: UInt64, through last: UInt64) -> KeyRange {
+        KeyRange(appendingNewestFirst(max(after, last)).bytes, appendingNewestFirst(after).bytes)
+    }
+
     /// Returns the number that follows this prefix in a key.
     func number(following key: [UInt8]) -> UInt64 {
         key.dropFirst(bytes.count).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }

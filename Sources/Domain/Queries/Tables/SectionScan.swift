@@ -7,6 +7,8 @@ enum SectionScan: Sendable {
     case reversed(OldestFirstScan)
     /// A list whose keys end in an id.
     case forward(DomainKey, after: UInt64, limit: Int)
+    /// Some entries of such a list, by their ascending ids, and then all entries after an id that is not below those.
+    case listed(DomainKey, ArraySlice<UInt64>, thenAllAfter: UInt64, after: UInt64, limit: Int)
     /// The offline gifts of some days.
     case offlineGifts(OfflineGiftScan)
 
@@ -14,7 +16,7 @@ enum SectionScan: Sendable {
     var after: UInt64 {
         switch self {
         case .reversed(let scan): scan.isAtEnd ? .max : scan.after
-        case .forward(_, let after, _): after
+        case .forward(_, let after, _), .listed(_, _, _, let after, _): after
         case .offlineGifts(let scan): scan.isAtEnd ? .max : scan.after
         }
     }
@@ -32,6 +34,14 @@ enum SectionScan: Sendable {
             let entries = try await scan.next(in: snapshot)
             self = scan.fallback ?? .offlineGifts(scan)
             return entries
+        case .listed(let list, let ids, let rest, let after, let limit):
+            guard let last = ids.prefix(limit).last else {
+                self = .forward(list, after: max(after, rest), limit: limit)
+                return try await next(in: snapshot)
+            }
+            let entries = try await snapshot.entries(under: list, withIDs: ids.prefix(limit))
+            self = .listed(list, ids.dropFirst(limit), thenAllAfter: rest, after: last, limit: limit)
+            return entries
         case .forward(let list, let after, let limit):
             if isAtEnd { return [] }
             let page = try await snapshot.scan(
@@ -43,6 +53,17 @@ enum SectionScan: Sendable {
             }
             self = .forward(list, after: end ?? .max, limit: limit)
             return page.entries
+        }
+    }
+}
+
+extension Snapshot {
+    /// Returns the entries of a list whose keys end in an id. Throws if one is missing.
+    func entries(under list: DomainKey, withIDs ids: ArraySlice<UInt64>) async throws -> [EntryPage.Entry] {
+        let keys = ids.map { list.appending($0) }
+        return try await zip(keys, neighboringEntries(at: keys)).map { key, entry in
+            guard let entry else { throw TransactionError.unreadable("a record is listed that does not exist") }
+            return EntryPage.Entry(key: key.bytes, entry: entry)
         }
     }
 }

@@ -29,6 +29,7 @@ struct TableReader: Sendable {
     private let openBooks: BookScan.Opener
     private var builder: RowBuilder
     private var gifts: GiftScan?
+    private var tickets: TicketFinder
     /// Nil until the first read.
     private var sections: [TableSection]?
     /// The sum of the weights of the sections before each section, and of all.
@@ -62,6 +63,7 @@ struct TableReader: Sendable {
         self.limits = limits
         self.position = position
         builder = RowBuilder(plan.fields, in: snapshot)
+        tickets = TicketFinder(selection, zone, in: snapshot)
     }
 
     var isAtEnd: Bool { sections.map { position.section >= $0.count } ?? false }
@@ -113,9 +115,18 @@ struct TableReader: Sendable {
     }
 
     private mutating func nextOfBooks(events: [EventID: String]) async throws -> [[QueryValue]] {
-        if books == nil { books = try await BookScan(bookSelection, pageSize: limits.scanEntries, open: openBooks) }
+        if books == nil {
+            var wanted = bookSelection
+            if !selection.includesAllEvents {
+                wanted.events = Set(events.filter { selection.includes($0, named: $1) }.keys)
+            }
+            books = try await BookScan(wanted, pageSize: limits.scanEntries, open: openBooks)
+        }
         guard let (entries, next) = try await books?.page(after: position.inBooks) else { return [] }
-        let rows = try await builder.bookEntries(entries, of: organization, events: events, in: zone, giftScan())
+        let selected =
+            selection.includesAllEvents
+            ? entries : entries.filter { selection.includes($0.event, named: $0.event.flatMap { events[$0] }) }
+        let rows = try await builder.bookEntries(selected, of: organization, events: events, in: zone, giftScan())
         if let next {
             position.inBooks = next
             position.entries += entries.count
@@ -144,7 +155,8 @@ struct TableReader: Sendable {
         case .event(let event):
             let gifts = event.homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
             return switch table {
-            case .tickets, .sales, .allSales: forward(TicketKeys.tickets(of: event.id))
+            case .tickets, .sales, .allSales:
+                try await tickets.scan(of: event, after: position.after, limit: limits.scanEntries)
             case .refunds, .allRefunds: try await refundScan(of: event.id)
             case .recurringGifts: forward(RecurringGiftKeys.gifts(to: event.id))
             case .movements: try await ledgerScan(of: gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
@@ -192,23 +204,6 @@ struct TableReader: Sendable {
         return .reversed(OldestFirstScan(lists, after: after, through: window.through, entries: limits.scanEntries))
     }
 
-    /// Drops the tickets whose own records show that no row of theirs is selected, which saves reading their orders.
-    ///
-    /// Every ticket must be read, because staff can date an offline payment freely. A ticket with a price was paid
-    /// online, at the latest in the commit that last wrote it.
-    private func selectedTickets(among entries: [EntryPage.Entry]) throws -> [EntryPage.Entry] {
-        let earliest = selection.earliestChange?.advanced(by: .zero - IDWindow.margin)
-        guard earliest != nil || selection.admissions != .all else { return entries }
-        return try entries.filter { entry in
-            let stored = try Stored<Ticket>(entry.entry, at: entry.key)
-            let ticket = stored.record
-            if let earliest, ticket.price.amount > 0, stored.version.instant < earliest {
-                return false
-            }
-            return ticket.use.map { selection.admissions.contains($0.at) } ?? (selection.admissions == .all)
-        }
-    }
-
     /// In `all_gifts`, a card gift has the time of its charge, and may have been posted days later.
     private func timesOfEntries() async throws -> TimeRange {
         let period = selection.period
@@ -232,7 +227,7 @@ struct TableReader: Sendable {
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
         case (.orders(let events), _): try await builder.orders(entries, events: events)
         case (.event(let event), .tickets), (.event(let event), .sales), (.event(let event), .allSales):
-            try await builder.tickets(selectedTickets(among: entries), of: event, in: table, zone)
+            try await builder.tickets(tickets.selected(among: entries), of: event, in: table, zone)
         case (.event(let event), .refunds), (.event(let event), .allRefunds):
             try await builder.refunds(entries, of: event)
         case (.event(let event), .recurringGifts): try await builder.recurringGifts(entries, of: event)
@@ -240,7 +235,9 @@ struct TableReader: Sendable {
         case (.event(let event), _): try await builder.gifts(entries, of: event, in: table, giftScan())
         case (.offlineSales(let events), .sales), (.offlineSales(let events), .allSales):
             try await builder.salesWithoutTickets(
-                entries.records(of: OfflineSale.self),
+                entries.records(of: OfflineSale.self).filter {
+                    selection.includes($0.payment, in: zone) && selection.includes($0.event, named: events[$0.event])
+                },
                 events: events,
                 in: table,
                 zone
