@@ -40,10 +40,16 @@ extension RecordView {
 
 extension Snapshot {
     /// Returns the orders of some entries under ``OrderKeys/orders(of:)``, in order.
-    package func orders(listedIn listed: [EntryPage.Entry]) async throws(TransactionError) -> [Order] {
+    ///
+    /// - Parameter time: If given, the orders that have not changed since then are left out.
+    package func orders(
+        listedIn listed: [EntryPage.Entry],
+        changedSince time: Instant? = nil
+    ) async throws(TransactionError) -> [Order] {
         var keys: [DomainKey] = []
         for item in listed { keys.append(OrderKeys.order(try Stored<OrderEntry>(item.entry, at: item.key).record.id)) }
-        return try await records(at: keys).map(\.record)
+        let orders: [Stored<Order>] = try await records(at: keys)
+        return orders.filter { order in time.map { order.version.instant >= $0 } ?? true }.map(\.record)
     }
 }
 

@@ -41,23 +41,18 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
             Self.list("currency, paidBack as amount, kind, reason, account, donor", of: .books)
                 + Self.only(BookEntry.Kind.returns)
         case .statement: Self.list("currency, amount, account, kind, reference", of: .movements)
-        case .orders:
-            """
-            select id, at, service, associate, status, source, invoice, currency, amount, tax, earnings, returned,
-              net, netTax, netEarnings, settlement
-            from orders
-            where at >= :from and at < :to
-            """
+        case .orders: Self.listOrders(of: .orderMovements, adding: ", kind")
         }
     }
 
-    /// The query for a cluster whose older nodes know neither `books` nor `sales`.
+    /// The query for a cluster whose older nodes do not know `books`, `sales` and `order_movements`.
     package var level8Query: String {
         switch self {
         case .donations: Self.list("currency, amount, returned, donor, source, message", of: .allDonations)
         case .sales: Self.list(Self.saleColumns, of: .allSales)
         case .refunds: Self.list("currency, amount, status, reason", of: .allRefunds)
-        case .attendance, .statement, .orders: query
+        case .orders: Self.listOrders(of: .orders)
+        case .attendance, .statement: query
         }
     }
 
@@ -79,6 +74,15 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
 
     private static func only(_ kinds: [BookEntry.Kind]) -> String {
         "\n  and kind in (\(kinds.map { "'\($0.rawValue)'" }.joined(separator: ", ")))"
+    }
+
+    private static func listOrders(of table: QueryTable, adding columns: String = "") -> String {
+        """
+        select id, at, service, associate, status, source, invoice, currency, amount, tax, earnings, returned,
+          net, netTax, netEarnings, settlement\(columns)
+        from \(table.rawValue)
+        where at >= :from and at < :to
+        """
     }
 
     private static func list(_ columns: String, of table: QueryTable, by time: QueryField = .at) -> String {

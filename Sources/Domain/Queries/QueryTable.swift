@@ -9,6 +9,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
     case movements
     case answers
     case orders
+    case orderMovements = "order_movements"
     case allSales = "all_sales"
     case allRefunds = "all_refunds"
     case allDonations = "all_donations"
@@ -30,6 +31,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         case .movements: "A row for each posted transfer of an event's account."
         case .answers: "A row for each attendee of a meeting."
         case .orders: "A row for each order of an associate's work."
+        case .orderMovements: "A row for each order of an associate's work, and for each refund and chargeback."
         }
     }
 
@@ -181,6 +183,20 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
                 (.invoice, "The invoice's number"),
             ]
             return [(.id, "The order's id"), (.at, "When it was accepted")] + event + billed + Self.netOrderFields
+        case .orderMovements:
+            let own: [(QueryField, String)] = [
+                (.at, "When it was paid or returned; for an order without an invoice, when it was accepted"),
+                (.kind, "order, refund, chargeback or chargeback-won"),
+                (.invoice, "The number of the invoice or credit note"),
+                (.returned, "What was refunded or charged back; negative for a dispute that was won"),
+                (.net, "What was paid; negative if it was returned, and null without an invoice"),
+            ]
+            let shared: [QueryField] = [
+                .eventId, .event, .service, .requester, .associate, .status, .source, .settlement, .currency, .amount,
+                .tax, .earnings, .netTax, .netEarnings,
+            ]
+            let columns: [(QueryField, String)] = Self.orders.fields.filter { shared.contains($0.field) }
+            return [(.id, "The order's id")] + own + columns
         }
     }
 }

@@ -19,9 +19,9 @@ struct QueryRoutes: PlatformRouteGroup {
     static let title = "Queries"
     static let about = """
         A small, read-only language in the style of SQL, over the tables `books`, `all_gifts`, `gifts`, `tickets`, \
-        `sales`, `refunds`, `movements`, `answers`, `orders`, `all_donations`, `all_sales`, `all_refunds` and \
-        `recurring_gifts` of one organization. Example: `select month(at) as month, currency, sum(amount) as given \
-        from gifts group by month(at), currency order by month`.
+        `sales`, `refunds`, `movements`, `answers`, `orders`, `order_movements`, `all_donations`, `all_sales`, \
+        `all_refunds` and `recurring_gifts` of one organization. Example: `select month(at) as month, currency, \
+        sum(amount) as given from gifts group by month(at), currency order by month`.
         """
     static let problems = [ProblemKind.invalidQuery] + QueryLimitError.allCases.map(\.kind)
 

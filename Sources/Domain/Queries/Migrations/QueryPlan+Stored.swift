@@ -4,7 +4,7 @@ package import KVStore
 extension FeatureLevel {
     /// The level from which a stored query may contain `12.50` or `minor(1250)`. A node below it cannot parse them.
     static let queryUnits: FeatureLevel = 9
-    /// The level from which every node knows the tables `books`, `sales` and `recurring_gifts`.
+    /// The level from which every node knows the tables `books`, `sales`, `order_movements` and `recurring_gifts`.
     package static let bookTables: FeatureLevel = 9
 }
 
@@ -38,7 +38,7 @@ extension QueryPlan {
     /// - Throws: ``QueryError``; or ``DomainError`` `upgrade-not-finished` if a node might be unable to run it.
     package static func requireStorable(_ text: String, at level: FeatureLevel) throws {
         let plan = try QueryPlan(text)
-        let hasNewTable = [.books, .sales, .recurringGifts].contains(plan.table)
+        let hasNewTable = [.books, .sales, .orderMovements, .recurringGifts].contains(plan.table)
         if plan.hasUnits && level < .queryUnits || hasNewTable && level < .bookTables {
             throw DomainError.upgradeNotFinished
         }

@@ -207,6 +207,8 @@ struct TableReader: Sendable {
     /// In `all_gifts`, a card gift has the time of its charge, and may have been posted days later.
     private func timesOfEntries() async throws -> TimeRange {
         let period = selection.period
+        // Any earlier order may have been paid or returned in the period.
+        if table == .orderMovements { return TimeRange(from: nil, to: period.to) }
         guard table == .allGifts, let end = period.to else { return period }
         let start = period.from ?? Instant(milliseconds: 0)
         let last = try await snapshot.lastSettlement(ofGiftsTo: organization, from: start, before: end)
@@ -225,7 +227,8 @@ struct TableReader: Sendable {
         switch (section, table) {
         case (.books, _): preconditionFailure("the books have their own scan")
         case (.meeting(let meeting, let event), _): try await builder.answers(entries, to: meeting, of: event)
-        case (.orders(let events), _): try await builder.orders(entries, events: events)
+        case (.orders(let events), _):
+            try await builder.orders(entries, events: events, in: table, from: selection.period.from)
         case (.event(let event), .tickets), (.event(let event), .sales), (.event(let event), .allSales):
             try await builder.tickets(tickets.selected(among: entries), of: event, in: table, zone)
         case (.event(let event), .refunds), (.event(let event), .allRefunds):

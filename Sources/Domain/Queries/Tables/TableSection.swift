@@ -65,7 +65,7 @@ enum TableSection: Sendable {
         let names = Dictionary(uniqueKeysWithValues: events.map { ($0.id, $0.name) })
         switch table {
         case .answers: return try await meetings(of: organization, events, in: snapshot)
-        case .orders: return [.orders(events: names)]
+        case .orders, .orderMovements: return [.orders(events: names)]
         case .books: return [.books(events: names)]
         case .sales: return events.map { .event($0) } + [.offlineSales(events: names), .books(events: names)]
         case .refunds, .recurringGifts: break
