@@ -38,7 +38,7 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         case .sales: Self.list(Self.saleColumns + ", kind", of: .sales)
         case .attendance: Self.list("type, holder, gate", of: .tickets, by: .usedAt)
         case .refunds:
-            Self.list("currency, paidBack as amount, kind, reason, account, donor", of: .books)
+            Self.list("currency, paidBack as amount, kind, reason, account, donor, buyer", of: .books)
                 + Self.only(BookEntry.Kind.returns)
         case .statement: Self.list("currency, amount, account, kind, reference", of: .movements)
         case .orders: Self.listOrders(of: .orderMovements, adding: ", kind")

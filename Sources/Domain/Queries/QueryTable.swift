@@ -70,11 +70,12 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
         let donorID = (QueryField.donorId, "The donor's id, which tells namesakes apart; null if anonymous")
         switch self {
         case .books:
+            let buyer = (QueryField.buyer, "The name of the buyer of tickets; null if deleted")
             let first: [(QueryField, String)] = [
                 (.id, "The id of the gift, order, payout or deposit; a return has the id of what it returns"),
                 (.at, "When it was posted, or the start of its day in the books"),
             ]
-            return first + event + [currency] + Self.bookFields + gift.suffix(2) + [donorID]
+            return first + event + [currency] + Self.bookFields + gift.suffix(2) + [donorID, buyer]
         case .sales:
             let own: [(QueryField, String)] = [
                 (.id, "The ticket's id; for a refund or chargeback, the id of the order or offline payment"),
@@ -205,7 +206,7 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
 enum QueryField: String, Hashable, Sendable {
     case id, at, eventId, event
     case currency, amount, returned
-    case donor, donorId, message, source
+    case donor, donorId, buyer, message, source
     case date, net, coveredFee, fee, receipt, gatewayId, reference
     case type, status, holder, usedAt, gate, tableNumber, paidOffline
     case price, paid, paidBack, due

@@ -1,3 +1,4 @@
+import DomainAccounts
 import DomainCalendar
 import DomainCore
 import DomainDonors
@@ -37,9 +38,13 @@ private struct RecordedOfflinePayment {
     }
 }
 
+extension RecordedOfflinePayment {
+    init(_ sale: OfflineSale) { self.init(payment: sale.payment, recordedAt: sale.recordedAt, voidedAt: sale.voidedAt) }
+}
+
 /// Rows for the entries of the books, in the tables `books` and `sales`.
 extension RowBuilder {
-    func bookEntries(
+    mutating func bookEntries(
         _ entries: [BookEntry],
         of organization: OrganizationID,
         events: [EventID: String],
@@ -49,13 +54,14 @@ extension RowBuilder {
         let gifts = try await gifts(behind: entries, scan)
         let sales = try await offlineSales(behind: entries, of: organization)
         let reasons = try await refundReasons(behind: entries)
+        let buyers = needs(.buyer) ? try await buyers(behind: entries, offline: sales) : [:]
         let movements = entries.flatMap { entry -> [BookEntry] in
             guard entry.posting == nil, let subject = entry.subject else { return [entry] }
             let offline: OfflineGift? = if case .offlineGift(let gift) = entry.origin { gift } else { nil }
             let payment = (offline ?? gifts[subject]?.offline).map {
                 RecordedOfflinePayment(payment: $0.payment, recordedAt: $0.recordedAt, voidedAt: $0.voidedAt)
             }
-            return (payment ?? sales[subject])?.movements(in: entry) ?? [entry]
+            return (payment ?? sales[subject].map(RecordedOfflinePayment.init))?.movements(in: entry) ?? [entry]
         }
         return movements.map { entry in
             let gift = entry.subject.flatMap { gifts[$0] }
@@ -65,6 +71,7 @@ extension RowBuilder {
                 case .event: QueryValue(text: entry.event.flatMap { events[$0] })
                 case .donor: QueryValue(text: gift?.donor?.name)
                 case .donorId: QueryValue(text: gift?.donor.map { String($0.id) })
+                case .buyer: entry.saleSubject.flatMap { buyers[$0] } ?? .null
                 case .message: QueryValue(text: entry.kind == .gift ? gift?.message : nil)
                 case .reason: QueryValue(text: entry.refund.flatMap { reasons[$0] })
                 default: entry.value(of: field)
@@ -100,18 +107,29 @@ extension RowBuilder {
     private func offlineSales(
         behind entries: [BookEntry],
         of organization: OrganizationID
-    ) async throws -> [UInt64: RecordedOfflinePayment] {
+    ) async throws -> [UInt64: OfflineSale] {
         let subjects = entries.filter { $0.fund == .sales && $0.method != nil }.compactMap(\.subject)
         if subjects.isEmpty { return [:] }
         let keys = subjects.withoutDuplicates().map { OfflineSale.key(ReservationID($0), of: organization) }
         let sales: [OfflineSale?] = try await snapshot.optionalRecords(at: keys)
-        return sales.compactMap(\.self).reduce(into: [:]) { found, sale in
-            found[sale.id.rawValue] = RecordedOfflinePayment(
-                payment: sale.payment,
-                recordedAt: sale.recordedAt,
-                voidedAt: sale.voidedAt
-            )
+        return sales.compactMap(\.self).reduce(into: [:]) { $0[$1.id.rawValue] = $1 }
+    }
+
+    /// Returns the name of the buyer for each id of an order or an offline payment. As in the tables of tickets, a
+    /// buyer without an account has the name that is stored with the order.
+    private mutating func buyers(
+        behind entries: [BookEntry],
+        offline: [UInt64: OfflineSale]
+    ) async throws -> [UInt64: QueryValue] {
+        let subjects = entries.compactMap(\.saleSubject).withoutDuplicates()
+        let ids = subjects.map { offline[$0]?.order ?? ReservationID($0) }
+        let orders = try await snapshot.reservations(anyHolder: ids.withoutDuplicates())
+        let accounts = try await names(of: orders.map { $0.holder.isGuest || $0.isKeptByStaff ? nil : $0.namedHolder })
+        var byOrder: [ReservationID: QueryValue] = [:]
+        for (order, account) in zip(orders, accounts) {
+            byOrder[order.id] = order.statedName.map(QueryValue.text) ?? account
         }
+        return Dictionary(uniqueKeysWithValues: zip(subjects, ids.map { byOrder[$0] ?? .null }))
     }
 
     private func refundReasons(behind entries: [BookEntry]) async throws -> [RefundID: String] {
@@ -123,6 +141,9 @@ extension RowBuilder {
 
 extension BookEntry {
     fileprivate var isIncome: Bool { Kind.payments.contains(kind) || Kind.returns.contains(kind) }
+
+    /// The id of the order or offline payment, if the entry is a payment for tickets or its return.
+    fileprivate var saleSubject: UInt64? { fund == .sales && isIncome ? subject : nil }
 
     fileprivate var refund: RefundID? {
         kind == .refund ? posting.flatMap { RefundID(checking: $0.entry.reference) } : nil
