@@ -89,6 +89,7 @@ package struct Queries: Sendable {
             zone,
             in: snapshot,
             receipts: receipts,
+            bookProvider: books,
             openBooks: { [books, database = services.database] selection in
                 guard let books else { preconditionFailure("no capability keeps the books") }
                 return try await books.openBooks(selection, in: snapshot, storingSumsIn: database)

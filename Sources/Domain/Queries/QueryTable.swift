@@ -78,12 +78,12 @@ package enum QueryTable: String, Hashable, Sendable, CaseIterable {
             return first + event + [currency] + Self.bookFields + gift.suffix(2) + [donorID, buyer]
         case .sales:
             let own: [(QueryField, String)] = [
-                (.id, "The ticket's id; for a refund or chargeback, the id of the order or offline payment"),
+                (.id, "The ticket's id; for a row from the books, the id of the order or offline payment"),
                 (.at, "When it was paid or returned, or the start of the day of an offline entry"),
                 (.paidBack, "What was refunded or charged back; negative for a dispute that was won"),
             ]
             let shared = Self.allSales.fields.map { column in own.first { $0.0 == column.field } ?? column }
-            return shared + [(.kind, "tickets, bounce, refund, chargeback or chargeback-won")]
+            return shared + [(.kind, "tickets, bounce, correction, refund, chargeback or chargeback-won")]
         case .gifts:
             return [(.id, "The transaction's id"), (.at, "When it was settled")] + event + gift
                 + [(.source, "wallet, or card for any method of the gateway"), donorID]

@@ -29,6 +29,9 @@ extension BookEntry {
 }
 
 extension Booking {
+    /// See ``BookEntry/isOfRebookedSale``.
+    var isRebookedSale: Bool { lines.contains { $0.kind == .tickets && $0.asset != .online && $0.bookedOn != $0.date } }
+
     /// Returns the entries that are booked on a day since 1970.
     func entries(on day: Int, storedAt time: Instant) -> [BookEntry] {
         let receipt = lines.firstIndex { $0.kind == .gift || $0.kind == .tickets }
@@ -38,6 +41,7 @@ extension Booking {
             guard line.kind == .gift || line.kind == .tickets else {
                 return entry.withCounterpart(in: line.kind.account)
             }
+            entry.isOfRebookedSale = isRebookedSale
             if line.asset == .online {
                 entry.kind = .accrual
                 entry.recordedAt = time

@@ -1,4 +1,4 @@
-import DomainCore
+package import DomainCore
 package import DomainDonors
 import DomainEvents
 import DomainLedger
@@ -19,6 +19,16 @@ extension CharitiesCapability: BookProvider {
         let period = try await BookPeriod(of: organization, days: selection.days, extent: extent, calendar, snapshot)
         await period.storeHistories(in: database)
         return BookWindowReader(selection: selection, period: period)
+    }
+
+    package static func rebookedSales(
+        among ids: [UInt64],
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws(TransactionError) -> Set<UInt64> {
+        let keys = ids.map { BookKeys.booking($0, of: organization) }
+        let bookings: [Booking?] = try await snapshot.optionalRecords(at: keys)
+        return Set(bookings.compactMap(\.self).filter(\.isRebookedSale).map(\.subject))
     }
 }
 

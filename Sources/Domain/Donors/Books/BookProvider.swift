@@ -12,6 +12,13 @@ package protocol BookProvider: Capability {
         in snapshot: Snapshot,
         storingSumsIn database: Database
     ) async throws -> any BookEntrySource
+
+    /// Returns the ids of those offline payments for tickets that are rebooked. See ``BookEntry/isOfRebookedSale``.
+    static func rebookedSales(
+        among ids: [UInt64],
+        of organization: OrganizationID,
+        in snapshot: Snapshot
+    ) async throws(TransactionError) -> Set<UInt64>
 }
 
 extension ServiceRegistry {
@@ -28,6 +35,8 @@ package struct BookSelection: Sendable {
     /// The first day whose ledger entries are needed, if that is later than the first of ``days``.
     package var firstLedgerDay: CalendarDate?
     package var kinds = Set(BookEntry.Kind.allCases)
+    /// Whether the entries of rebooked sales are needed too, whatever their kinds.
+    package var includesRebookedSales = false
     /// Nil for all entries, also those without a fund.
     package var fund: Fund?
     /// Those of the organization's events whose entries are needed. Nil for all entries, also those without an event.

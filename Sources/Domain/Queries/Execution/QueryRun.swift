@@ -51,6 +51,7 @@ package struct QueryRun: Sendable {
         _ zone: NamedTimeZone,
         in snapshot: Snapshot,
         receipts: (any GiftReceiptProvider.Type)?,
+        bookProvider: (any BookProvider.Type)?,
         openBooks: @escaping BookScan.Opener,
         limits: QueryLimits,
         after cursor: QueryCursor
@@ -80,6 +81,7 @@ package struct QueryRun: Sendable {
             zone,
             selection: RowSelection(for: plan, scope, zone),
             receipts: receipts,
+            bookProvider: bookProvider,
             openBooks: openBooks,
             limits: limits,
             after: cursor.position

@@ -39,7 +39,8 @@ struct BookScan: Sendable {
         if window?.start != position.start {
             let read = try await source.window(from: position.start, about: Self.pagesPerWindow * pageSize)
             let selected = read.entries.filter { entry in
-                selection.kinds.contains(entry.kind) && (selection.fund == nil || selection.fund == entry.fund)
+                if selection.includesRebookedSales, entry.isOfRebookedSale { return true }
+                return selection.kinds.contains(entry.kind) && (selection.fund == nil || selection.fund == entry.fund)
             }
             window = (position.start, Self.ordered(selected), read.end)
         }
@@ -102,6 +103,7 @@ extension BookSelection {
         firstLedgerDay = days(of: rows.period).lowerBound
         if plan.table == .sales {
             kinds = Set(BookEntry.Kind.returns)
+            includesRebookedSales = true
             fund = .sales
             return
         }

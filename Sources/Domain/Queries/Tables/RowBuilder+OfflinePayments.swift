@@ -34,14 +34,24 @@ extension OfflinePayment {
 
 extension OfflineSale {
     fileprivate var income: [OfflineIncome] { payment.income(recordedAt: recordedAt, voidedAt: voidedAt) }
+
+    /// The receipt without its money, which gives the tickets of a rebooked sale their rows.
+    fileprivate var emptyIncome: [OfflineIncome] {
+        let zero = Money.zero(money.currency)
+        return income.prefix(1).map {
+            OfflineIncome(date: $0.date, paid: zero, paidBack: zero, recordedAt: $0.recordedAt)
+        }
+    }
 }
 
 extension Sale {
     /// Returns the income of an order that is paid offline or in parts, oldest first. Any chargebacks are shown with
     /// the latest card payment.
     ///
-    /// - Parameter settled: The times at which card payments were settled. Any other counts as recorded at its charge.
-    func income(in zone: NamedTimeZone, settled: [TransferID: Instant]) -> [OfflineIncome] {
+    /// - Parameters:
+    ///   - settled: The times at which card payments were settled. Any other counts as recorded at its charge.
+    ///   - rebooked: The ids of the offline payments whose money is in rows from the books.
+    func income(in zone: NamedTimeZone, settled: [TransferID: Instant], rebooked: Set<UInt64>) -> [OfflineIncome] {
         let cards = reservation.cardParts.map { part in
             let chargedBack = part == reservation.cardParts.last ? returns.chargedBack : 0
             return OfflineIncome(
@@ -51,7 +61,8 @@ extension Sale {
                 recordedAt: (settled[part.transfer] ?? part.charged).map(QueryValue.time) ?? .null
             )
         }
-        return (offlinePayments.flatMap(\.income) + cards).sorted { $0.date < $1.date }
+        let offline = offlinePayments.flatMap { rebooked.contains($0.id.rawValue) ? $0.emptyIncome : $0.income }
+        return (offline + cards).sorted { $0.date < $1.date }
     }
 }
 
@@ -81,6 +92,12 @@ extension RowBuilder {
         }
     }
 
+    /// Returns the ids of the payments whose rows the table takes from the books, which alone have their days.
+    func rebookedSales(among sales: [OfflineSale], in table: QueryTable) async throws(TransactionError) -> Set<UInt64> {
+        guard table == .sales, let books, let organization = sales.first?.organization else { return [] }
+        return try await books.rebookedSales(among: sales.map(\.id.rawValue), of: organization, in: snapshot)
+    }
+
     /// Returns the rows of the payments that have bought no tickets: their orders had lapsed, or were paid online.
     func salesWithoutTickets(
         _ sales: [OfflineSale],
@@ -90,7 +107,8 @@ extension RowBuilder {
     ) async throws -> [[QueryValue]] {
         let orders = try await snapshot.reservations(withIDs: sales.map { (id: $0.order, holder: $0.holder) })
         let unused = zip(sales, orders).filter { $1?.tickets.isEmpty == true || $1?.isPaidOnline == true }
-        return unused.flatMap { sale, order in
+        let rebooked = try await rebookedSales(among: unused.map(\.0), in: table)
+        return unused.filter { !rebooked.contains($0.0.id.rawValue) }.flatMap { sale, order in
             sale.income.map { income in
                 row { field in
                     switch field {

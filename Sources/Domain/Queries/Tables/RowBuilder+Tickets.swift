@@ -47,7 +47,9 @@ extension RowBuilder {
         let named = tickets.map { ticket in sales[ticket.reservation].map { ticket.namedHolder(soldBy: $0) } }
         let holders = needs(.holder) ? try await names(of: named) : []
         let settledParts = table == .sales && needs(.recordedAt) ? try await cardPartTimes(of: ordered) : [:]
-        let incomes = listsPayments ? orders.mapValues { $0.income(in: zone, settled: settledParts) } : [:]
+        let rebooked = try await rebookedSales(among: offline.flatMap(\.offlinePayments), in: table)
+        let incomes =
+            listsPayments ? orders.mapValues { $0.income(in: zone, settled: settledParts, rebooked: rebooked) } : [:]
         let items = tickets.indices.flatMap { index -> [(index: Int, income: OfflineIncome?, isFirst: Bool)] in
             let own = incomes[tickets[index].reservation] ?? []
             return own.isEmpty ? [(index, nil, true)] : own.indices.map { (index, own[$0], $0 == 0) }

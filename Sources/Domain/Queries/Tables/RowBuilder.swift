@@ -1,5 +1,6 @@
 import DomainAccounts
 import DomainCore
+import DomainDonors
 import DomainLedger
 import DomainMeetings
 import DomainPayments
@@ -8,14 +9,16 @@ import KVStore
 /// Turns a page of entries into source rows. It reads further records in batches, and only for the columns in use.
 struct RowBuilder: Sendable {
     let snapshot: Snapshot
+    let books: (any BookProvider.Type)?
 
     private let fields: [QueryField]
     private var names: [NamedUser: QueryValue] = [:]
     private static let maxCachedNames = 50_000
 
-    init(_ fields: [QueryField], in snapshot: Snapshot) {
+    init(_ fields: [QueryField], in snapshot: Snapshot, books: (any BookProvider.Type)?) {
         self.fields = fields
         self.snapshot = snapshot
+        self.books = books
     }
 
     func needs(_ field: QueryField) -> Bool { fields.contains(field) }

@@ -49,6 +49,7 @@ struct TableReader: Sendable {
         _ zone: NamedTimeZone,
         selection: RowSelection,
         receipts: (any GiftReceiptProvider.Type)?,
+        bookProvider: (any BookProvider.Type)?,
         openBooks: @escaping BookScan.Opener,
         limits: QueryLimits,
         after position: TablePosition
@@ -62,7 +63,7 @@ struct TableReader: Sendable {
         self.openBooks = openBooks
         self.limits = limits
         self.position = position
-        builder = RowBuilder(plan.fields, in: snapshot)
+        builder = RowBuilder(plan.fields, in: snapshot, books: bookProvider)
         tickets = TicketFinder(selection, zone, in: snapshot)
     }
 
