@@ -48,8 +48,9 @@ extension Booking {
             } else if index != receipt || line.money.amount < 0 {
                 entry.kind = .correction
                 // A payment that has moved from a closed month to an open day was recorded with its reversal.
-                entry.recordedAt =
-                    line.correctedAt ?? lines.last { $0.kind == line.kind && $0.correctedAt != nil }?.correctedAt
+                if line.correctedAt == nil, line.money.amount > 0 {
+                    entry.recordedAt = lines.last { $0.kind == line.kind && $0.correctedAt != nil }?.correctedAt
+                }
             }
             return [entry]
         }

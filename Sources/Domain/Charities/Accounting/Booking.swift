@@ -28,20 +28,25 @@ struct Booking: DatedRecord, Hashable {
     /// Keeps the lines of closed months, and books their difference from `wanted` on open days.
     ///
     /// A correction of a closed payment is kept too, and the next one gets its own line, because a scheduled report may
-    /// have listed the first.
+    /// have listed the first. A line that only moves from an open day into a closed month is no such correction: a
+    /// report may have listed it, and no line offsets that.
     mutating func correct(to wanted: [BookLine], closedThrough lastClosed: CalendarDate?, at now: Instant) {
         let firstOpen = lastClosed?.adding(days: 1) ?? CalendarDate(daysSince1970: 0)
         let kept = lines.filter { $0.bookedOn < firstOpen || $0.correctedAt != nil && !isHistory($0) }
         var open: [BookLine] = []
         for var line in wanted + kept.compactMap(counterpart) {
             line.bookedOn = max(line.date, firstOpen)
-            if !kept.isEmpty, line.date < firstOpen, line.isOfOfflinePayment { line.correctedAt = now }
             let same = open.firstIndex {
                 ($0.kind, $0.asset, $0.date, $0.event, $0.subject, $0.money.currency) == (
                     line.kind, line.asset, line.date, line.event, line.subject, line.money.currency
                 )
             }
             if let same { open[same].add(line) } else { open.append(line) }
+        }
+        var moved = lines.filter { !kept.contains($0) && ($0.date < firstOpen || !open.contains($0)) }
+        for (index, line) in open.enumerated() where !kept.isEmpty && line.date < firstOpen && line.isOfOfflinePayment {
+            let former = moved.firstIndex { ($0.kind, $0.event, $0.money) == (line.kind, line.event, line.money) }
+            if let former { moved.remove(at: former) } else { open[index].correctedAt = now }
         }
         lines = kept + open.filter { $0.money.amount != 0 }.sorted { $0.bookedOn < $1.bookedOn }
     }

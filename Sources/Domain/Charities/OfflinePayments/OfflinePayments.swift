@@ -133,7 +133,7 @@ package struct OfflinePayments: Sendable {
         let now = try await txn.now()
         let lastClosed = try await txn.lastClosedDay(of: organization)
         let today = try await txn.bookZone(of: organization).date(at: now)
-        let payment = try change.applied(to: old, today: today, now: now)
+        let payment = try change.applied(to: old, today: today, closedThrough: lastClosed, now: now)
         let correction = change.correction ?? PaymentChange.Correction()
         let repairsBooks = old.lacksRefundsInBooks && change.correction != nil
         guard payment != old.payment || repairsBooks || correction.changesPurpose(of: old) else {

@@ -63,7 +63,12 @@ package enum PaymentChange: Sendable {
     var correction: Correction? { if case .correct(let correction) = self { correction } else { nil } }
 
     /// Returns the payment after the change, which ``PaymentCheck`` has yet to validate.
-    func applied(to old: RecordedPayment, today: CalendarDate, now: Instant) throws -> OfflinePayment {
+    func applied(
+        to old: RecordedPayment,
+        today: CalendarDate,
+        closedThrough lastClosed: CalendarDate?,
+        now: Instant
+    ) throws -> OfflinePayment {
         var payment = old.payment
         func stored(_ refund: Refund) -> OfflineRefund { refund.stored(for: old, at: now) }
         switch self {
@@ -81,7 +86,10 @@ package enum PaymentChange: Sendable {
                     var corrected = refund
                     let previous = replaced.popFirst().flatMap { $0.isUnclassified ? nil : $0 }
                     corrected.isDueAgain = refund.isDueAgain ?? previous?.isDueAgain
-                    return stored(corrected)
+                    // A refund that only moves into a closed month is not new to a schedule, which may have listed it.
+                    guard let previous, previous.amount == refund.amount, let lastClosed, refund.date <= lastClosed
+                    else { return stored(corrected) }
+                    return corrected.stored(for: old, at: previous.recordedAt)
                 }
             }
         case .bounce(let day):

@@ -74,12 +74,7 @@ import Testing
             try await scene.advance(to: "2031-03-10T12:00:00Z")
             let schedule = try await scene.scheduleDaily("select paid from books", period: "day")
             let payment = scene.uri + "/offline-payments/" + (try await scene.recordGift(10_000, on: "2031-03-05"))
-            _ = try await scene.report(of: schedule, on: "2031-04-02")
-            try await expectComparison(
-                scene.post(scene.uri + "/closed-months", #"{"month": "2031-03"}"#).status,
-                <,
-                300
-            )
+            try await scene.closeMarch(afterReportOf: schedule)
             for (amount, day, listed) in [(6_000, "03", "-40.00"), (10_000, "04", "40.00")] {
                 try await scene.create(payment + "/correct", #"{"amount": \#(amount)}"#)
                 try await expectEqual(scene.amounts(of: schedule, on: "2031-04-" + day), [listed])
@@ -88,6 +83,27 @@ import Testing
             // The schedule has already reported on the payment's new day.
             try await scene.create(payment + "/correct", #"{"date": "2031-04-02"}"#)
             try await expectEqual(scene.amounts(of: schedule, on: "2031-04-06").sorted(), ["-100.00", "100.00"])
+        }
+    }
+
+    @Test(arguments: [true, false]) func aReturnThatMovesIntoAClosedMonthIsListedOnce(wasListed: Bool) async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let schedule = try await scene.scheduleDaily("select net from books", period: "day")
+            let payments = scene.uri + "/offline-payments/"
+            let bounced = payments + (try await scene.recordGift(100, on: "2031-03-05"))
+            let refunded = payments + (try await scene.recordGift(200, on: "2031-03-05"))
+            try await scene.closeMarch(afterReportOf: schedule)
+            try await scene.create(bounced + "/bounce", #"{"date": "2031-04-02"}"#)
+            try await scene.create(refunded + "/refunds", #"{"amount": 50, "date": "2031-04-02"}"#)
+            var listed = wasListed ? try await scene.amounts(of: schedule, on: "2031-04-03") : []
+
+            try await scene.create(bounced + "/correct", #"{"status": "bounced", "bouncedOn": "2031-03-20"}"#)
+            try await scene.create(refunded + "/correct", #"{"refunds": [{"amount": 50, "date": "2031-03-20"}]}"#)
+            for day in wasListed ? ["04"] : ["03", "04"] {
+                listed += try await scene.amounts(of: schedule, on: "2031-04-" + day)
+            }
+            expectEqual(listed.sorted(), ["-0.50", "-1.00"])
         }
     }
 
@@ -190,6 +206,12 @@ extension CharityScene {
     fileprivate func recordGift(_ amount: Int, on day: String) async throws -> String {
         let body = #"{"eventId": "\#(event)", "amount": \#(amount), "date": "\#(day)", "method": "cheque"}"#
         return try await create(uri + "/offline-gifts", body)
+    }
+
+    /// Closes March on 2 April.
+    fileprivate func closeMarch(afterReportOf schedule: String) async throws {
+        _ = try await report(of: schedule, on: "2031-04-02")
+        try await expectComparison(post(uri + "/closed-months", #"{"month": "2031-03"}"#).status, <, 300)
     }
 
     fileprivate func change(_ schedule: String, to select: String, grouping column: String) async throws {
