@@ -3,6 +3,7 @@ import DomainHarness
 import HTTPTypes
 import KVStore
 import ModelStore
+import PaymentSandbox
 import TestAssertions
 import Testing
 
@@ -107,6 +108,39 @@ import Testing
         }
     }
 
+    @Test func ticketSalesFollowTheBooksOnceAMonthIsClosed() async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let schedule = try await scene.scheduleDaily("select paid, kind from sales where paid != 0", period: "day")
+            let event = "/v1/events/\(scene.event)"
+            let type = try await scene.create(event + "/ticket-types", #"{"name": "A", "price": 700}"#)
+            let order = #"{"ticketTypeId": "\#(type)", "name": "Ada", "payment": "cheque", "date": "2031-03-05"}"#
+            let payments = scene.uri + "/offline-payments/"
+            let sale = payments + (try await scene.create(event + "/staff-orders", order))
+            try await scene.closeMarch(afterReportOf: schedule)
+            try await scene.create(sale + "/correct", #"{"amount": 500}"#)
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-04-03"), ["-2.00,correction"])
+            let late = payments + (try await scene.create(event + "/staff-orders", order))
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-04-04"), ["7.00,tickets"])
+            try await scene.create(sale + "/correct", #"{"status": "removed"}"#)
+            try await expectEqual(scene.amounts(of: schedule, on: "2031-04-05"), ["-5.00,correction"])
+            try await scene.create(late + "/refunds", #"{"amount": 50, "date": "2031-04-05"}"#)
+
+            func rows(_ query: String) async throws -> [[String]] {
+                let body = #"{"organizationId": "\#(scene.organization)", "query": "\#(query)"}"#
+                let rows = try await scene.post("/v1/queries", body).json["rows"].array ?? []
+                return rows.map { ($0.array ?? []).map { $0.string ?? String($0.int ?? .min) } }
+            }
+            for table in ["sales", "books"] {
+                try await expectEqual(
+                    rows("select month(at) as m, sum(paid) from \(table) group by month(at), currency order by m"),
+                    [["2031-03", "700"], ["2031-04", "0"]]
+                )
+            }
+            try await expectEqual(rows("select buyer from books where kind = 'refund'"), [["Ada"]])
+        }
+    }
+
     @Test func aTicketThatIsSettledAfterTheReportOfItsChargeIsLate() async throws {
         try await CheckoutScene.run { scene in
             let body = #"{"name": "Seat", "price": 700}"#
@@ -123,6 +157,32 @@ import Testing
             try await expectEqual(scene.server.platform.queries.run(query, scope, by: organizer).rows.count, 0)
             scope.lateEntries = LateEntries(from: Instant(milliseconds: 0), to: reported, recordedSince: reported)
             try await expectEqual(scene.server.platform.queries.run(query, scope, by: organizer).rows.count, 1)
+        }
+    }
+
+    @Test func aCardsPartOfAnOrderThatIsSettledAfterTheReportOfItsChargeIsLate() async throws {
+        try await GuestScene.run { scene in
+            let staff = scene.organizer.accessToken
+            let guest = #""name": "Vera", "email": "\#(GuestScene.address)""#
+            let order = #"{"ticketTypeId": "\#(scene.seat)", "payment": "invoice", \#(guest)}"#
+            let id = try await scene.make("/v1/events/\(scene.event)/staff-orders", order, staff)
+            let path = "/v1/reservations/" + id
+            let token = try await scene.token(of: scene.link(to: id))
+            let cheque = #"{"method": "cheque", "date": "2020-01-01", "amount": 500}"#
+            try await expectComparison(scene.send(.post, path + "/offline-payment", staff, cheque).status, <, 300)
+            let checkout = #"{"source": \#(CheckoutScene.checkout)}"#
+            try await expectEqual(scene.send(.post, path + "/payment", token, checkout).status, 202)
+            scene.world.pay(session: try require(scene.world.sessions(at: scene.now).last).id, at: scene.now)
+            let reported = scene.server.backend.estimatedNow.instant.advanced(by: .hours(1))
+            try await scene.runJobs(after: .hours(2))
+
+            let organizer = try require(UserID(scene.organizer.id))
+            var scope = QueryScope(organization: .personal(organizer), from: reported)
+            let query = "select paid from sales where at >= :from and at < :to"
+            try await expectEqual(scene.server.platform.queries.run(query, scope, by: organizer).rows.count, 0)
+            scope.lateEntries = LateEntries(from: Instant(milliseconds: 0), to: reported, recordedSince: reported)
+            let late = try await scene.server.platform.queries.run(query, scope, by: organizer)
+            expectEqual(late.rows.map { $0.map(late.formatter.text) }, [["7.00"]])
         }
     }
 
