@@ -73,8 +73,13 @@ import Testing
                 let body = #"{"organizationId": "\#(scene.organization)", "report": "\#(report)", "format": "csv"}"#
                 try await expectContains(scene.post("/v1/reports", body).json["query"].plain, "from all_\(report)")
             }
-            let own = #"{"organizationId": "\#(scene.organization)", "query": "select id from books", "format": "csv"}"#
-            try await expectEqual(scene.post("/v1/reports", own).code, "upgrade-not-finished")
+            let request = #""organizationId": "\#(scene.organization)", "format": "csv""#
+            let orders = try await scene.post("/v1/reports", #"{\#(request), "report": "orders"}"#)
+            expectContains(orders.json["query"].plain, "from orders")
+            for table in ["books", "order_movements"] {
+                let own = #"{\#(request), "query": "select id from \#(table)"}"#
+                try await expectEqual(scene.post("/v1/reports", own).code, "upgrade-not-finished")
+            }
         }
     }
 }

@@ -75,6 +75,7 @@ extension CharityYear {
         let code = try require(sale.json["tickets"][0]["code"].string, "\(sale.text)")
         try await scene.runDelayedJobs()
         var ticket = YearModel.Item(gross: price, cause: cause, method: "card", date: today, isTicket: true)
+        ticket.buyer = payer
         ticket.isAdmitted = model.items.count(where: \.isTicket).isMultiple(of: 2)
         if ticket.isAdmitted {
             try await send(.post, "/v1/check-ins", #"{"code": "\#(code)", "gate": "North", "nonce": "\#(id)"}"#)

@@ -46,15 +46,22 @@ extension CharityYear {
             return sheet(["event", "type"], [], rows)
         case .refunds:
             let rows = returns.map { line, item, index in
-                (line.bookedOn, [ids[index], line.kind, item.account, shownDonor(of: item)], [line.returned])
+                let buyer = item.buyer.map { people[$0].ownName } ?? ""
+                let texts = [ids[index], line.kind, item.account, shownDonor(of: item), buyer]
+                return (line.bookedOn, texts, [line.returned])
             }
-            return sheet(["id", "kind", "account", "donor"], ["amount"], rows)
+            return sheet(["id", "kind", "account", "donor", "buyer"], ["amount"], rows)
         case .statement:
             let rows = model.movements.map { ($0.date, [causes[$0.cause].name, $0.account, $0.kind], [$0.amount]) }
             return sheet(["event", "account", "kind"], ["amount"], rows)
         case .orders:
-            // The charity has no helpers. `QueryTableTests` compares their orders with the ledger.
-            return sheet([], ["amount"], [])
+            let rows = model.orders.flatMap { order in
+                order.movements.map { date, kind, parts -> (String, [String], [Int]) in
+                    let net = [120, 20, 85].map { order.percent($0, ofParts: parts) }
+                    return (date, [order.id, kind], [kind == "order" ? 0 : -net[0]] + net)
+                }
+            }
+            return sheet(["id", "kind"], ["returned", "net", "netTax", "netEarnings"], rows)
         }
     }
 

@@ -41,6 +41,7 @@ final class CharityYear {
     static let ticketValue = 500
 
     let scene: TreasurerScene
+    let dispatch: DispatchScene
     var model = YearModel()
     var people: [Person]
     var causes: [(id: String, name: String)]
@@ -48,6 +49,10 @@ final class CharityYear {
     var ids: [String] = []
     var charges: [(intent: String, parts: [Int])] = []
     var disputes: [(id: String, parts: [Int])] = []
+    /// The id of the latest dispute of an order.
+    var orderDispute = ""
+    /// Orders draw their own numbers, so that they do not change the other actions of a seed.
+    var orderRandom: SeededGenerator
     var series: [(amount: Int, donor: Int)] = []
     var deposited: Set<Int> = []
     var imports: [(id: String, rows: [(item: Int, cells: String)])] = []
@@ -65,7 +70,9 @@ final class CharityYear {
 
     init(_ scene: TreasurerScene, seed: UInt64) async throws {
         self.scene = scene
+        dispatch = try await DispatchScene(scene.server, scene.client, owner: scene.owner) { scene.organization }
         random = SeededGenerator(seed: seed)
+        orderRandom = SeededGenerator(seed: ~seed)
         firstMonth = try require(CalendarDate("2031-03-01"))
         day = firstMonth.adding(days: 9)
         causes = [(scene.event, "Roofs"), (try await scene.cause("Wells"), "Wells")]
@@ -95,6 +102,7 @@ final class CharityYear {
         day = month.adding(days: month.daysInMonth - 1)
         try await scene.advance(to: "\(day.adding(days: 1))T02:00:00Z")
         try await act(times: 3)
+        try await advanceOrder(inMonth: number)
     }
 
     /// Lets the recurring gifts of March be charged, and stops before those of April.

@@ -9,6 +9,7 @@ struct YearModel {
         /// Nil for an anonymous gift.
         var donor: Int?
         var payer: Int?
+        var buyer: Int?
         var isTicket = false
         var isAdmitted = false
         var isVoid = false
@@ -27,6 +28,7 @@ struct YearModel {
     }
 
     var items: [Item] = []
+    var orders: [Order] = []
     var mergedInto: [Int: Int] = [:]
     var firstOpenMonth = ""
     private(set) var lines: [Line] = []

@@ -45,13 +45,26 @@ struct DispatchScene: ServerScene, Sendable {
     }
 
     init(_ server: TestServer, _ client: TestServer.Client) async throws {
+        let mia = try await client.user("mia")
+        try await self.init(server, client, owner: mia) {
+            let made = try await client.send(.post, "/v1/organizations", as: mia, body: #"{"name": "Helping Hands"}"#)
+            return try require(made.json["id"].string)
+        }
+    }
+
+    /// - Parameter organization: Returns the id of an organization of `owner`, who takes Mia's part.
+    init(
+        _ server: TestServer,
+        _ client: TestServer.Client,
+        owner: TestUser,
+        organization: () async throws -> String
+    ) async throws {
         self.server = server
         self.client = client
-        mia = try await client.user("mia")
+        mia = owner
         rita = try await client.user("rita")
         alan = try await client.user("alan")
-        let made = try await client.send(.post, "/v1/organizations", as: mia, body: #"{"name": "Helping Hands"}"#)
-        organization = "/v1/organizations/" + (try require(made.json["id"].string))
+        self.organization = "/v1/organizations/" + (try await organization())
         try await engage(alan)
     }
 
