@@ -155,8 +155,9 @@ private struct BookWindowReader: BookEntrySource {
         let needsGifts = !selection.kinds.isDisjoint(with: [.gift, .correction]) || offline.hasRefundsInHistory
         let events = needsGifts && selection.fund != .sales ? calendar.events.map(\.id).filter(selection.includes) : []
         try await offline.forEachGift(to: events, on: days) { gift, booking in
-            if gift.isHistory { entries += gift.historyEntries(beside: booking?.lines ?? gift.bookLines) }
-            for line in lines(of: gift, missingFrom: booking) {
+            let unbooked = lines(of: gift, missingFrom: booking)
+            if gift.isHistory { entries += gift.historyEntries(beside: booking?.lines ?? unbooked) }
+            for line in unbooked {
                 let kind = line.kind == .gift && line.money.amount < 0 ? .correction : BookEntry.Kind(line.kind)
                 entries.append(BookEntry(kind, line, origin: .offlineGift(gift)))
             }
