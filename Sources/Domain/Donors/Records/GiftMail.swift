@@ -119,8 +119,12 @@ struct GiftMail {
         let money: Money
         switch subject {
         case .recurringGift(let notified): return notified.arguments(of: notification, limitedTo: events)
-        case .donation(let donation): (money, shares) = (donation.total, donation.shares)
-        case .refund(let refunded, let returned): (money, shares) = (refunded, returned)
+        case .donation(let donation):
+            money = donation.total
+            shares = donation.shares
+        case .refund(let refunded, let returned):
+            money = refunded
+            shares = returned
         }
         let own = shares.filter { share in events.contains { $0.id == share.event } }
         if own.isEmpty { return nil }
