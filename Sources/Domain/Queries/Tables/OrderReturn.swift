@@ -61,9 +61,7 @@ extension Snapshot {
         for time in times {
             var window = IDWindow(TimeRange(from: time, to: time))
             try await window.narrow(to: lists, in: self) { try $0.map { try Posting($0).at.instant } }
-            let ranges = lists.map {
-                KeyRange($0.appendingNewestFirst(window.through).bytes, $0.appendingNewestFirst(window.after).bytes)
-            }
+            let ranges = lists.map { $0.newestFirst(after: window.after, through: window.through) }
             try await forEachPage(in: ranges) { entries in
                 for posting in try entries.map({ try Posting($0) })
                 where [.dispute, .disputeWon].contains(posting.entry.kind)
