@@ -194,7 +194,11 @@ struct QueryFixture: DomainFixture {
         of event: EventID,
         by user: UserID? = nil
     ) async throws -> TicketTypeID {
-        func details(_ event: Event) -> TicketTypeDetails { TicketTypeDetails(name: name, price: price) }
+        func details(_ event: Event) -> TicketTypeDetails {
+            var details = TicketTypeDetails(name: name, price: price)
+            details.placesPerUser = TicketTypeDetails.greatestPlacesPerUser
+            return details
+        }
         return TicketTypeID(
             try await send(as: user ?? owner) { key, respond in
                 try await node.tickets.types.make(of: event, by: user ?? owner, once: key, details) {
