@@ -41,7 +41,7 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
             Self.list("currency, paidBack as amount, kind, reason, account, donor, buyer", of: .books)
                 + Self.only(BookEntry.Kind.returns)
         case .statement: Self.list("currency, amount, account, kind, reference", of: .movements)
-        case .orders: Self.listOrders(of: .orderMovements, adding: ", kind")
+        case .orders: Self.listOrders(of: .orderMovements, endingIn: .kind)
         }
     }
 
@@ -51,7 +51,7 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         case .donations: Self.list("currency, amount, returned, donor, source, message", of: .allDonations)
         case .sales: Self.list(Self.saleColumns, of: .allSales)
         case .refunds: Self.list("currency, amount, status, reason", of: .allRefunds)
-        case .orders: Self.listOrders(of: .orders)
+        case .orders: Self.listOrders(of: .orders, endingIn: .settlement)
         case .attendance, .statement: query
         }
     }
@@ -76,10 +76,11 @@ package enum DefaultReport: String, Hashable, Sendable, CaseIterable {
         "\n  and kind in (\(kinds.map { "'\($0.rawValue)'" }.joined(separator: ", ")))"
     }
 
-    private static func listOrders(of table: QueryTable, adding columns: String = "") -> String {
+    /// The report has as many columns as a PDF file holds.
+    private static func listOrders(of table: QueryTable, endingIn last: QueryField) -> String {
         """
         select id, at, service, associate, status, source, invoice, currency, amount, tax, earnings, returned,
-          net, netTax, netEarnings, settlement\(columns)
+          net, netTax, netEarnings, \(last.rawValue)
         from \(table.rawValue)
         where at >= :from and at < :to
         """
