@@ -4,12 +4,12 @@ import Foundation
 import HTTPTypes
 import KVStore
 import NIOConcurrencyHelpers
+import PaymentSandbox
 import TestAssertions
 import Testing
 
 @testable import API
 @testable import APITestSupport
-@testable import DomainPayments
 @testable import DomainRecurringGifts
 
 /// Vera gives $43.21 for a well and $17.05 for another charity's roof, and only the well's charity corrects her address.
@@ -132,44 +132,22 @@ extension ChangedAddressTests {
         }
     }
 
-    @Test func aRefundThatIsSentAgainIsReportedOnlyToTheAddressOfItsShare() async throws {
+    /// The gateway refuses the refund because of a dispute, and Gala sends it to the wallet once that is lost.
+    @Test(arguments: [0, 1]) func aRefundThatIsSentAgainIsReportedOnlyToTheAddressOfItsShare(leg: Int) async throws {
         try await GuestScene.run { scene in
             let gift = try await DividedGift(scene, by: "/v1/donations")
             let donation = try await scene.donation(require(try await scene.open(gift.link).json["id"].string))
-            for (leg, staff, toOld) in [(0, scene.organizer, 0), (1, gift.roofer, 1)] {
-                try await gift.expectMails(old: toOld, new: 1 - toOld) {
-                    let refunds = "/v1/transactions/\(donation.legs[leg].transfer)/refunds"
-                    _ = try await scene.make(refunds, #"{"amount": 1234}"#, staff.accessToken)
-                }
-                try await gift.expectMails(old: toOld, new: 1 - toOld) {
-                    try await Self.resendLastRefund(of: donation, scene.server.platform.services)
-                }
+            let charge = try require(scene.world.charges(at: scene.now).last)
+            let dispute = try require(scene.world.dispute(charge.id, amount: 100, at: scene.now))
+            let refunds = "/v1/transactions/\(donation.legs[leg].transfer)/refunds"
+            _ = try await scene.make(refunds, #"{"amount": 1234}"#, [scene.organizer, gift.roofer][leg].accessToken)
+            try await gift.expectMails(old: leg, new: 1 - leg) {
+                scene.world.lose(dispute: dispute, at: scene.now)
+                try await scene.server.platform.disputes.heard(ofDispute: dispute)
             }
-        }
-    }
-
-    /// Stores what a lost dispute leaves: the refund is withheld, and its money goes to the wallet in a second refund.
-    private static func resendLastRefund(of donation: Donation, _ services: Services) async throws {
-        let snapshot = try await services.database.snapshot()
-        let last = try require(try await snapshot.refunds(to: donation.donor).collect().first).record
-        let payment = try await snapshot.existingPayment(require(donation.payment), of: donation.donor).record
-        let ids = try await services.ids.mint(2)
-        var withheld = last
-        withheld.isWithheld = true
-        var again = Refund(
-            of: payment,
-            amount: last.money.amount,
-            id: RefundID(ids[0]),
-            transfer: TransferID(ids[1]),
-            begun: services.now
-        )
-        again.isResend = true
-        again.target = .wallet
-        again.status = .succeeded
-        _ = try await services.database.transact { txn in
-            try await txn.save(withheld, replacing: last)
-            try await Refunds.write(again, isNotified: false, in: txn)
-            try await txn.announceRedirection(of: again, at: services.now)
+            let snapshot = try await scene.server.platform.services.database.snapshot()
+            let last = try require(try await snapshot.refunds(to: donation.donor).collect().first).record
+            expect(last.isResend)
         }
     }
 
