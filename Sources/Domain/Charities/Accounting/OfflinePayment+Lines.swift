@@ -43,13 +43,17 @@ extension OfflineGift {
     }
 
     func bookLines(of payment: OfflinePayment) -> [BookLine] {
-        payment.movements.filter { isBooked(on: $0.date) }.compactMap { movement in
+        var lines: [BookLine] = []
+        for movement in payment.movements where isBooked(on: movement.date) {
             let line = payment.line(movement, as: .gift, id.rawValue, event)
-            guard isHistory, movement.account == .hand else { return line }
-            // The books never had this money in hand, so they record only a bounce, which takes it from the bank.
-            return movement.kind == .bounced
-                ? line.deducting(-movement.amount, as: .gift, from: .bank, on: line.date) : nil
+            if !isHistory || movement.account != .hand {
+                lines.append(line)
+            } else if movement.kind == .bounced {
+                // The books never had this money in hand, so they record only a bounce, which takes it from the bank.
+                lines.append(line.deducting(-movement.amount, as: .gift, from: .bank, on: line.date))
+            }
         }
+        return lines
     }
 }
 

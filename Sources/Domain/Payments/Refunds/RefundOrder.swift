@@ -7,8 +7,13 @@ public enum Fund: UInt64, Hashable, Sendable, CaseIterable {
     /// Sales revenue.
     case sales = 2
 
-    /// The name used in the API.
-    public var name: String { "\(self)" }
+    /// The name used in the API. A report needs it for each row, and reflection would be slow.
+    public var name: String {
+        switch self {
+        case .gifts: "gifts"
+        case .sales: "sales"
+        }
+    }
 }
 
 /// A request for a refund, including the accounts that fund it.
