@@ -26,8 +26,7 @@ import Testing
     func isDeterministic(seed: UInt64) { runner.expectDeterminism(seed) }
 
     @Test func aRushSharesCommitsAndYields() {
-        // Pauses are rare, so a seed that has them comes first.
-        let seeds = [159] + stride(from: 7 as UInt64, to: 400, by: 8)
+        let seeds = stride(from: 7 as UInt64, to: 400, by: 8)
         let required: Set = ["shared commits of fees", "pauses of background work"]
         runner.run(seeds: seeds, atLeast: TestTier.choose(short: 1, long: 20), covering: required)
     }

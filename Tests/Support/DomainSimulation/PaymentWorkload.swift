@@ -87,12 +87,20 @@ package final class PaymentWorkload: SplittingWorkload {
             gateway: gateway,
             outside: mailServer,
             notifications: isRush ? NotificationSettings(hasMail: true, linkKeys: [[1]]) : NotificationSettings(),
-            pacer: isRush ? node.busyPacer { self.state.withLockedValue { $0.pauses += 1 } } : nil,
+            pacer: isRush ? startPacing(on: node) : nil,
             sleep: { try await node.sleep($0) }
         )
         if deductsFees { platform.registry[ClusterSettings.self].set(.feesBorneBy, to: "recipient") }
         node.begin { await platform.workers.run() }
         return platform
+    }
+
+    /// As in a server, a slow timestamp on any node makes the work of all nodes yield. The node watches its requests
+    /// with a second pacer, so that its waits between probes do not count as pauses.
+    private func startPacing(on node: SimulatedNode) -> BackgroundPacer {
+        let notice = OverloadNotice(Database(node))
+        node.begin { await node.busyPacer(notice: notice).run() }
+        return node.busyPacer(notice: notice) { self.state.withLockedValue { $0.pauses += 1 } }
     }
 
     private func behavior() -> SandboxClient.Behavior {

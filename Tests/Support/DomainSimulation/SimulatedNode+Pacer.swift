@@ -4,7 +4,7 @@ import Simulation
 
 extension SimulatedNode {
     /// Returns a pacer that sees a request each millisecond, so that every slow timestamp makes background work yield.
-    func busyPacer(onPause: @escaping @Sendable () -> Void = {}) -> BackgroundPacer {
+    func busyPacer(notice: OverloadNotice? = nil, onPause: @escaping @Sendable () -> Void = {}) -> BackgroundPacer {
         let dependencies = BackgroundPacer.Dependencies(
             now: { self.now },
             sleep: { duration in
@@ -13,6 +13,6 @@ extension SimulatedNode {
             },
             requestCount: { UInt64(self.now.nanoseconds / 1_000_000) }
         )
-        return BackgroundPacer(Database(self), dependencies)
+        return BackgroundPacer(Database(self), dependencies, notice: notice)
     }
 }
