@@ -130,8 +130,12 @@ let systemLibraries: [Target] = [
 ]
 
 let store: [Target] = [
+    .module("GalaText", in: "Sources/Shared/Text", []),
     .module("Raft", [.deque]),
-    .module("KVStore", ["CLZ4", "CPrefetch", "CRocksChecks", "CRocksDB", "CStoreChecksum", "Raft", .deque, .heap]),
+    .module(
+        "KVStore",
+        ["CLZ4", "CPrefetch", "CRocksChecks", "CRocksDB", "CStoreChecksum", "GalaText", "Raft", .deque, .heap]
+    ),
     .module("GalaCertificates", in: "Sources/Certificates", [.asn1, .crypto, .x509]),
     .module(
         "GalaNode",
@@ -143,7 +147,7 @@ let store: [Target] = [
     ),
     .module("KVService", ["KVStore", .deque]),
     .module("Simulation", ["KVStore", "Raft", .heap]),
-    .module("BackupFormat", []),
+    .module("BackupFormat", ["GalaText"]),
     .module("GalaClient", in: "Sources/Client", [.httpClient, .nio("Core"), .nio("HTTP1"), .nio("Posix"), .nioSSL]),
 ]
 
@@ -427,7 +431,7 @@ enum Build: String {
     /// `-O`: the modules on the path of a store operation, a wallet donation or a scan, and the simulators.
     static let hotModules: Set = [
         "API", "APIRequestHandling", "BackupFormat", "DomainCore", "DomainDonations", "DomainLedger", "DomainPositions",
-        "DomainQueries", "EtcdGateway", "GalaNode", "IDGen", "KVService", "KVStore", "Raft", "RaftHarness",
+        "DomainQueries", "EtcdGateway", "GalaNode", "GalaText", "IDGen", "KVService", "KVStore", "Raft", "RaftHarness",
         "Simulation", "TransactionExplorer",
     ]
 

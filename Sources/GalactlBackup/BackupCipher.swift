@@ -1,6 +1,7 @@
 import BackupFormat
 package import Crypto
 import FoundationEssentials
+import GalaText
 
 /// Protects one backup: with AES-256-GCM and an HMAC of its manifest, or, without a key, with a SHA-256 of its manifest.
 ///

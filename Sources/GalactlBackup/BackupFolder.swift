@@ -1,5 +1,6 @@
 import BackupFormat
 import Crypto
+import GalaText
 
 /// One backup, without its base. A file is its rows, compressed and then encrypted.
 struct BackupFolder {

@@ -1,4 +1,5 @@
 package import BackupFormat
+import GalaText
 
 /// A cluster, as far as a backup needs it.
 package protocol BackupSource: Sendable {

@@ -1,6 +1,7 @@
 import BackupFormat
 import Crypto
 import FoundationEssentials
+import GalaText
 
 /// AWS Signature Version 4.
 ///

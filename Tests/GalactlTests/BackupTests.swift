@@ -1,6 +1,7 @@
 import BackupFormat
 import Crypto
 import Foundation
+import GalaText
 import TestAssertions
 import Testing
 

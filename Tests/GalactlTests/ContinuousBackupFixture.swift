@@ -3,6 +3,7 @@ import BackupFormat
 import Crypto
 import Domain
 import Foundation
+import GalaText
 import KVStore
 import Synchronization
 import TestAssertions

@@ -1,5 +1,6 @@
 import BackupFormat
 import Domain
+import GalaText
 import KVStore
 import Synchronization
 

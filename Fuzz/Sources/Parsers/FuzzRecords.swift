@@ -1,4 +1,5 @@
 import BackupFormat
+import GalaText
 import Domain
 import FoundationEssentials
 import FuzzSupport

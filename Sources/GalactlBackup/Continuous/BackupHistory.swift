@@ -1,6 +1,7 @@
 import BackupFormat
 package import Crypto
 import FoundationEssentials
+import GalaText
 
 /// The continuous backup of one line of a cluster's data. No other cluster, and no older copy of this one, writes to it.
 ///

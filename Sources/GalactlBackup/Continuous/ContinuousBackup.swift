@@ -1,6 +1,7 @@
 import BackupFormat
 package import Crypto
 import DomainCore
+import GalaText
 
 /// Extends a history by one checkpoint at a time. Meanwhile it makes the full backups, and reads back what it has stored.
 ///

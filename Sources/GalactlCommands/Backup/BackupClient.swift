@@ -2,6 +2,7 @@ import BackupFormat
 import DomainCore
 import FoundationEssentials
 import GalaClient
+import GalaText
 import NIOHTTP1
 import Synchronization
 

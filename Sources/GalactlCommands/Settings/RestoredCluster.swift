@@ -3,6 +3,7 @@ import Crypto
 import DomainCore
 import FoundationEssentials
 import GalaCertificates
+import GalaText
 import Glibc
 
 /// Writes the folders of a new cluster that has a lost one's settings, and waits for its data.

@@ -1,5 +1,6 @@
 import BackupFormat
 import Crypto
+import GalaText
 
 /// The key that encrypts this machine's backups. Only a backup with a key includes the settings and secrets.
 ///

@@ -1,6 +1,7 @@
 import BackupFormat
 import Crypto
 import FoundationEssentials
+import GalaText
 
 /// The digests of the secrets that a lost disk may hold.
 ///

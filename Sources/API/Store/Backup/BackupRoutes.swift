@@ -2,6 +2,7 @@ import APIRequestHandling
 import APISharedServices
 import BackupFormat
 import DomainBackup
+import GalaText
 import HTTPTypes
 import Hummingbird
 import KVStore

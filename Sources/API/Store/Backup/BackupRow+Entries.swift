@@ -1,5 +1,6 @@
 import APIRequestHandling
 import BackupFormat
+import GalaText
 import KVStore
 
 extension BackupRow {

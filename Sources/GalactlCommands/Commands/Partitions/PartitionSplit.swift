@@ -1,4 +1,5 @@
 import ArgumentParser
+import GalaText
 
 extension PartitionCommands {
     struct Split: AsyncParsableCommand {
