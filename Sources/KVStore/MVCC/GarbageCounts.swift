@@ -9,9 +9,6 @@ struct GarbageCounts: Hashable {
     var records = 0
     /// The size of the rows that garbage collection has removed.
     var collectedBytes = 0
-    /// A lower bound on the timestamps of the partition's history rows. It is nil if the replica began empty and has
-    /// written none, and zero if the replica has rows that it did not write itself.
-    var oldestVersion: Timestamp?
 
     /// The size of the rows that were overwritten or removed. The engine stores them until it compacts their files.
     var obsoleteBytes: Int { versionBytes + collectedBytes }

@@ -23,7 +23,6 @@ extension EntryApplier {
         }
         try writeEarlier()
         for row in page.rows { batch.put(keys.prefix, row.key[...], row.value[...]) }
-        garbage.oldestVersion = .zero
         facts.intake = page.next
         guard page.next == nil else { return true }
         journal?.reset(keys.partition)

@@ -36,26 +36,6 @@ import Testing
         try expectEqual(nodes.rows(PartitionKeys.Space.history, near: Self.key), 5)
     }
 
-    @Test func noPassVisitsVersionsBeforeTheOldestHasExpired() throws {
-        let nodes = try FaultCluster { options in
-            options.transactions.collection.retention = .seconds(8)
-            options.transactions.collection.waitTicks = 100
-            options.transactions.collection.longestWaitTicks = 100
-            options.transactions.collection.pieceRows = 1
-        }
-        let partition = try require(nodes.loops[0].routing.partition(of: Self.key))
-        let changes = [Self.key, Self.key + [1]].map { TransactionDraft.Change(key: $0, .put([1])) }
-        for _ in 0..<2 { try expectNil(nodes.commit(changes)) }
-        // A pass would store its cursor between the two keys.
-        let hasBegunPass = nodes.cluster.run(milliseconds: 6_000) {
-            nodes.loops[0].store.machine(of: partition)?.facts.sweep != nil
-        }
-        expect(!hasBegunPass)
-        expectEqual(nodes.loops.map(\.collectionBacklog), [0, 0, 0])
-        nodes.run(seconds: 8)
-        try expectEqual(nodes.rows(PartitionKeys.Space.history, near: Self.key), 0)
-    }
-
     /// A model of one partition at the production settings, for two hours: 4,000 donations a second with 6 versions
     /// each, of which removing one costs two rows, and batches that take 30 ms.
     @Test func theDefaultsKeepUpWithFourThousandDonationsOnFourPartitions() {

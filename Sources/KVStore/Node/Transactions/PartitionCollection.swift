@@ -43,13 +43,6 @@ struct PartitionCollection {
         if scope == .records { records.failed(options, at: tick) } else { versions.failed(options, at: tick) }
     }
 
-    /// Postpones a pass over versions that could remove nothing. No expired version waits, so the backlog is zero.
-    mutating func skipVersions(_ options: GarbageCollectionOptions, at tick: Int) {
-        versions.failed(options, at: tick)
-        versionsAtCompletePass = seen.versions
-        versionsAtPass = nil
-    }
-
     /// Records that a batch was applied at `index`, with these resulting facts.
     mutating func done(
         _ scope: GarbageCollectionCursor.Scope,

@@ -38,9 +38,6 @@ extension Transactions {
         guard let safePoint = loop.pinView?.safePoint(at: now, retention: retention(of: partition)) else {
             return leadership.collection.failed(scope, options.collection, at: loop.ticks)
         }
-        if scope == .versions, let oldest = contents.machine.garbage.oldestVersion, safePoint < oldest {
-            return leadership.collection.skipVersions(options.collection, at: loop.ticks)
-        }
         let command = Command(
             id: loop.newCommandID(),
             mintedAt: .zero,

@@ -276,7 +276,6 @@ extension EntryApplier {
     /// Adds a row to a key's history.
     mutating func put(_ entry: HistoryEntry, of key: ArraySlice<UInt8>) {
         garbage.versions += 1
-        garbage.oldestVersion = min(garbage.oldestVersion ?? .max, entry.timestamp)
         if case .bytes(let value) = entry.content {
             garbage.versionBytes += value.count
             batch.put(entry, value, of: key, in: keys.partition)

@@ -78,7 +78,6 @@ struct EntryApplier {
     mutating func load(_ facts: PartitionMetadata, _ intents: IntentTable) {
         self.facts = facts
         self.intents = intents
-        if state.position.index > .zero { garbage.oldestVersion = .zero }
         if let handover = facts.handover { self.intents.removeTransactions(in: handover.child.range) }
         areFactsDue = false
         journal?.reset(keys.partition)
