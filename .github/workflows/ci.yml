@@ -16,7 +16,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    container: swift:6.3-bookworm
+    container: swift:6.3.1-bookworm
     # Enough for a run without a cache on two cores.
     timeout-minutes: 180
     steps:

@@ -21,7 +21,7 @@ jobs:
   # Builds once for all parts, unless CI has left this commit in the cache.
   build:
     runs-on: ubuntu-24.04
-    container: swift:6.3-bookworm
+    container: swift:6.3.1-bookworm
     timeout-minutes: 120
     steps:
       - name: Install make, Python and the cache's compressor
@@ -48,7 +48,7 @@ jobs:
         part: [trials, conformance, package, chaos, crash, seeds, long, releases, mutations, fuzz, builds]
     runs-on: ubuntu-24.04
     container:
-      image: swift:6.3-bookworm
+      image: swift:6.3.1-bookworm
       # Some parts create namespaces and loop devices, and boot systemd. The init process reaps killed nodes.
       options: --privileged --init --tmpfs /run --shm-size 2g
     timeout-minutes: ${{ inputs.setting == 'long' && 360 || 240 }}

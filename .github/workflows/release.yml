@@ -21,7 +21,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       # The oldest supported Debian: programs run with a newer C library, but not with an older one.
-      image: swift:6.3-bookworm
+      image: swift:6.3.1-bookworm
       # The trial boots Debian 12 and 13 in namespaces.
       options: --privileged --init --tmpfs /run
     timeout-minutes: 120
