@@ -68,7 +68,7 @@ lint: python ## check formats, types, translations, templates and the manual
 	python3 Tests/Docs/links.py
 	SWIFT='$(SWIFT)' python3 Tests/Docs/reference.py
 
-reference: python ## regenerate the pages in docs/reference
+reference: python ## regenerate the reference pages in docs/reference and Sources
 	SWIFT='$(SWIFT)' python3 Tests/Docs/reference.py --write
 	@WRITE_REFERENCE=1 $(MAKE) --no-print-directory check FILTER=APITests.ReferenceTests
 

@@ -53,13 +53,14 @@ def page() -> str:
     shown = set(purposes).union(*map(reachable, purposes))
     edges = "\n".join(f"    {name} --> {' & '.join(direct(name))}" for name in sorted(shown) if direct(name))
     rows = [
-        [f"[`{name}`](../../{folders[name]})", purpose, ", ".join(own_bindings(name))]
+        [f"[`{name}`](../{folders[name]})", purpose, ", ".join(own_bindings(name))]
         for name, purpose in purposes.items()
     ]
     return f"""# Targets
 
-The targets of [Package.swift](../../Package.swift) in `Sources/`. The bindings to C are in `Sources/Bindings`; a
-target's row omits those that its dependencies already have.
+The targets of [Package.swift](../Package.swift) in `Sources/`. The bindings to C are in `Sources/Bindings`; a
+target's row omits those that its dependencies already have. The domain also has generated lists of its
+[tables](Domain/key-space.md) and its [extension points](Domain/extension-points.md).
 
 {table(["target", "purpose", "bindings"], rows)}
 

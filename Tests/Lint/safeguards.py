@@ -127,7 +127,7 @@ def check_tables(domain: dict[Path, str]) -> Iterator[str]:
         return {byte.upper() or f"extended {number}" for byte, number in re.findall(pattern, text, re.M)}
 
     used = numbers(r"= Table\(0x(\w\w)|\.extended\((\d+)", "\n".join(domain.values()))
-    declared = numbers(r"^\| (?:`0x(\w\w)`|extended (\d+)) \|", (ROOT / "docs/reference/key-space.md").read_text())
+    declared = numbers(r"^\| (?:`0x(\w\w)`|extended (\d+)) \|", (ROOT / "Sources/Domain/key-space.md").read_text())
     for number in sorted(used - declared):
         yield f"table {number} is not in the key-space reference: declare it, and run `make reference`"
     for number in sorted(declared - used):

@@ -83,8 +83,7 @@ def settings_in(members, prefix=""):
 def check_settings(programs, settings):
     options = programs.options("gala", "serve")
     manual = (ROOT / "docs/operating/configuration.md").read_text()
-    # The reference only names the startup settings, which does not count.
-    manual += (ROOT / "docs/reference/settings.md").read_text().split("## Startup settings")[0]
+    manual += (ROOT / "docs/reference/settings.md").read_text()
     for name in settings:
         expect("--" + words(name, "-") in options, f"gala serve has no option for {name}")
         expect(f"`{name}`" in manual, f"the manual does not document {name}")

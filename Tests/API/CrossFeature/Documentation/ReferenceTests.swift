@@ -15,25 +15,16 @@ import Testing
         let dynamic = ClusterSettings(of: Capabilities.all).all.map {
             ["`\($0.name)`", "`\($0.encodedDefault.typed)`", $0.allowedValues, $0.summary]
         }
-        let startup = StartupSettings.groups.map { [$0.names.map { "`\($0)`" }.joined(separator: ", "), $0.reason] }
         try ReferencePage("settings").expect(
             """
             # Settings
 
-            ## Run-time settings
-
             Set these [for the cluster](../operating/configuration.md#change-settings-at-run-time) or, except for
             `effects`, `site.organization` and `site.operator`, in a node's options, environment or file. The cluster's
             value overrides a node's. A daily limit of 0 allows nothing.
+            [Configuration](../operating/configuration.md#startup-settings) lists the settings that need a restart.
 
             \(ReferencePage.table(["setting", "default", "values", "meaning"], dynamic))
-
-            ## Startup settings
-
-            [Configuration](../operating/configuration.md#startup-settings) explains these, with their defaults. A change at
-            run time gets 422 `not-dynamic`.
-
-            \(ReferencePage.table(["settings", "reason"], startup))
             """
         )
     }
@@ -70,12 +61,12 @@ import Testing
             return [table.number, table.name, owner, table.keyLayout, table.content(among: tables), table.erasure]
         }
         let next = (tables.last?.table.extendedNumber ?? 0) + 1
-        try ReferencePage("key-space").expect(
+        try ReferencePage("key-space", in: "Sources/Domain").expect(
             """
             # Key space
 
-            The domain's tables. [Keys](../internals/keys.md) explains the prefix before each key, and
-            [Tables](../internals/tables.md) the declarations. Tables that share a number differ in the form of their keys.
+            The domain's tables. [Keys](../../docs/internals/keys.md) explains the prefix before each key, and
+            [Tables](../../docs/internals/tables.md) the declarations. Tables that share a number differ in the form of their keys.
 
             The last column says what the erasure of a user does to a table's rows. In a table of organizations, *deleted* applies only to
             the user's personal organization. *Follows its records* marks an index, whose entries change with their records. A value of 1
