@@ -233,7 +233,7 @@ let programs: [Target] = [
     ),
     .program("gala", ["GalaServer"]),
     .program("galactl", ["Domain", "GalactlCommands"]),
-    .program("galasim", ["DomainSimulation", "NamespaceSimulation", "Simulation", .argumentParser]),
+    .program("galasim", ["DomainSimulation", "HistoryFiles", "NamespaceSimulation", "Simulation", .argumentParser]),
     .module("Programs", ["gala", "galactl"] + unusedProducts),
     .module("BuildInfo", [], plugins: ["GenerateBuildInfo"]),
     .plugin(name: "GenerateBuildInfo", capability: .buildTool(), exclude: ["generate.sh"]),
@@ -249,6 +249,7 @@ let testSupport: [Target] = [
     .support("TransactionExplorer", ["KVStore", "Raft"]),
     .support("KVStoreHarness", ["KVStoreSamples", "Simulation"]),
     .support("NamespaceSimulation", ["KVService", "KVStore", "Raft", "Simulation"]),
+    .support("HistoryFiles", ["Simulation"]),
     .support("TestTier", []),
     .support("TestAssertions", []),
     .support("SimulationTestSupport", ["Simulation"]),
@@ -290,9 +291,10 @@ let testTools: [Target] = [
         "chaos",
         in: "EndToEnd/Chaos",
         [
-            "GalaCertificates", "KVStore", "NamespaceSimulation", "Raft", "Simulation",
+            "GalaCertificates", "HistoryFiles", "KVStore", "NamespaceSimulation", "Raft", "Simulation",
             .argumentParser, .httpClient, .nio("Core"), .nio("HTTP1"), .nio("Posix"), .nioSSL,
-        ]
+        ],
+        exclude: ["README.md"]
     ),
 ]
 
@@ -301,7 +303,10 @@ let tests: [Target] = [
     .tests("KVStore", ["KVStoreHarness", "TestTier"]),
     .tests("KVService", ["KVService", "ModelStore", "Raft"]),
     .tests("TransactionExplorer", ["TransactionExplorer"]),
-    .tests("Simulation", ["KVStoreHarness", "NamespaceSimulation", "SimulationTestSupport", "TestTier"]),
+    .tests(
+        "Simulation",
+        ["HistoryFiles", "KVStoreHarness", "NamespaceSimulation", "SimulationTestSupport", "TestTier"]
+    ),
     .tests("Node", ["GalaNode"]),
     .tests("IDGen", ["IDGen", "ModelStore"]),
     .tests("Domain", ["DomainHarness"]),
@@ -442,8 +447,8 @@ enum Build: String {
         "APITestSupport", "APITickets", "DomainAnalytics", "DomainAttachments", "DomainCharities", "DomainCommitments",
         "DomainDispatch", "DomainDocuments", "DomainEvents", "DomainGuests", "DomainHarness", "DomainMeetings",
         "DomainPayments", "DomainPersonalData", "DomainReports", "DomainSimulation", "DomainSupport", "DomainTickets",
-        "EmbeddedNode", "GalaCertificates", "GalaClient", "GalaServer", "GalactlCommands", "NamespaceSimulation",
-        "PaymentSandbox", "RaftScripts", "SimulationTestSupport", "TestAssertions", "galasim",
+        "EmbeddedNode", "GalaCertificates", "GalaClient", "GalaServer", "GalactlCommands", "HistoryFiles",
+        "NamespaceSimulation", "PaymentSandbox", "RaftScripts", "SimulationTestSupport", "TestAssertions", "galasim",
     ]
 
     /// All other modules are optimized for size.

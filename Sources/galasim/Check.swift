@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import Glibc
+import HistoryFiles
 import Simulation
 
 /// Checks histories read from files.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import DomainSimulation
 import Glibc
+import HistoryFiles
 import NamespaceSimulation
 import Simulation
 
@@ -114,8 +115,8 @@ struct Run: AsyncParsableCommand {
     }
 
     private func write(_ history: RegisterHistory, to path: String) throws {
+        let bytes = try history.jsonLines
         guard let file = fopen(path, "w") else { throw ValidationError("\(path) cannot be written (errno \(errno))") }
-        let bytes = history.jsonLines
         let written = fwrite(bytes, 1, bytes.count, file)
         guard fclose(file) == 0, written == bytes.count else { throw ValidationError("\(path) cannot be written") }
     }

@@ -37,8 +37,8 @@ public struct ListAppendHistory: Sendable, Equatable {
         public internal(set) var outcome = Outcome.unknown
 
         /// The position of the invocation among the history's events. `returnedAt` is that of the response.
-        let invokedAt: Int
-        var returnedAt: Int?
+        package let invokedAt: Int
+        package internal(set) var returnedAt: Int?
     }
 
     /// All transactions, in invocation order.

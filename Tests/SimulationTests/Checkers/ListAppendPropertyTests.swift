@@ -1,3 +1,4 @@
+import HistoryFiles
 import Simulation
 import TestAssertions
 import Testing
@@ -36,7 +37,7 @@ import Testing
         let history = SimulatedLists(transactionCount: 100, keyCount: 3, clientCount: 5, unknownPercent: 10)
             .history(using: &random)
         let read = try ListAppendHistory(jsonLines: history.jsonLines)
-        expectEqual(read.jsonLines, history.jsonLines)
+        try expectEqual(read.jsonLines, history.jsonLines)
         expectEqual(read.transactions.count, history.transactions.count)
         expect(ListAppendSerializability(of: read).isSerializable)
     }

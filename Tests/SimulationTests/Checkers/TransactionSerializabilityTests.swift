@@ -1,3 +1,4 @@
+import HistoryFiles
 import Simulation
 import TestAssertions
 import Testing

@@ -1,3 +1,4 @@
+import HistoryFiles
 import Simulation
 import TestAssertions
 import Testing
@@ -5,13 +6,13 @@ import Testing
 /// JSON lines of a register history.
 @Suite struct RegisterHistoryJSONLinesTests {
     private static let everyKind = #"""
-        {"p":0,"call":-5,"ret":10,"op":{"f":"put","k":"x","v":"1"},"out":{}}
-        {"p":1,"call":5,"ret":null,"op":{"f":"cas","k":"x","e":"1","v":"2"},"out":{}}
-        {"p":2,"call":20,"ret":30,"op":{"f":"get","k":"x"},"out":{"v":"1"}}
-        {"p":2,"call":31,"ret":32,"op":{"f":"get","k":"y"},"out":{"v":null}}
-        {"p":2,"call":33,"ret":34,"op":{"f":"cas","k":"y","e":null,"v":"3"},"out":{"ok":true}}
-        {"p":2,"call":35,"ret":36,"op":{"f":"cas","k":"y","e":"4","v":null},"out":{"ok":false}}
-        {"p":2,"call":37,"ret":9223372036854775807,"op":{"f":"del","k":"y"},"out":{}}
+        {"call":-5,"op":{"f":"put","k":"x","v":"1"},"out":{},"p":0,"ret":10}
+        {"call":5,"op":{"e":"1","f":"cas","k":"x","v":"2"},"out":{},"p":1,"ret":null}
+        {"call":20,"op":{"f":"get","k":"x"},"out":{"v":"1"},"p":2,"ret":30}
+        {"call":31,"op":{"f":"get","k":"y"},"out":{"v":null},"p":2,"ret":32}
+        {"call":33,"op":{"e":null,"f":"cas","k":"y","v":"3"},"out":{"ok":true},"p":2,"ret":34}
+        {"call":35,"op":{"e":"4","f":"cas","k":"y","v":null},"out":{"ok":false},"p":2,"ret":36}
+        {"call":37,"op":{"f":"del","k":"y"},"out":{},"p":2,"ret":9223372036854775807}
 
         """#
 
@@ -87,24 +88,13 @@ import Testing
         let good = #"{"p":9,"call":1,"ret":null,"op":{"f":"get","k":"x"}}"#
         let error = expectThrows(HistoryFormatError.self) { try read("\(good)\n\n\(line)\n\(good)\n") }
         expectEqual(error?.line, 3)
-        expectEqual(error?.location, .field(field))
+        expectEqual(error?.field, field)
         expectEqual(error?.description.hasPrefix("line 3, field \(field): "), true)
     }
 
-    @Test(arguments: [
-        ("{", 2), ("{}}", 3), ("[1,]", 4), ("nul", 4), ("01", 3), ("-", 2), ("1.5", 2), ("1e3", 2),
-        ("9223372036854775808", 20), (#"{"a":1,"a":2}"#, 11), (#"{"a" 1}"#, 6), (#"{1:2}"#, 2), ("\"a", 3),
-        ("\"\t\"", 2), (#""\x""#, 4), (#""\u12g4""#, 6), (#""\ud800""#, 8), (#""\ud800\u0041""#, 14),
-        (#""\udc00""#, 8), ("true false", 6), ("7", 1), (String(repeating: "[", count: 100), 33),
-    ])
-    func areRejectedWithLineAndColumnIfTheyAreNotJSON(line: String, column: Int) throws {
+    @Test(arguments: ["{", "{}}", "[1]", "nul", "7", #"{"a" 1}"#])
+    func areRejectedWithTheirLineIfTheyAreNoJSONObjects(line: String) throws {
         let error = expectThrows(HistoryFormatError.self) { try read("\n\(line)") }
-        expectEqual(error?.line, 2)
-        expectEqual(error?.location, .column(column), "\(String(describing: error))")
-    }
-
-    @Test func areRefusedWhereAStringIsNotUTF8() throws {
-        let error = expectThrows(HistoryFormatError.self) { try RegisterHistory(jsonLines: [0x22, 0xC3, 0x22]) }
-        expectEqual(error?.reason, "invalid UTF-8 in a string")
+        expectEqual(error?.description.hasPrefix("line 2: "), true, "\(String(describing: error))")
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import HistoryFiles
 import Simulation
 
 /// Runs clients under random faults, then heals the cluster and checks their history.
@@ -77,7 +78,7 @@ struct RunCommand: AsyncParsableCommand {
             &dice
         )
         let report = await Report(trial, kinds, healing, fewestOperations: Self.fewestOperations)
-        let lines = trial.ledger.history.jsonLines
+        let lines = try trial.ledger.history.jsonLines
         try Files.write(lines, to: "\(stage.directory)/history.jsonl")
         if let history { try Files.write(lines, to: history) }
         try Files.write(bank.history, to: "\(stage.directory)/transfers.jsonl")
