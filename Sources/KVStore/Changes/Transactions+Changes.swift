@@ -1,6 +1,16 @@
 import Raft
 
 /// Changes to ranges that may span several partitions.
+///
+/// The versions themselves are the feed's log. A separate log would make every write more expensive, and the Raft log
+/// is not in commit order and is compacted early.
+///
+/// 1. The node fetches a new timestamp T, and asks the range's leaders for the writes up to T.
+/// 2. As for a snapshot read at T, a leader waits until every commit up to T is applied. No write can therefore appear
+///    below a cursor later, even after a change of leader.
+/// 3. The leader finds the writes in its ``ChangeFeed``, or with a ``ChangeScan``.
+/// 4. If there are no changes, the call can wait for up to a minute. A waiting caller of `changes` gets at most ten
+///    responses a second.
 extension Transactions {
     /// Reads the writes after a subscriber's cursor, up to a fresh timestamp or its limit.
     ///

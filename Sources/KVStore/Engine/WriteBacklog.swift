@@ -1,4 +1,14 @@
 /// How far an engine's flushes and compactions are behind its writers.
+///
+/// The node reacts before a write would block the loop:
+///
+///     14 files in level 0          leaders admit 32 MiB/s, half as much with each further file, and at least 2 MiB/s
+///     18 files in level 0          the node accepts no new snapshot, except of the meta partition
+///     20 files in level 0          flushes wait, unless the loop needs them to install a snapshot
+///     two memtables wait           leaders admit at most 16 MiB/s
+///     three memtables wait         leaders admit 2 MiB/s; snapshots wait, and so do entries that copy large values
+///     last memtable 60 % full      only the meta partition applies entries
+///     last memtable 75 % full      no partition applies entries, and committed entries wait in the log
 package struct WriteBacklog: Hashable, Sendable {
     package enum Buffers: Comparable, Sendable {
         case available

@@ -1,4 +1,8 @@
 /// The work that one read may do before it lets others have its thread.
+///
+/// On the loop, a scan may pass 4,000 rows, 4 MiB of values, and 32 to 256 of RocksDB's tombstones between two rows. It
+/// then continues on the ``ReadPool``, one at a time for each namespace. There it returns a short page after 250,000
+/// rows or 256 MiB, and a range whose tombstones have made it slow is compacted.
 struct ReadBudget {
     /// Rows that an iterator passes. Other work is converted to them.
     var rows: Int

@@ -14,6 +14,17 @@
 ///
 /// The ``DiskLevel``, the allowance for copies and the advice to operators are all derived here, from one measurement.
 /// If other files have taken the space, deleting cannot help, and the allowance is zero.
+///
+/// A node measures its disk each second, and four times as often from the level `tight` on. The rule has these limits:
+///
+/// - A minority of the replicas keeps only its floor; see `Store+PausedFollowers`.
+/// - Essential writes that copy at most 4 KiB more than they write may use *C*, so that a full disk costs no holder its
+///   lock. So may the site's deletions of that size that ask for the reserve.
+/// - *C* is the size of the engine's files, but at most 768 MiB, and a compaction can exceed it: RocksDB aims at 512
+///   MiB, but does not divide a compaction of level 0. Such a compaction may be stopped, and is tried again later.
+///   Flushes do not wait for it, because the log shrinks only after a flush.
+/// - Automatic splits must leave 640 MiB + *C*, and a new segment of the log takes at most a sixteenth of the free
+///   space. Snapshots, and splits that an operator orders, are not checked against the allowance.
 struct DiskBudget {
     let freeBytes: Int
     /// The size of the engine's files.

@@ -10,6 +10,9 @@
 ///     full         64 MiB            upkeep; the node takes no entries with data
 ///
 /// ``DiskBudget`` explains the thresholds. A write is refused only if no quorum of its partition admits it.
+///
+/// Nodes report their levels to each other, and from `reserve` on, a node that is down counts as having no space. Full
+/// nodes may be unable to elect a leader, so the node that receives a request checks the quorum too.
 package enum DiskLevel: Int, CaseIterable, Comparable, Sendable {
     /// The raw values are those of the metric `gala_disk_level`.
     case ample, low, tight, reserve, collecting, spent, full

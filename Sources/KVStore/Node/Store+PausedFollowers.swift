@@ -4,6 +4,10 @@ import Raft
 /// without it. To Raft, those messages are lost: the follower still gets heartbeats, and catches up afterwards.
 ///
 /// The leader decides, because only it knows whether it needs the follower.
+///
+/// A follower is not paused earlier, because it would miss the deletes that free its disk. The meta partition is never
+/// paused, so the node goes on routing. If another node fails during a pause, a partition serves only if the missed
+/// entries fit on the paused follower's disk.
 extension Store {
     /// Pauses the followers of a partition that it can spare, and resumes the others. Call it again within `ticks`.
     func pauseSpentFollowers(of partition: PartitionID, ticks: Int) {

@@ -43,6 +43,10 @@ final class QueuedPut {
 ///
 /// **Order.** None of the puts has been acknowledged, so any order is linearizable. The puts of one key in a draft keep
 /// the order in which they arrived.
+///
+/// **Limits.** A draft has at most 256 puts, and a put of over 24 KiB has an entry of its own. A draft waits 50 ms for
+/// a locked key. After that, or if the values that it replaces do not fit on the disks, the coordinator records a
+/// rollback, and sends each put alone. If the draft's outcome is unknown, so is that of each put.
 extension Transactions {
     /// The size of the keys and values of a shared draft. It keeps the request below ``PartitionRequest/isBulkWrite``.
     private static var maxSharedBytes: Int { 48 << 10 }

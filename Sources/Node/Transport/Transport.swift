@@ -11,6 +11,16 @@ import Raft
 ///
 /// Everything runs on the event loop of the node's own thread. Messages are encoded when sent and flushed together
 /// after the loop's round: one frame, one TLS record and one system call per link.
+///
+/// - Each peer, direction and traffic class has its own connection, so that a snapshot or a large request never delays
+///   a heartbeat. Small requests share the heartbeats' connection.
+/// - A node connects only when it has something to send, so that a hung process does not appear to be alive.
+/// - A graceful shutdown sends a goodbye before it closes. A connection that ends without one indicates a crash, and an
+///   election starts immediately.
+/// - Both certificates must be issued for `node-<id>`, so that no node can impersonate another. A frame with a
+///   different sender closes the connection.
+/// - The handshake must finish within five seconds, in frames of at most 4 KiB, so that an unauthenticated peer can
+///   hold a connection only briefly. If there are too many of them, the slowest are closed first.
 final class Transport: MessageNetwork, Sendable {
     private let core: TransportCore
     private let gauges: [Route: QueueGauge]

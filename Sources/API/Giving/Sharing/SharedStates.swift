@@ -22,6 +22,23 @@ package protocol SharedState: AnyObject, Sendable {
 /// A watch on the event's own record drops the state when the event is edited or hidden. No state is shared after its
 /// lifetime, which bounds every other change, such as a donor's erasure. Only ``current(_:)`` returns an older state,
 /// while the store is unavailable or too slow.
+///
+/// The lifetime is two seconds, or ten on an overloaded node. The state depends on keys in all partitions, so if it
+/// relied on watches alone, one key without a watch could leave an erased name on the page for good. An open page drops
+/// an erased name with its feed's next update, within about 20 seconds. A cache of whole responses would serve few
+/// visitors, because most have cookies or tracking parameters.
+///
+/// A page with two or more requests in a second is *busy* if the node gets 20 in that second for all pages of its kind.
+/// It is also busy after five seconds in a row with two or more anonymous requests each. Concurrent visitors wait for
+/// one rendering. How much of a busy page a request shares depends on the visitor:
+///
+/// - A visitor who is not signed in gets the shared page of their language, with their own attempt id and guest nonce.
+/// - A signed-in user gets the shared content, with their own header, footer, attempt id and CSRF token. The event and
+///   its offer are read, so an edit shows at once.
+/// - Only the data is shared for a prefilled link, for a user with money in the wallet or an open promise, and for one
+///   with a hold, a waitlist entry or an organizer's role. After the visitor has held or released places, the data must
+///   be newer than that change.
+/// - Nothing is shared for a hidden event, or after a refused choice of tickets.
 package final class SharedStates<State: SharedState>: Sendable {
     /// The lifetime of a state that was read quickly.
     static var maxAge: Duration { .seconds(2) }

@@ -10,6 +10,15 @@ package protocol StoredResponseProvider: Capability {
 /// A schema has several rules if its readers come by different routes. The first rule that admits the caller applies.
 /// If none does, the caller gets the stored status and `Location` without the stored body. A schema without rules uses
 /// ``Resource/usual``.
+///
+/// For example, an internal support message needs the case's history, which only agents can read, and a second rule
+/// admits an attendee to a meeting's minutes. If a route shows a record only for a time, its rule has the same limit,
+/// such as a clerk's 24 hours for a commitment.
+///
+/// A response with only the caller's own data needs no check. If staff can send the same request by their role, their
+/// response must differ. For example, the `Location` of a ticket's transfer is the ticket for an organizer, and the
+/// caller's own list for a holder. Earlier releases stored no `Location` there. Their responses go to guests, who have
+/// no roles, and to users who can read the ticket or its reservation.
 package struct StoredResponseRule: Sendable {
     package enum Resource: Sendable {
         /// The response's `Location`, or else the nearest resource at or above the request's path.

@@ -18,6 +18,11 @@ package enum RightsHolder: Hashable, Sendable {
 /// The sweeps of two changes can overlap. A step is therefore not told what changed: it reads the present right in its
 /// transaction. A restored right does not undo every step: hidden events are shown again, but withdrawn orders stay
 /// withdrawn.
+///
+/// A *handover* is a sweep that follows the end of a manager's or an agent's role. Support cases return to their team,
+/// and schedules and meetings pass to `successor(in:)`. A block hands over support cases at once, because their
+/// requesters are waiting, and report schedules when one is next due. Restoring the role or lifting the block does not
+/// undo a handover, and a webhook that was paused at the end of its author's role stays paused.
 package struct RightsSweep: Sendable {
     /// Plans one page. The cursor is nil for the first page, and `next` is nil for the last. Returns nil if there is no
     /// work.

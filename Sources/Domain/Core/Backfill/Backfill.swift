@@ -20,6 +20,17 @@ extension Table {
 ///
 /// A stored state is never deleted or rewritten once it is complete: other nodes read it, and its commit time decides
 /// which gifts and invoices count as those of an earlier release.
+///
+/// Three more rules make the result exact:
+///
+/// - The scan uses snapshots from after the commit that starts the backfill, with which a writer that found no state
+///   conflicts. It therefore sees every record that was written without entries.
+/// - Each batch checks its records' versions. If a record has changed, each half of the batch is read and committed
+///   again.
+/// - A step is safe to repeat and to run on two nodes, because it skips the records whose entries exist.
+///
+/// A backfill is a maintenance task and not a job, because a job would delay the other jobs of its home, and would be
+/// given up after twelve errors.
 package struct Backfill: Hashable, Sendable {
     package enum State: String, Hashable, Sendable, CaseIterable {
         case disabled

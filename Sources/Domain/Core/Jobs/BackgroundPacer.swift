@@ -11,6 +11,9 @@ package import KVStore
 ///
 /// While requests queue, the spacing between steps doubles; while they do not, it shrinks to nothing. Steps get their
 /// turns in order of arrival, and both the spacing and a single pause are capped, so no work starves.
+///
+/// The rendering of an email's PDF, which is the largest part of the email's cost, yields earlier, because its thread
+/// has a low priority.
 package actor BackgroundPacer {
     package struct Dependencies: Sendable {
         let now: @Sendable () -> MonotonicTime

@@ -9,6 +9,9 @@
 /// The entries are written in the record's own transaction, whose size is limited. A record with too many terms is
 /// therefore indexed by their first three bytes or, if those are still too many, by the empty term. ``WordSearch``
 /// reads these lists as well, and its caller compares every candidate with the record itself.
+///
+/// A record has at most 420 entries. Only names are indexed by suffixes, because those of a description would take five
+/// times the keys. The index is stored, because one in memory would be unbounded, and rebuilt at every start.
 package struct SearchTerms {
     /// An edit may remove this many entries and add as many.
     package static let maxEntries = 420

@@ -27,6 +27,18 @@ struct CopyAdmission {
 ///
 /// Leaders on several nodes write to the same disks. Each reports its claim from before its poll, so of two concurrent
 /// claims at least one counts the other.
+///
+/// These rules apply to a transaction that copies more than it writes:
+///
+/// - It is refused if its uncompressed copies would leave less than 192 MiB + *C*, where *C* includes the copies. Its
+///   last value may exceed this limit, so any single key can be deleted until the level is `collecting`.
+/// - The copies of an application's transaction must fit on a majority of the nodes. They must also fit on each other
+///   node that still has 176 MiB + *C*, so that nodes that compact at different times all recover, unless that node has
+///   had no allowance for five minutes. Copies of more than 12 MiB at once must fit on every node that still stores new
+///   writes. The site's writes wait for no follower.
+/// - At `collecting`, a leading node allows about 4 MiB of copies in all for ending leases, locks and credentials. An
+///   expired or revoked lease whose values do not fit into them keeps those above 4 KiB, and its locks, until there is
+///   space. It cannot be renewed, although its revocation is refused.
 extension Transactions {
     /// How long a step waits for the reservations of others.
     private static var reservationWaitTicks: Int { 150 }

@@ -8,6 +8,23 @@ import Raft
 /// - A transfer stops writes even if it fails. So a node reports a stall early, and no leader then chooses it,
 ///   for any partition, because all of them share its disk.
 /// - A leader that stalls makes way for a node that does not. If all disks are equally busy, it stays.
+///
+/// The rules use these times:
+///
+/// - The target of a transfer campaigns only once it has applied every entry that it knows to be committed. Otherwise
+///   the transfer ends after 400 ms, and the leader does not choose that node again for a second. If the leader's own
+///   replica is moved and its successor cannot campaign, an election follows.
+/// - In an election, a replica waits until it has applied its committed entries, and until its node's disk keeps no
+///   entry or read waiting for 100 ms. After 400 ms it campaigns anyway, because the other replicas may be just as far
+///   behind, or may lack its last entries.
+/// - A node reports a stall when a committed entry or a read has waited for 400 ms, or entries wait for a memtable. An
+///   operator's transfer to it is then refused. A node that is shutting down, or a leader whose own replica is moved,
+///   tries a stalled node only if there is no other. A scan reads many blocks, so it may take 20 times as long as a
+///   read of single keys.
+/// - No leader chooses a node for a second after that node has restarted or become reachable, because a report of a
+///   stall can take that long.
+/// - A leader hands over when a committed entry of its partition has waited for three seconds. All leaders of a node do
+///   when a read has run for that long.
 extension StoreLoop {
     static var stallCheckTicks: Int { 10 }
 

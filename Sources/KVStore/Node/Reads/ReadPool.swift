@@ -16,6 +16,15 @@ package protocol ConcurrentReadExecutor: LoopExecutor {
 ///     maintenance ──┘
 ///
 /// A lane gets at most half of the threads, and a quarter is reserved for the site.
+///
+/// The pool has up to 64 threads. It always serves outgoing snapshots, checksums and older segments of the log. Other
+/// work comes here only after a miss of the memtables, the block cache and the page cache:
+///
+/// - A read of keys continues here, up to 32 keys at once. Its results never enter ``VersionCache``.
+/// - A scan continues here, from a snapshot.
+/// - A partition that applies an entry or collects garbage waits while the pool warms its rows; see
+///   `Store+Prefetching`.
+/// - A leader skips its checks before a proposal, because the entry is checked again when it is applied.
 package final class ReadPool {
     /// How much a job reads, and therefore how long it may take on a healthy disk.
     enum Extent {

@@ -3,6 +3,10 @@
 /// A coordinator that lost a response takes a missing record for a rollback. It gives up long before the retention
 /// ends, but it counts real time, whereas records expire in cluster time. After cluster time has stepped forward, they
 /// are therefore kept for another retention.
+///
+/// The retention of records is 24 hours, and the rule applies after a step of over 12 hours. For a similar reason, a
+/// leader that does not know cluster time yet aborts no transaction that it has no record of: the abort record could be
+/// collected before the last copy of the transaction arrives.
 struct RecordHorizon {
     private var seen = Timestamp.zero
     private var heldUntil = MonotonicTime.zero

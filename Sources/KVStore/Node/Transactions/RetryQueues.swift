@@ -3,6 +3,9 @@
 /// Only one of them can commit at a time. Retrying together, they would each lock all that they read and abort each other,
 /// so that a burst on a sequence number could exhaust the node. Isolation does not depend on the queues. A full
 /// queue, or a long wait, fails a transaction with its conflict.
+///
+/// A transaction that had to wait takes locks only after half of its remaining time, because the locks of several nodes
+/// would block each other. It fails if the wait takes three quarters of its time.
 struct RetryQueues {
     struct Waiter {
         let lastTick: Int

@@ -2,6 +2,10 @@
 ///
 /// Each lock takes a round, during which the earlier ones hold up other writers. So an application's transaction locks
 /// only what has conflicted, before its snapshot. The domain's transactions read few keys, and lock each as they read it.
+///
+/// If yet another key conflicts, an application's transaction locks every key that it has read, in one round for each
+/// partition. If the outcome of a lock request is unknown, that attempt cannot commit. The domain's scans take no
+/// locks, so they may conflict until their deadline if the range changes constantly.
 struct Contention {
     private(set) var ranges: [KeyRange] = []
     private(set) var keys: [[UInt8]] = []

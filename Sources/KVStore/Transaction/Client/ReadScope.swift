@@ -14,6 +14,11 @@
 /// attempt is discarded.
 ///
 /// `lock` guards `state`.
+///
+/// The scope is task-local, so that services need no second form of their methods. It ends with the request, because a
+/// longer cache would need invalidation between nodes. It renews itself after five seconds, so a transaction's time can
+/// lag by that much. A cache that reaches 4 MiB starts again empty, and reads continue at the same timestamp.
+/// Concurrent tasks that miss the same key each read it, so read their common keys before starting them.
 package final class ReadScope: @unchecked Sendable {
     /// Limits how far a snapshot's time, which deadlines are compared with, can lag in a slow request.
     private static let maxAge = Duration.seconds(5)

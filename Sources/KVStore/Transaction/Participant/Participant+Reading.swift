@@ -1,6 +1,15 @@
 import Raft
 
 /// Reads block no other request. They wait for writes that may commit at or below their timestamp.
+///
+/// - Each intent stores the highest timestamp that its leader had seen, and commits above that.
+/// - A read of one key without a timestamp waits for the writes that are already committing or prepared on that key, so
+///   later writes cannot starve it.
+/// - If the partition's epoch has changed during the wait, the read looks for intents again: a split hides the intents
+///   of the partition's right half, and abandoning the split brings them back.
+/// - Leadership is confirmed after the read has begun, by the requester's term or by a round of heartbeats. A read at a
+///   timestamp or a request for changes needs no confirmation if the leader has confirmed a read at the same or a later
+///   timestamp, because whatever a successor admits commits above that timestamp.
 extension Participant {
     /// Starts a read.
     ///
