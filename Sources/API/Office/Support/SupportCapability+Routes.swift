@@ -9,6 +9,7 @@ extension SupportCapability: RouteProvider, ProblemProvider {
     ]
     package static let problems: [ProblemKind] = [
         .alreadyClaimed, .notMergeable, .alreadyRated, .notClosed, .caseFull, .tooManyCases, .requesterFixed,
+        .requesterChanged,
     ]
 }
 
@@ -58,6 +59,7 @@ extension ProblemKind {
     package static let alreadyClaimed = ProblemKind("already-claimed", 409, "Another agent has the case.")
     static let notMergeable = ProblemKind("not-mergeable", 409, "The cases cannot be merged.")
     static let requesterFixed = ProblemKind("requester-fixed", 409, "The case cannot get another requester.")
+    static let requesterChanged = ProblemKind("requester-changed", 409, "The case now has another requester.")
     static let notClosed = ProblemKind("not-closed", 409, "Only a closed case can be rated.")
     static let tooManyCases = ProblemKind("too-many-cases", 409, "The caller has raised too many cases today.")
     static let caseFull = ProblemKind("case-full", 409, "The case holds no more messages.")

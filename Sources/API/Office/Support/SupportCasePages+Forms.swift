@@ -45,7 +45,7 @@ extension SupportCasePages {
     private func post(_ call: PageCall, _ reader: SupportCaseReader) async throws {
         let actor = try call.actor()
         let id = reader.record.id
-        let post = try call.read { form in
+        var post = try call.read { form in
             SupportCases.Post(
                 text: form.supportText(tr("Your message")),
                 isInternal: form.text("to") == "note",
@@ -53,31 +53,24 @@ extension SupportCasePages {
                 then: form.text("then").flatMap(SupportCases.Step.init)
             )
         }
-        if reader.role == .agent, !post.isInternal { try await requireNoObjection(call, reader) }
-        _ = try await saveFields(reader, call)
+        let colleagues = ["seen-assignee", "assigneeId"].compactMap(call.form.text).compactMap { UserID($0) }
+        post.seen = SeenSupportCase(requester: call.form.text("seen-requester"), agents: [actor.user] + colleagues)
+        let saved = try await saveFields(reader, call)
         let fields = JSONInput.supportFields(["text", "to", "then"], of: call.form)
         let key = try call.key(for: Endpoint.postCaseMessage.with(id), choosing: fields)
-        _ = try await call.runIdempotent {
-            try await cases.post(post, to: id, by: actor, once: key, answer: SupportSchemas.posted)
-        }
-    }
-
-    /// Refuses an answer if the case has got another requester or agent than its form showed.
-    private func requireNoObjection(_ call: PageCall, _ reader: SupportCaseReader) async throws {
-        guard let target = try await reader.snapshot.supportCase(following: reader.record.id) else { return }
-        let colleagues = ["seen-assignee", "assigneeId"].compactMap(call.form.text).compactMap { UserID($0) }
-        let objection = target.objection(
-            toAnswerFor: call.form.text("seen-requester") ?? target.requester.identity,
-            knowing: [try call.actor().user] + colleagues
-        )
-        guard let objection else { return }
-        if objection == .otherAgent {
+        do {
+            _ = try await call.runIdempotent {
+                try await cases.post(post, to: id, by: actor, once: key, answer: SupportSchemas.posted)
+            }
+        } catch let error as DomainError where error.matches(.alreadyClaimed) {
             // The page of a merged case has no form.
-            let choice = target.id == reader.record.id ? ": send it anyway, or leave it as an internal note." : "."
-            throw try await takenFirst(by: target.assignee, "Your text is still below" + choice, call)
+            let choice = reader.record.mergedInto == nil ? ": send it anyway, or leave it as an internal note." : "."
+            let colleague = error.possible.first.flatMap { UserID($0) }
+            throw try await takenFirst(by: colleague, "Your text is still below" + choice, saved)
+        } catch let error as DomainError where error.matches(.requesterChanged) {
+            let notice = "Your answer was not sent, because the case now has another requester. Check your text below."
+            throw FormRejection(form: saved.form.renewed().withNotice(notice), status: 409)
         }
-        let notice = "Your answer was not sent, because the case now has another requester. Check your text below."
-        throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
     }
 
     private func take(_ step: SupportCases.Step, _ id: SupportCaseID, _ call: PageCall) async throws {

@@ -127,14 +127,15 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                 "Adds a message to a case, or to the case that it was merged into.",
                 details: """
                     A requester's message reopens a pending or closed case. An agent's visible message assigns an \
-                    unassigned case to them, unless it is closed.
+                    unassigned case to them, unless it is closed. An agent should send `seenRequesterId` or \
+                    `seenRequesterAddress`, so that their answer is refused if the case has got another requester.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,
                 bodyBytesLimit: SupportSchemas.bodyBytesLimit,
                 body: SupportSchemas.post,
                 reply: .recorded(SupportSchemas.message),
-                problems: [.illegalTransition, .caseFull]
+                problems: [.illegalTransition, .caseFull, .requesterChanged]
             ) { call in
                 let id: SupportCaseID = try call.id("case")
                 return try await cases.post(

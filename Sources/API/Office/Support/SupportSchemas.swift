@@ -33,11 +33,24 @@ package enum SupportSchemas {
     }
 
     @Sendable static func post(_ body: inout Body) -> SupportCases.Post {
-        SupportCases.Post(
+        var post = SupportCases.Post(
             text: body.required("text", text),
             isInternal: body.optional("internal", .flag, or: false, "For agents: hides it from requesters."),
             attachments: body.optional("attachmentIds", AttachmentSchemas.ids, or: [])
         )
+        post.seen = SeenSupportCase(requester: seenRequester(&body)?.identity)
+        return post
+    }
+
+    private static func seenRequester(_ body: inout Body) -> SupportParty? {
+        let user = body.optional("seenRequesterId", .id(UserID.self), "For agents: the `requesterId` that they saw.")
+        let address = body.alternative(
+            "seenRequesterAddress",
+            .bytes(1...1_000, example: "ada@example.org"),
+            "For agents: the `requesterAddress` that they saw. Ignored beside `seenRequesterId`."
+        )
+        // An email address and a handle with the same text have the same identity.
+        return user.map(SupportParty.user) ?? address.map(SupportParty.mail)
     }
 
     @Sendable static func edit(_ body: inout Body) -> SupportCases.Edit {

@@ -137,6 +137,8 @@ package final class SupportCases: Sendable {
         package var attachments: [AttachmentID]
         /// A step to take in the same commit, so that the requester gets one notification.
         package var then: Step?
+        /// It guards only an agent's answer, and neither a note nor a requester's message.
+        package var seen = SeenSupportCase()
 
         package init(text: String, isInternal: Bool = false, attachments: [AttachmentID] = [], then: Step? = nil) {
             self.text = text
@@ -148,8 +150,8 @@ package final class SupportCases: Sendable {
 
     /// Adds a user's message to a case, or to the case that it was merged into.
     ///
-    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `case-full`), or a store
-    ///   error.
+    /// - Throws: ``DomainError`` (`not-found`, `forbidden`, `invalid`, `illegal-transition`, `case-full`,
+    ///   `requester-changed`, `already-claimed`), or a store error.
     package func post(
         _ post: Post,
         to id: SupportCaseID,
@@ -165,6 +167,7 @@ package final class SupportCases: Sendable {
             if post.isInternal, role != .agent { throw DomainError.forbidden }
             var editor = try await SupportCaseEditor(found, settings, in: txn)
             let kind: SupportMessage.Kind = role == .requester ? .request : post.isInternal ? .note : .answer
+            if kind == .answer { try post.seen.requireNoObjection(in: found) }
             // Only an open case can wait.
             if post.then == .wait, role == .agent, found.status == .closed || found.status == .new && kind == .note {
                 _ = try editor.take(found.status == .new ? .claim : .reopen, by: actor.user, as: role)

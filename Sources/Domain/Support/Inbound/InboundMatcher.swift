@@ -23,8 +23,8 @@ struct InboundMatcher: Sendable {
         let caseID: SupportCaseID
         let author: SupportParty
         var kind = SupportMessage.Kind.request
-        /// For an agent's answer, the requester whom its guards have checked.
-        var reviewedRequester: SupportParty?
+        /// For an agent's answer, what the agent knew of the case.
+        var seen = SeenSupportCase.uncertain
     }
 
     /// Returns the cases whose tokens are in the recipients or the references.

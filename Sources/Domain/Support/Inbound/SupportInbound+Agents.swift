@@ -38,11 +38,11 @@ extension SupportInbound {
         else { return reply }
         let quoted = try await QuotedNotification(message.agentReply.quotation, about: found, mailSettings, snapshot)
         reply.message.hasChangedQuotation = !quoted.isUnchanged
-        reply.match.reviewedRequester = target.requester
-        let agents = [match.author.user, colleague].compactMap(\.self)
-        reply.objection =
-            target.objection(toAnswerFor: quoted.requester?.identity, knowing: agents)
-            ?? objection(toMail: reply.message, as: match)
+        if let requester = quoted.requester {
+            let agents = [match.author.user, colleague].compactMap(\.self)
+            reply.match.seen = SeenSupportCase(requester: requester.identity, agents: agents)
+        }
+        reply.objection = reply.match.seen.objection(in: target) ?? objection(toMail: reply.message, as: match)
         if reply.objection != nil { reply.match.kind = .note }
         return reply
     }

@@ -52,7 +52,7 @@ extension SupportInbound {
                 message = reply.message.fromAgent(as: kind)
                 if let text = release.text { message.replyText = text }
                 match = InboundMatcher.Match(caseID: found.id, author: .user(actor.user), kind: kind)
-                match?.reviewedRequester = found.requester
+                match?.seen = SeenSupportCase(requester: found.requester.identity)
             } else if textKey != nil {
                 throw DomainError.notFound
             } else if held.reason == .spam {

@@ -144,8 +144,8 @@ package final class SupportInbound: Sendable {
             // The case was erased or merged since it was matched. The sender's retry matches again.
             throw TransactionError.overloaded
         }
-        // The requester has changed since the answer was reviewed. The sender's retry reviews it again.
-        if match.kind == .answer, found.requester != match.reviewedRequester { throw TransactionError.overloaded }
+        // The case has changed since the answer was reviewed. The sender's retry reviews it again.
+        if match.kind == .answer, match.seen.objection(in: found) != nil { throw TransactionError.overloaded }
         var editor = try await SupportCaseEditor(found, settings, in: txn)
         _ = try await cases.add(draft, as: match.kind, &editor)
         try await editor.save()

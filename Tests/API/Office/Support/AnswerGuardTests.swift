@@ -85,6 +85,40 @@ import Testing
         }
     }
 
+    /// The API compares only the requester. A program decides for itself whether to answer in a colleague's case.
+    @Test func theAPIRefusesTheSameChangesOfTheRequester() async throws {
+        try await SupportScene.runDesk { scene in
+            for (index, row) in Self.rows.enumerated() where row.reasons != Self.taken {
+                let text = "You gave \(index) by API."
+                let path = try await scene.open(for: Address.una)
+                for change in row.before { try await scene.apply(change, to: path) }
+                let seen = try require(try await scene.get(path, as: scene.gil).json["requesterAddress"].string)
+                for change in row.after { try await scene.apply(change, to: path) }
+
+                let body = #"{"text": "\#(text)", "seenRequesterAddress": "\#(seen)"}"#
+                let response = try await scene.client.send(.post, path + "/messages", as: scene.gil, body: body)
+                expectEqual(response.code, row.recipient == nil ? "requester-changed" : nil, "\(text)")
+                try await expectEqual(scene.recipients(of: text), [row.recipient].compactMap(\.self), "\(text)")
+            }
+        }
+    }
+
+    @Test func theAPIComparesTheRequesterOnlyForAnAnswerThatNamesOne() async throws {
+        try await SupportScene.runDesk { scene in
+            let path = try await scene.open(for: scene.jo.username)
+            func status(_ members: String) async throws -> Int {
+                let body = #"{"text": "Dear Jo"\#(members)}"#
+                return try await scene.client.send(.post, path + "/messages", as: scene.gil, body: body).status
+            }
+            let seen = #", "seenRequesterId": "\#(scene.jo.id)""#
+            try await expectEqual(status(seen), 201)
+            try await scene.apply(.givenToVic, to: path)
+            try await expectEqual(status(seen), 409)
+            try await expectEqual(status(seen + #", "internal": true"#), 201)
+            try await expectEqual(status(""), 201)
+        }
+    }
+
     @Test func aReplyThatThePageCouldNotHaveMadeBecomesANote() async throws {
         try await SupportScene.runDesk { scene in
             _ = try await scene.open(for: Address.una)
