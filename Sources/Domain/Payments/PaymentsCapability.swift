@@ -51,6 +51,7 @@ package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
         registry.add(refunds, jobHandlers: refunds.handlers)
         var payouts = Payouts(services, organizers: organizers, capabilities: registry.capabilities)
         payouts.ledger = payments.ledger
+        payouts.policy = registry[SecurityPolicy.self]
         registry.add(payouts, jobHandlers: payouts.handlers)
         registry.add(Disputes(services, payments: payments))
         let disputes = registry[Disputes.self]

@@ -9,12 +9,10 @@ import KVStore
 struct PayoutQueuePages: PlatformPageGroup {
     private let payouts: Payouts
     private let platform: Platform
-    private let sessions: Sessions
 
     init(_ services: PageServices, _ platform: Platform) {
         self.platform = platform
         payouts = platform.payouts
-        sessions = services.api.sessions
     }
 
     var routes: [PageRoute] {
@@ -148,8 +146,6 @@ struct PayoutQueuePages: PlatformPageGroup {
             decision.overrides = form.isTicked("override")
             return decision
         }
-        // This check does nothing unless the site requires a second factor of admins.
-        if step == .approve || decision.overrides { try await sessions.requireSecondFactor(call.actor()) }
         do {
             try await call.repeating { _ = try await payouts.decide(id, decision) }
         } catch let error as DomainError where error.code == "override-needed" {

@@ -27,11 +27,9 @@ package struct PayoutRoutes: PlatformRouteGroup {
     private static let status = QueryParameter("status", .choice(Payout.Status.self), "Only payouts with this status.")
 
     private let payouts: Payouts
-    private let sessions: Sessions
 
     package init(_ services: APIServices, _ platform: Platform) {
         payouts = platform.payouts
-        sessions = services.sessions
     }
 
     package var routes: [Route] { ofEvents + ofAll + [cancel, approve, reject, pay, fail] }
@@ -173,7 +171,6 @@ package struct PayoutRoutes: PlatformRouteGroup {
             reply: .value(Self.payout),
             problems: step == .approve || step == .pay ? Self.refusals : [.illegalTransition]
         ) { call in
-            if step == .approve || call.body.overrides { try await sessions.requireSecondFactor(call.actor()) }
             var decision = Payouts.Decision(
                 step,
                 by: try call.user(),

@@ -29,12 +29,6 @@ extension Accounts {
         return roles.withholdingAdmin
     }
 
-    /// Checks in the store whether a session has passed a second factor.
-    package func hasPassedSecondFactor(_ session: SessionID, of user: UserID) async throws -> Bool {
-        let family = try await services.database.snapshot().record(SessionFamily.self, at: .session(session, of: user))
-        return family?.record.hasPassedSecondFactor == true
-    }
-
     enum SecondStep {
         case notNeeded
         case passed

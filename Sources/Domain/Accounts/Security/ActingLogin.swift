@@ -1,5 +1,5 @@
 package import DomainCore
-import KVStore
+package import KVStore
 import Synchronization  // impure: the tasks of one request share its findings
 
 /// How the caller of the current request has authenticated, and what the request has to report to the log.
@@ -82,6 +82,18 @@ package final class ActingLogin: Sendable {
                 throw DomainError.recentLoginNeeded
             }
         }
+    }
+
+    /// Requires that the caller's session has passed a second factor. Operator accounts and API keys have none.
+    ///
+    /// It reads the session, because the caller's token may be older than the rule that needs the factor.
+    ///
+    /// - Throws: `second-factor-needed`, or a store error.
+    package func requirePassedSecondFactor(_ txn: Transaction) async throws {
+        guard case .session(let session, let user) = credential,
+            let family = try await txn.record(SessionFamily.self, at: .session(session, of: user))?.record,
+            family.hasPassedSecondFactor
+        else { throw DomainError.adminNeedsSecondFactor }
     }
 
     /// Requires that the second factor and the role have passed their waiting period. With a stolen password, an

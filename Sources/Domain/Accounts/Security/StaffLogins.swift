@@ -64,6 +64,12 @@ extension DomainError {
         "This change needs a second factor. Add one in your account's settings."
     )
 
+    static let adminNeedsSecondFactor = DomainError(
+        .forbidden,
+        secondFactorNeeded.code,
+        "Sign in as an admin with a second factor. Operator accounts have none."
+    )
+
     package static let organizationNeedsSecondFactor = DomainError(
         .forbidden,
         secondFactorNeeded.code,

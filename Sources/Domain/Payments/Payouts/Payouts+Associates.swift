@@ -78,9 +78,7 @@ extension Payouts {
         let risks = try await risks(of: known, before: decision.step, services.database.snapshot())
         let entries = try await services.mintEntries(known.transfers.count)
         return try await services.database.transact { txn in
-            guard let old = try await txn.record(Payout.self, at: known.key)?.record else {
-                throw DomainError.notFound
-            }
+            let old = try await admit(decision, toPayoutAt: known.key, in: txn)
             var payout = old
             guard try payout.take(decision.step) else { return payout }
             if releasesMoney, try await txn.payableEarnings(of: associate, payout.money.currency) < 0 {

@@ -31,6 +31,7 @@ public struct Payouts: Sendable {
     let reserveProviders: [any SalesReserveProvider.Type]
     /// The ledger's identity, or nil if the service is used on its own, without payments.
     var ledger: LedgerIdentity?
+    var policy = SecurityPolicy()
 
     package init(_ services: Services, organizers: any Organizers, capabilities: [any Capability.Type]) {
         self.services = services
@@ -172,8 +173,9 @@ public struct Payouts: Sendable {
     /// administrator.
     ///
     /// - Throws: ``DomainError``: `not-found`; `forbidden`, also for approving, rejecting or overriding the risks of
-    ///   one's own request; `illegal-transition`; for `approve` and `pay` also `override-needed`; for `approve` and
-    ///   the requester's `pay` also `payout-uncovered`, `event-not-over`, `event-cancelled`; or ``TransactionError``.
+    ///   one's own request; `illegal-transition`; `second-factor-needed`; for `approve` and `pay` also
+    ///   `override-needed`; for `approve` and the requester's `pay` also `payout-uncovered`, `event-not-over`,
+    ///   `event-cancelled`; or ``TransactionError``.
     public func decide(_ id: PayoutID, _ decision: Decision) async throws -> Payout {
         let known = try await payout(id, for: decision.user, isPrivileged: decision.isPrivileged)
         switch decision.step {
@@ -194,6 +196,17 @@ public struct Payouts: Sendable {
         throw TransactionError.overloaded
     }
 
+    /// Begins the transaction of a decision, and returns the payout as it is stored.
+    ///
+    /// While the site requires a second factor of admins, an approval and an override need a session that has passed one.
+    func admit(_ decision: Decision, toPayoutAt key: DomainKey, in txn: Transaction) async throws -> Payout {
+        if decision.step == .approve || decision.overrides, policy.requiresAdminSecondFactor {
+            try await ActingLogin.current?.requirePassedSecondFactor(txn)
+        }
+        guard let payout = try await txn.record(Payout.self, at: key)?.record else { throw DomainError.notFound }
+        return payout
+    }
+
     /// Applies a decision to an event's payout. `known` is the payout as it was read earlier, and may be stale.
     private func apply(_ decision: Decision, to known: Payout) async throws -> Payout {
         let snapshot = try await services.database.snapshot()
@@ -206,7 +219,7 @@ public struct Payouts: Sendable {
         let risks = try await risks(of: current, before: decision.step, snapshot)
         let entries = try await services.mintEntries(known.transfers.count)
         return try await services.database.transact { txn in
-            guard let old = try await txn.record(Payout.self, at: key)?.record else { throw DomainError.notFound }
+            let old = try await admit(decision, toPayoutAt: key, in: txn)
             var payout = old
             guard try payout.take(decision.step) else { return payout }
             if let refusal = clearance.refusals.first {

@@ -34,6 +34,26 @@ import Testing
         }
     }
 
+    @Test func anOperatorApprovesNoPayoutOnThePageOrThroughTheRoute() async throws {
+        try await StaffScene.run(.live) { scene in
+            let olga = try await scene.client.user("olga")
+            let event = try await scene.must(#"POST /events {"name": "A", "currency": "USD"}"#, as: olga)
+            try await scene.fund(event, as: olga)
+            let payout = try await scene.payout(from: event, as: olga)
+
+            let response = try await scene.send(#"POST /payouts/\#(payout)/approve {"override": true}"#)
+            expectEqual(response.code, "second-factor-needed")
+
+            let browser = Browser(scene.client.client)
+            _ = try await browser.send(browser.open("/sign-in").form(), ["username": "admin", "password": "secret"])
+            let form = try await browser.open("/console/payouts/\(payout)").form()
+            let page = try await browser.send(form, ["step": "approve", "override": "on"])
+            expectEqual(page.status, 403)
+            expectContains(page.text, "second factor")
+            try await expectEqual(scene.send("GET /payouts/\(payout)").json["status"].string, "requested")
+        }
+    }
+
     @Test func anOldSessionChangesNoBankAccountAndItsKeyEndsWithIt() async throws {
         try await StaffScene.run(.live) { scene in
             let user = try await scene.client.user("olga")

@@ -3,28 +3,7 @@ package import DomainAccounts
 package import DomainCore
 import HTTPTypes
 
-extension Sessions {
-    /// Guards an action that needs a second factor while the ledger is live, such as approving a payout.
-    ///
-    /// It reads the store, because a token may be older than the rule. Operator accounts have no second factor, so
-    /// they are refused.
-    ///
-    /// - Throws: 403 `second-factor-needed`, or a store error.
-    package func requireSecondFactor(_ actor: Actor) async throws {
-        guard let accounts = users?.accounts, accounts.policy.requiresAdminSecondFactor else { return }
-        if let session = actor.session, try await accounts.hasPassedSecondFactor(session, of: actor.user) { return }
-        throw Problem.secondFactorNeeded
-    }
-}
-
 extension Problem {
-    fileprivate static let secondFactorNeeded = Problem(
-        status: .forbidden,
-        code: "second-factor-needed",
-        title: "This action needs a second factor.",
-        detail: "Sign in as an admin with a second factor. Operator accounts have none."
-    )
-
     /// Returns a 401 for a login's missing or wrong code.
     package static func challenge(_ error: DomainError) -> Problem {
         var problem = Problem(error)
@@ -34,7 +13,11 @@ extension Problem {
 }
 
 extension ProblemKind {
-    package static let secondFactorNeeded = ProblemKind(.secondFactorNeeded)
+    package static let secondFactorNeeded = ProblemKind(
+        "second-factor-needed",
+        403,
+        "This action needs a second factor."
+    )
     package static let codeRequired = ProblemKind("code-required", 401, "The second factor's code is missing.")
     package static let wrongCode = ProblemKind("wrong-code", 401, "The code is wrong.")
 }
