@@ -156,6 +156,7 @@ let domain: [Target] = [
     .module("Domain", in: "Sources/Domain/AllCapabilities", ["DomainCore", "KVStore"] + capabilityModules),
     .module("IDGen", ["DomainCore", "KVStore"]),
     .module("ChildProcesses", ["CSpawn"]),
+    .module("XMLReading", ["CLibXML"]),
     .module("MailParsing", ["CGMime", "CLibXML", .nio("Posix")]),
     .module("Outbound", ["CCurl", "DomainPayments", "KVStore", .crypto, .locks, .nio("Posix")]),
     .module("PaymentSandbox", []),
@@ -184,7 +185,7 @@ let api: [Target] = [
     ),
     .web("Documentation", on: ["SiteServices"]),
     .web("Positions", on: ["SiteServices"], uses: ["Positions"]),
-    .web("Spreadsheets", on: ["SiteServices"], uses: ["Commitments", "Queries"], ["CArchive", "CLibXML"]),
+    .web("Spreadsheets", on: ["SiteServices"], uses: ["Commitments", "Queries"], ["CArchive", "XMLReading"]),
     .pages("PageFramework", on: ["SiteServices"], [.mustache]),
     .pages("Giving", on: ["PageFramework"], uses: ["Commitments", "Dispatch", "Documents"], ["CCmark"]),
     .pages("Tickets", on: ["Giving", "Spreadsheets"], uses: ["Queries"]),
@@ -222,12 +223,12 @@ let programs: [Target] = [
     ),
     .module(
         "GalactlBackup",
-        ["BackupFormat", "CCurl", "CLZ4", "DomainCore", .argumentParser, .crypto]
+        ["BackupFormat", "CCurl", "CLZ4", "DomainCore", "XMLReading", .argumentParser, .crypto]
     ),
     .module(
         "GalactlCommands",
         [
-            "BuildInfo", "CSpawn", "GalaCertificates", "GalaClient", "GalactlBackup", "Outbound",
+            "BuildInfo", "CSpawn", "ChildProcesses", "GalaCertificates", "GalaClient", "GalactlBackup", "Outbound",
             .httpClient, .nio("HTTP1"), .nioSSL,
         ]
     ),

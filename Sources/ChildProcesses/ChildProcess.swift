@@ -15,17 +15,17 @@ package struct ChildProcess: Sendable {
     private let memoryBytes: Int
     private let seconds: Int
     private let outputBytes: Int
-    private let environment: [String]
+    private let environment: [String: String]
 
     /// - Parameters:
     ///   - memoryBytes: The limit on the address space, which includes the libraries.
     ///   - seconds: The limit on processor time. The elapsed time may be ten times as long, for busy machines.
-    ///   - environment: Variables in the form `NAME=value`.
-    package init(memoryBytes: Int, seconds: Int, outputBytes: Int, environment: [String] = []) {
+    package init(memoryBytes: Int, seconds: Int, outputBytes: Int, environment: [String: String] = [:]) {
         self.memoryBytes = memoryBytes
         self.seconds = seconds
         self.outputBytes = outputBytes
-        self.environment = environment + ["PATH=/usr/local/bin:/usr/bin:/bin", "LC_ALL=C", "MALLOC_ARENA_MAX=1"]
+        let common = ["PATH": "/usr/local/bin:/usr/bin:/bin", "LC_ALL": "C", "MALLOC_ARENA_MAX": "1"]
+        self.environment = common.merging(environment) { $1 }
     }
 
     /// Runs a command on a thread of its own. The caller limits the concurrency.
@@ -55,7 +55,9 @@ package struct ChildProcess: Sendable {
             "/usr/bin/timeout", "--signal=KILL", "\(10 * seconds)",
             "prlimit", "--as=\(memoryBytes)", "--cpu=\(seconds)", "--fsize=\(outputBytes)", "--core=0", "--", "nice",
         ]
-        guard let child = spawn(limits + command, source, sink) else { return nil }
+        var launch = ProcessLaunch(limits + command, environment: environment)
+        launch.files = [.copy(of: source, as: 0), .copy(of: sink, as: 1), .appending("/dev/null", as: 2)]
+        guard let child = try? launch.start() else { return nil }
         var status: Int32 = 0
         while waitpid(child, &status, 0) < 0 { if errno != EINTR { return nil } }
         var output = [UInt8](repeating: 0, count: max(0, lseek(sink, 0, SEEK_END)))
@@ -63,33 +65,5 @@ package struct ChildProcess: Sendable {
         else { return nil }
         let signal = status & 0x7F
         return (signal == 0 ? (status >> 8) & 0xFF : 128 + signal, output)
-    }
-
-    private func spawn(_ command: [String], _ source: Int32, _ sink: Int32) -> pid_t? {
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_adddup2(&actions, source, 0)
-        posix_spawn_file_actions_adddup2(&actions, sink, 1)
-        posix_spawn_file_actions_addopen(&actions, 2, "/dev/null", O_WRONLY, 0)
-        posix_spawn_file_actions_addclosefrom_np(&actions, 3)
-
-        // Dispatch's threads block all signals and the node ignores some. The limits work by signals.
-        var attributes = posix_spawnattr_t()
-        posix_spawnattr_init(&attributes)
-        defer { posix_spawnattr_destroy(&attributes) }
-        var signals = sigset_t()
-        sigemptyset(&signals)
-        posix_spawnattr_setsigmask(&attributes, &signals)
-        sigfillset(&signals)
-        posix_spawnattr_setsigdefault(&attributes, &signals)
-        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
-
-        let arguments: [UnsafeMutablePointer<CChar>?] = command.map { strdup($0) }
-        let variables: [UnsafeMutablePointer<CChar>?] = environment.map { strdup($0) }
-        defer { for text in arguments + variables { free(text) } }
-        var child: pid_t = 0
-        let error = posix_spawn(&child, command[0], &actions, &attributes, arguments + [nil], variables + [nil])
-        return error == 0 ? child : nil
     }
 }

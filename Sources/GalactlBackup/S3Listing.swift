@@ -8,25 +8,16 @@ struct S3Listing: Equatable {
     private(set) var next: String?
 
     /// Returns nil unless the document is complete, because a short list would hide the latest checkpoints.
-    init?(_ document: [UInt8], prefix: String) {
-        var isTruncated = false
-        var isClosed = false
-        for element in document.split(separator: UInt8(ascii: "<")) {
-            guard let end = element.firstIndex(of: UInt8(ascii: ">")) else { continue }
-            let text = String(decoding: element[(end + 1)...], as: UTF8.self)
-            switch String(decoding: element[..<end], as: UTF8.self) {
-            case "Key", "Prefix":
-                let name = text.dropFirst(prefix.count).prefix { $0 != "/" }
-                guard text.hasPrefix(prefix), S3Storage.isPlain(name) else { continue }
-                names.append(String(name))
-            case "IsTruncated": isTruncated = text == "true"
-            case "NextContinuationToken": next = text.replacing("&amp;", with: "&")
-            case "/ListBucketResult": isClosed = true
-            default: break
-            }
+    init?(_ bytes: [UInt8], prefix: String) {
+        let document = S3Document(bytes[...])
+        guard document.elements.last?.name == "ListBucketResult" else { return nil }
+        for element in document.elements where element.name == "Key" || element.name == "Prefix" {
+            let name = element.text.dropFirst(prefix.count).prefix { $0 != "/" }
+            if element.text.hasPrefix(prefix), S3Storage.isPlain(name) { names.append(String(name)) }
         }
-        if !isTruncated { next = nil }
-        guard isClosed, !isTruncated || next?.isEmpty == false else { return nil }
+        guard document.text(of: "IsTruncated") == "true" else { return }
+        guard let token = document.text(of: "NextContinuationToken"), !token.isEmpty else { return nil }
+        next = token
     }
 
     /// Returns the names of all pages that follow `first`, sorted.

@@ -3,8 +3,9 @@
 /// A bucket with versions only hides what is deleted, and so keeps the data of erased donors. A rule that expires or
 /// archives current files breaks a history, whose first file is as old as the history.
 struct S3Retention {
-    /// A rule's elements that have text, by name. Where its filter has the prefix does not matter.
-    private typealias Rule = [Substring: [Substring]]
+    /// A rule's elements that have text, by name. Where its filter has the prefix does not matter. The elements of
+    /// an action have its name before theirs, as in `Expiration.Days`.
+    private typealias Rule = [String: [String]]
 
     static let bytesLimit = 1 << 20
 
@@ -48,21 +49,21 @@ struct S3Retention {
     private var rules: [Rule] {
         guard lifecycle.status == 200 else { return [] }
         var rules: [Rule] = []
-        var parent: Substring = ""
-        for element in String(decoding: lifecycle.body, as: UTF8.self).split(separator: "<") {
-            let name = element.prefix { $0 != ">" }
-            if name == "Rule" { rules.append([:]) }
-            if name.hasSuffix("Expiration") || name.hasSuffix("Transition") {
-                parent = name.hasPrefix("/") ? "" : name + "."
+        var rule = Rule()
+        for element in S3Document(lifecycle.body[...]).elements {
+            if element.name == "Rule" {
+                rules.append(rule)
+                rule = Rule()
+            } else if !element.text.isEmpty {
+                let isInAction = element.parent.hasSuffix("Expiration") || element.parent.hasSuffix("Transition")
+                rule[isInAction ? "\(element.parent).\(element.name)" : element.name, default: []].append(element.text)
             }
-            let text = element.dropFirst(name.count + 1).prefix { !$0.isNewline }
-            if !rules.isEmpty, !text.isEmpty { rules[rules.count - 1][parent + name, default: []].append(text) }
         }
         return rules.filter { $0["Status"] == ["Enabled"] && $0["Key"] == nil }
     }
 
     private func removesVersions(_ rule: Rule) -> Bool {
-        let limits: [Substring] = [
+        let limits = [
             "NoncurrentVersionExpiration.NewerNoncurrentVersions", "ObjectSizeGreaterThan", "ObjectSizeLessThan",
         ]
         return prefix.hasPrefix(rule["Prefix"]?.first ?? "") && limits.allSatisfy { rule[$0] == nil }

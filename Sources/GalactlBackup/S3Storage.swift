@@ -156,9 +156,9 @@ package struct S3Storage: BackupStorage {
 
         /// Returns an element's text, without characters that could control a terminal.
         func element(_ name: String) -> String? {
-            let printable = body.prefix(S3Storage.errorBytes).map { (32...126).contains($0) ? $0 : 32 }
-            let elements = String(decoding: printable, as: UTF8.self).split(separator: "<")
-            return elements.first { $0.hasPrefix(name + ">") }.map { String($0.dropFirst(name.count + 1).prefix(300)) }
+            S3Document(body.prefix(S3Storage.errorBytes)).text(of: name).map { text in
+                String(decoding: text.utf8.prefix(300).map { (32...126).contains($0) ? $0 : 32 }, as: UTF8.self)
+            }
         }
     }
 

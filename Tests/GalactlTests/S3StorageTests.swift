@@ -95,7 +95,12 @@ import Testing
         for useless in [
             response(404), rule(old, status: "Disabled"), rule(old, filter: "<Prefix>other/</Prefix>"),
             rule(old, filter: "<Tag><Key>a</Key><Value>b</Value></Tag>"),
-            rule(old.replacing("7", with: "7</NoncurrentDays><NewerNoncurrentVersions>1")),
+            rule(
+                old.replacing(
+                    "<NoncurrentDays>",
+                    with: "<NewerNoncurrentVersions>1</NewerNoncurrentVersions><NoncurrentDays>"
+                )
+            ),
             rule(old.replacing("Expiration", with: "Transition")),
         ] { expectAdvice(["Add a lifecycle rule"], on, useless) }
         expectAdvice(["s3:GetBucketVersioning", "s3:GetLifecycleConfiguration"], response(403), response(403))

@@ -1,4 +1,5 @@
 import FuzzSupport
+import XMLReading
 
 @testable import APISpreadsheets
 
@@ -19,7 +20,7 @@ enum FuzzSheets: FuzzTarget {
         var sheet = SheetText(Workbook.Tables(strings: [65], offsets: [0, 1], formats: formats), limitBytes: 4_096)
         let text: [UInt8]
         do {
-            for event in try XMLEvents().parse(bytes.map { CChar(truncatingIfNeeded: $0) }, count: bytes.count) {
+            for event in try XMLEvents().parse(bytes[...]) {
                 try sheet.read(event)
             }
             text = try sheet.csv()

@@ -1,3 +1,4 @@
+import ChildProcesses
 import FoundationEssentials
 import Glibc
 import NIOHTTP1
@@ -117,20 +118,12 @@ final class DrillNode {
     }
 
     private static func spawn(_ command: [String], _ folder: String) throws(Failure) -> pid_t {
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-        posix_spawn_file_actions_addopen(&actions, 1, folder + "/node.log", O_WRONLY | O_CREAT | O_APPEND, 0o600)
-        posix_spawn_file_actions_adddup2(&actions, 1, 2)
         // Other variables may hold the settings of a real node, or the credentials of the backup.
         let kept = ProcessInfo.processInfo.environment.filter { ["PATH", "LD_LIBRARY_PATH", "TZDIR"].contains($0.key) }
-        let arguments: [UnsafeMutablePointer<CChar>?] = command.map { strdup($0) }
-        let variables: [UnsafeMutablePointer<CChar>?] = kept.map { strdup("\($0.key)=\($0.value)") }
-        defer { for text in arguments + variables { free(text) } }
-        var child: pid_t = 0
-        let error = posix_spawnp(&child, command[0], &actions, nil, arguments + [nil], variables + [nil])
-        guard error == 0 else { throw .failed("\(command[0]) cannot be started: \(String(cString: strerror(error)))") }
-        return child
+        var launch = ProcessLaunch(command, environment: kept)
+        launch.files = [.reading("/dev/null", as: 0), .appending(folder + "/node.log", as: 1), .copy(of: 1, as: 2)]
+        // Under `nohup`, the node must ignore a hang-up too.
+        launch.resetSignals = []
+        do { return try launch.start() } catch { throw .failed("\(command[0]) cannot be started: \(error.reason)") }
     }
 }

@@ -51,7 +51,7 @@ struct ScheduledChecks: Sendable {
         printError("The \(check.name) is due, and begins.")
         do {
             let own = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
-            let process = try ChildProcess(["nice", own] + check.arguments + connection)
+            let process = try CheckProcess(["nice", own] + check.arguments + connection)
             let hasPassed = await process.succeeds()
             printError("The \(check.name) has \(hasPassed ? "passed" : Task.isCancelled ? "stopped" : "failed").")
         } catch {

@@ -25,7 +25,9 @@ package struct PictureConverter: Sendable {
         seconds: 20,
         outputBytes: 16 << 20,
         // Vector code is generated at run time, which the systemd unit forbids. Nothing may spill to a temporary file.
-        environment: ["VIPS_BLOCK_UNTRUSTED=1", "VIPS_CONCURRENCY=1", "VIPS_NOVECTOR=1", "VIPS_DISC_THRESHOLD=2g"]
+        environment: [
+            "VIPS_BLOCK_UNTRUSTED": "1", "VIPS_CONCURRENCY": "1", "VIPS_NOVECTOR": "1", "VIPS_DISC_THRESHOLD": "2g",
+        ]
     )
 
     /// Returns the JPEG files of an event's picture.

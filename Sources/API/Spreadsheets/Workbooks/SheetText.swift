@@ -1,4 +1,5 @@
 import APISiteServices
+import XMLReading
 
 /// Collects the value of a cell or a shared string, without its formula and its phonetic guide.
 struct CellText {

@@ -1,4 +1,5 @@
 import APISiteServices
+import XMLReading
 
 /// Converts a sheet of an .xlsx workbook (ECMA-376) to CSV, whose line numbers are the sheet's row numbers.
 ///

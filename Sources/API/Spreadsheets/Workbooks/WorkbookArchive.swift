@@ -1,5 +1,6 @@
 import APISiteServices
 import CArchive
+import XMLReading
 
 /// The ZIP container of a workbook, read by libarchive. Nothing is written to disk, and no part is held whole.
 struct WorkbookArchive {
@@ -25,15 +26,16 @@ struct WorkbookArchive {
     mutating func parse(_ path: String, _ handle: (XMLEvents.Event) throws -> Void) throws {
         try Self.visitParts(of: bytes) { name, _, archive in
             guard name.lowercased() == path.lowercased() else { return true }
-            let parser = try XMLEvents()
-            var buffer = [CChar](repeating: 0, count: 16 << 10)
+            guard let parser = try? XMLEvents() else { throw DomainError.unreadableWorkbook }
+            var buffer = [UInt8](repeating: 0, count: 16 << 10)
             while true {
                 let count = archive_read_data(archive, &buffer, buffer.count)
                 guard count >= 0 else { throw DomainError.unreadableWorkbook }
                 // The declared sizes may be false, and two sheets may name one part.
                 unpackedBytes += count
                 guard unpackedBytes <= limitBytes else { throw DomainError.largeWorkbook(unpackingTo: limitBytes) }
-                for event in try parser.parse(buffer, count: count) { try handle(event) }
+                guard let events = try? parser.parse(buffer[..<count]) else { throw DomainError.unreadableWorkbook }
+                for event in events { try handle(event) }
                 if count == 0 { return false }
             }
         }

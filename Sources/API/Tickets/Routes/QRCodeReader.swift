@@ -17,7 +17,8 @@ package struct QRCodeReader: Sendable {
         seconds: 3,
         outputBytes: 64 << 10,
         environment: [
-            "MAGICK_THREAD_LIMIT=1", "MAGICK_WIDTH_LIMIT=4096", "MAGICK_HEIGHT_LIMIT=4096", "MAGICK_DISK_LIMIT=0",
+            "MAGICK_THREAD_LIMIT": "1", "MAGICK_WIDTH_LIMIT": "4096", "MAGICK_HEIGHT_LIMIT": "4096",
+            "MAGICK_DISK_LIMIT": "0",
         ]
     )
     /// The queue is short, because a frame that has waited long is out of date.

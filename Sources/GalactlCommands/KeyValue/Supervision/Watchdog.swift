@@ -1,4 +1,5 @@
 import CSpawn
+import ChildProcesses
 import FoundationEssentials
 import Glibc
 
@@ -33,17 +34,29 @@ struct Watchdog {
     ) throws -> (id: pid_t, channel: WatchdogChannel) {
         let (own, other) = try WatchdogChannel.makePair()
         defer { withExtendedLifetime(other) {} }
+        var launch = makeLaunch([name, marker, terminal.rawValue, "\(getpgrp())"] + command, variables: variables)
         // This path works even if an upgrade has replaced the executable.
-        let launch = ProcessLaunch(
-            program: "/proc/self/exe",
-            arguments: [name, marker, terminal.rawValue, "\(getpgrp())"] + command,
-            variables: variables,
-            channel: other.descriptor,
-            blocksSignals: true
-        )
+        launch.program = "/proc/self/exe"
+        launch.files = [.copy(of: other.descriptor, as: WatchdogChannel.inheritedDescriptor)]
+        launch.blocksSignals = true
         do { return (try launch.start(), own) } catch {
-            throw Failure.failed("cannot start the watchdog: \(String(cString: strerror(error.code.rawValue)))")
+            throw Failure.failed("cannot start the watchdog: \(error.reason)")
         }
+    }
+
+    /// - Parameters:
+    ///   - group: The process group to join; 0 for a new one.
+    ///   - variables: Additions to this process's environment.
+    private static func makeLaunch(
+        _ command: [String],
+        group: pid_t = 0,
+        variables: [String: String] = [:]
+    ) -> ProcessLaunch {
+        var launch = ProcessLaunch(command, environment: ProcessInfo.processInfo.environment.merging(variables) { $1 })
+        launch.group = group
+        // galactl ignores these only for its own purposes. Those that its caller ignores, as `nohup` does, stay ignored.
+        launch.resetSignals = [SIGPIPE] + TerminalUse.stopSignals
+        return launch
     }
 
     /// - Parameter arguments: Those after ``marker``.
@@ -81,8 +94,8 @@ struct Watchdog {
                 try launch(command)
                 watch()
             } catch {
-                printError("galactl: \(command[0]): \(String(cString: strerror(error.code.rawValue)))")
-                status = error.code == .ENOENT ? 127 : 126
+                printError("galactl: \(command[0]): \(error.reason)")
+                status = error.code == ENOENT ? 127 : 126
             }
         }
         let isComplete = tree.killAll()
@@ -90,12 +103,13 @@ struct Watchdog {
         return Report(status: status ?? 128 + SIGKILL, missedDeadline: missedDeadline, hasSurvivors: !isComplete)
     }
 
-    private mutating func launch(_ command: [String]) throws(POSIXError) {
+    private mutating func launch(_ command: [String]) throws(ProcessLaunch.Failure) {
         // A short-lived shell creates the group. As its leader, a command such as `setsid` would fork and exit at once.
-        let leader = ProcessLaunch(program: "/bin/sh", arguments: ["sh", "-c", ":"], blocksSignals: true)
+        var leader = Self.makeLaunch(["/bin/sh", "-c", ":"])
+        leader.blocksSignals = true
         group = terminal == .shared ? supervisorGroup : try leader.start()
         keepInForeground()
-        child = try ProcessLaunch(program: command[0], arguments: command, group: group).start()
+        child = try Self.makeLaunch(command, group: group).start()
     }
 
     /// Returns when all that is left must be killed.

@@ -1,6 +1,7 @@
 import Domain
 import TestAssertions
 import Testing
+import XMLReading
 
 @testable import APISpreadsheets
 @testable import APITestSupport

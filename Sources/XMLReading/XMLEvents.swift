@@ -1,14 +1,16 @@
-import APISiteServices
 import CLibXML
 
 /// Parses XML piece by piece with libxml2. It refuses a document type, so no entity is ever expanded or fetched.
-final class XMLEvents {
+package final class XMLEvents {
     /// Names have no namespace prefix.
-    enum Event {
+    package enum Event {
         case start(String, attributes: [String: String])
         case text([UInt8])
         case end(String)
     }
+
+    /// The document is not well formed, has a document type, or exceeds a limit.
+    package struct Unreadable: Error {}
 
     private static let maxDepth = 64
     /// libxml2 takes quadratic time for the attributes of one tag.
@@ -21,7 +23,7 @@ final class XMLEvents {
     private var bytesSinceEvent = 0
     private var isRefused = false
 
-    init() throws {
+    package init() throws(Unreadable) {
         Self.initialization
         var handler = xmlSAXHandler()
         handler.initialized = XML_SAX2_MAGIC
@@ -39,18 +41,21 @@ final class XMLEvents {
         handler.internalSubset = { parser, _, _, _ in XMLEvents.from(parser)?.refuse() }
         handler.serror = { _, _ in }
         context = xmlCreatePushParserCtxt(&handler, Unmanaged.passUnretained(self).toOpaque(), nil, 0, nil)
-        guard context != nil else { throw DomainError.unreadableWorkbook }
+        guard context != nil else { throw Unreadable() }
         xmlCtxtUseOptions(context, Int32(XML_PARSE_NONET.rawValue))
     }
 
     deinit { xmlFreeParserCtxt(context) }
 
-    /// Returns the events that these bytes complete. A count of 0 ends the document.
-    func parse(_ bytes: [CChar], count: Int) throws -> [Event] {
+    /// Returns the events that these bytes complete. An empty piece ends the document.
+    package func parse(_ bytes: ArraySlice<UInt8>) throws(Unreadable) -> [Event] {
         events = []
-        let status = xmlParseChunk(context, bytes, Int32(count), count == 0 ? 1 : 0)
-        bytesSinceEvent = events.isEmpty ? bytesSinceEvent + count : 0
-        guard status == 0, !isRefused, bytesSinceEvent < Self.maxTagBytes else { throw DomainError.unreadableWorkbook }
+        let status = bytes.withUnsafeBytes { piece in
+            let start = piece.baseAddress?.assumingMemoryBound(to: CChar.self)
+            return xmlParseChunk(context, start, Int32(piece.count), piece.isEmpty ? 1 : 0)
+        }
+        bytesSinceEvent = events.isEmpty ? bytesSinceEvent + bytes.count : 0
+        guard status == 0, !isRefused, bytesSinceEvent < Self.maxTagBytes else { throw Unreadable() }
         return events
     }
 
