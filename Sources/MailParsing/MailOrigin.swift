@@ -1,4 +1,8 @@
 /// Tells from its header whether a person or a program sent a mail (RFC 3834, and the fields of common servers).
+///
+/// A mailbox rule that redirects a person's email may add `Resent-From` and `Auto-Submitted: auto-generated` to it. If
+/// nothing else shows that a program wrote it, the email is *redirected*. It reopens its case and notifies the agents,
+/// but gets no acknowledgement, and is held beyond the limit on automatic emails.
 struct MailOrigin {
     private let root: MIMEEntity
     private let address: String

@@ -18,7 +18,7 @@ def pages() -> dict[str, str]:
     product = sources.read("Sources")
     return {
         "Sources/Domain/extension-points.md": extension_points.page(product + sources.read("Tests/Support")),
-        "docs/reference/job-kinds.md": job_kinds.page(product),
+        "Sources/Domain/job-kinds.md": job_kinds.page(product),
         "docs/reference/metrics.md": metrics.page(product),
         "Sources/README.md": targets.page(),
     }

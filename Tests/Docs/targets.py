@@ -60,7 +60,7 @@ def page() -> str:
 
 The targets of [Package.swift](../Package.swift) in `Sources/`. The bindings to C are in `Sources/Bindings`; a
 target's row omits those that its dependencies already have. The domain also has generated lists of its
-[tables](Domain/key-space.md) and its [extension points](Domain/extension-points.md).
+[tables](Domain/key-space.md), [job kinds](Domain/job-kinds.md) and [extension points](Domain/extension-points.md).
 
 {table(["target", "purpose", "bindings"], rows)}
 

@@ -3,6 +3,9 @@
 ///
 /// It overwrites each token with `x` in the unparsed mail, and changes no other byte. The original and everything that
 /// is parsed from it, including HTML and attached mails, are therefore masked alike.
+///
+/// A link that is written with HTML entities stays in the original and in attached files. Masking invalidates a
+/// signature or checksum that covers the link.
 package enum AccessLinks {
     /// Returns whether the `+tag` of an address is a secret. Its form does not tell, because message ids look alike.
     package typealias TagTest = @Sendable (String) -> Bool

@@ -1,4 +1,4 @@
-"""Follows "From an earlier level" of docs/operating/upgrade.md with three nodes of level 7, after two false starts.
+"""Follows "Upgrade from below level 8" of CHANGELOG.md with three nodes of level 7, after two false starts.
 
 The new program first runs on one node only, and then on all without a confirmation. Each time, the old one returns.
 """
@@ -65,7 +65,7 @@ def test_old_nodes_run_until_the_migration_is_confirmed(own_host, options):
     replace_one_node(cluster, load, old)
     decline_migration(cluster, load, old)
 
-    status, finalize = manual("From an earlier level")
+    status, finalize = manual("Upgrade from below level 8")
     with load.step("the data is migrated", retries=None), load.paused():
         cluster.stop()
         start_waiting(cluster)

@@ -1,4 +1,4 @@
-"""Follows "From level 8" of docs/operating/upgrade.md with three nodes under load: upgrade, roll back, upgrade.
+"""Follows docs/operating/upgrade.md with three nodes under load: upgrade, roll back, upgrade.
 
 Donors donate throughout: each request is sent once, and retried once on another node if the first does not respond.
 

@@ -15,6 +15,10 @@ package struct TooManyDeclines: Error, Hashable {
 /// only inserted, so declines do not conflict. A job deletes the rows when they leave the window.
 ///
 ///     0x10 │ bucket of the subject │ 0x88 │ kind │ subject │ ~time │ payment     DeclinedCard
+///
+/// A decline on the gateway's page counts only when its callback arrives, and an abandoned page does not count. A
+/// client's address is stored only as a short digest, until its payment has ended and its declines have left the
+/// window.
 package final class CardTesting: Sendable {
     package static let window = Duration.minutes(10)
     package static let defaultPerUser = 10

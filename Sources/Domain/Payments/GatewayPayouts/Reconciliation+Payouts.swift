@@ -10,6 +10,9 @@ import KVStore
 ///
 /// A failed payout appears as one credit in the list of the next payout. The failed payout's own list is then read too,
 /// because it contains the gifts, and the debit that cancels the credit.
+///
+/// A chargeback appears in full on the line of the events, even if the ledger takes a part of it from a payer who was
+/// refunded before.
 extension Reconciliation {
     /// A commit ends with the balance transaction that reaches this number of lines. One transaction has at most 101
     /// lines.

@@ -8,6 +8,12 @@ import KVStore
 ///
 /// The first path writes a ``RebuiltCharge``, and the second an ``UnmatchedIntent``. Each commit reads both records, so
 /// a charge takes only one path, once. Reconciliation then books the charge's refunds and disputes as usual.
+///
+/// A payment for promises becomes an ordinary gift if its paddle was lost too. It also does if the payer's first
+/// promise was lost, unless they bought the tickets and their party has a paddle.
+///
+/// A recurring gift lists its customer's charges before it is charged after a loss. Before it saves a card under a new
+/// customer, it reads the account's new transactions instead.
 extension Payments {
     private static let rebuiltSource = "rebuilt"
 

@@ -6,6 +6,8 @@ import KVStore
 ///
 /// The two balances cannot be read at one instant. A comparison therefore counts only if neither the ledger nor the
 /// gateway's list changed while the gateway's balance was read.
+///
+/// Without new transactions or differences, the automatic runs compare the balances only every six hours.
 extension Reconciliation {
     private static let comparisonAttempts = 3
 

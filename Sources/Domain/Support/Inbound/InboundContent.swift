@@ -3,6 +3,9 @@ import DomainAttachments
 /// The text and the files of an inbound message, within the limits of a support message.
 ///
 /// Whatever does not fit is attached as a file, kept in the envelope, or named in the text.
+///
+/// A text from which Outlook's unmarked history was cut is also attached whole, as `full-text.txt`. Encrypted content
+/// and Outlook's `winmail.dat` are shown as files. An email that is too complex to parse is attached as `mail.eml`.
 struct InboundContent {
     /// Leaves room for the notes about omitted files.
     private static let textLimit = SupportLimits.textCharacters - 1_000

@@ -11,6 +11,9 @@ import KVStore
 /// ``SupportCase/correspondents`` joins it in the sender's own name.
 ///
 /// An agent's reply needs the token that only their own notification had, and must also come from their address.
+///
+/// An organizer counts as a requester of their organization's case once they have written in it. A failed SPF or DMARC
+/// check alone does not hold a requester's email.
 struct InboundMatcher: Sendable {
     let cases: SupportCases
     let tokens: MailTokens

@@ -11,8 +11,7 @@ import Raft
 /// next one therefore waits until clients have written a share of that size, or for `maxRestTicks`.
 ///
 /// By default, a written row earns three rows, a pass is large beyond 10,000 rows, and the share is a sixteenth. The
-/// longest wait is half the retention, but at most an hour. A leader that has applied its partition's whole log since
-/// it started knows the oldest version, and begins no pass over versions until that one can expire.
+/// longest wait is half the retention, but at most an hour.
 struct GarbageCollectionSchedule {
     /// The earliest tick for the next batch.
     private var dueTick: Int

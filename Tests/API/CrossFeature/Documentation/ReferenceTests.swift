@@ -85,7 +85,8 @@ import Testing
     @Test func jobKindsPageListsExactlyTheKindsWithHandlers() async throws {
         let server = try await TestServer(sandbox: SandboxWorld(), hasMail: true)
         let handled = server.platform.registry.jobHandlers.map { "\($0.kind.rawValue) \($0.kind.name)" }
-        let listed = try ReferencePage("job-kinds").read().matches(of: /\| (\d+) \| \[`([a-z0-9-]+)`/)
+        let listed = try ReferencePage("job-kinds", in: "Sources/Domain").read()
+            .matches(of: /\| (\d+) \| \[`([a-z0-9-]+)`/)
             .map { "\($0.1) \($0.2)" }
         let mismatches = Set(handled).symmetricDifference(listed).sorted()
         expectEqual(mismatches, [])
