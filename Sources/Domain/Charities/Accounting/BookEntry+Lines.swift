@@ -45,6 +45,7 @@ extension Booking {
             if line.asset == .online {
                 entry.kind = .accrual
                 entry.recordedAt = time
+                entry.isOfRebookedSale = line.kind == .tickets && line.bookedOn != line.date
             } else if index != receipt || line.money.amount < 0 {
                 entry.kind = .correction
                 // A payment that has moved from a closed month to an open day was recorded with its reversal.

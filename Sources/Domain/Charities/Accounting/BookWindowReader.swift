@@ -21,14 +21,13 @@ extension CharitiesCapability: BookProvider {
         return BookWindowReader(selection: selection, period: period)
     }
 
-    package static func rebookedSales(
-        among ids: [UInt64],
+    package static func rebookedPayments(
         of organization: OrganizationID,
         in snapshot: Snapshot
-    ) async throws(TransactionError) -> Set<UInt64> {
-        let keys = ids.map { BookKeys.booking($0, of: organization) }
-        let bookings: [Booking?] = try await snapshot.optionalRecords(at: keys)
-        return Set(bookings.compactMap(\.self).filter(\.isRebookedSale).map(\.subject))
+    ) async throws -> any RebookedPayments {
+        let isClosed = try await snapshot.lastClosedDay(of: organization) != nil
+        let calendar = isClosed ? try await BookCalendar(of: organization, from: nil, in: snapshot) : nil
+        return RebookedPaymentReader(organization: organization, calendar: calendar, snapshot: snapshot)
     }
 }
 
@@ -102,8 +101,10 @@ private struct BookWindowReader: BookEntrySource {
             while start < through {
                 start = try await history.visit(after: start, through: through, about: count) { posting in
                     let kind = BookEntry.Kind(posting.entry)
-                    guard selection.kinds.contains(kind) else { return }
+                    let isSelected = selection.kinds.contains(kind)
+                    guard isSelected || kind == .tickets && selection.includesRebookedSales else { return }
                     let entry = entry(kind, posting, at: history.account)
+                    guard isSelected || entry.isOfRebookedSale else { return }
                     if entry.subject == nil {
                         indirect.append((entry, TransferOrigin(posting, at: history.account)))
                     } else {
@@ -140,7 +141,9 @@ private struct BookWindowReader: BookEntrySource {
         entry.fund = Fund(of: account)
         switch kind {
         case .gift, .fee: entry.subject = posting.transfer.rawValue
-        case .tickets: entry.subject = posting.entry.reference
+        case .tickets:
+            entry.subject = posting.entry.reference
+            entry.isOfRebookedSale = days.bookedOn != days.date
         default: break
         }
         return entry

@@ -71,6 +71,10 @@ package enum PaymentChange: Sendable {
     ) throws -> OfflinePayment {
         var payment = old.payment
         func stored(_ refund: Refund) -> OfflineRefund { refund.stored(for: old, at: now) }
+        func former(_ date: CalendarDate?, ifChangedTo new: CalendarDate?) -> [FormerDate] {
+            guard let date, let new, date != new else { return [] }
+            return [FormerDate(date, until: now, isReversed: lastClosed.map { date <= $0 } ?? false)]
+        }
         switch self {
         case .correct(let new):
             payment.money = Money(new.amount ?? payment.money.amount, payment.money.currency)
@@ -79,6 +83,8 @@ package enum PaymentChange: Sendable {
             if let reference = new.reference { payment.reference = reference }
             if let postmark = new.postmarkedOn { payment.postmarkedOn = postmark }
             payment.status = new.status ?? payment.status
+            payment.formerDates += former(old.payment.date, ifChangedTo: payment.date)
+            payment.formerBounceDates += former(old.payment.bouncedOn, ifChangedTo: payment.bouncedOn)
             if let refunds = new.refunds {
                 var replaced = payment.refunds.filter { known in !refunds.contains { $0.describes(known) } }[...]
                 payment.refunds = refunds.map { refund in
@@ -86,10 +92,11 @@ package enum PaymentChange: Sendable {
                     var corrected = refund
                     let previous = replaced.popFirst().flatMap { $0.isUnclassified ? nil : $0 }
                     corrected.isDueAgain = refund.isDueAgain ?? previous?.isDueAgain
-                    // A refund that only moves into a closed month is not new to a schedule, which may have listed it.
-                    guard let previous, previous.amount == refund.amount, let lastClosed, refund.date <= lastClosed
-                    else { return stored(corrected) }
-                    return corrected.stored(for: old, at: previous.recordedAt)
+                    // A refund that keeps its amount is not new to a schedule, which may have listed it.
+                    guard let previous, previous.amount == refund.amount else { return stored(corrected) }
+                    var kept = corrected.stored(for: old, at: previous.recordedAt)
+                    kept.formerDates = previous.formerDates + former(previous.date, ifChangedTo: refund.date)
+                    return kept
                 }
             }
         case .bounce(let day):

@@ -66,6 +66,10 @@ package struct OfflinePayment: Hashable, Sendable {
     package var reference: String?
     package var refunds: [OfflineRefund] = []
     package var status = Status.received
+    /// The earlier values of ``date``, oldest first.
+    package var formerDates: [FormerDate] = []
+    /// The earlier values of ``bouncedOn``, oldest first.
+    package var formerBounceDates: [FormerDate] = []
 
     package init(_ money: Money, on date: CalendarDate, by method: Method, reference: String?) {
         self.money = money

@@ -12,6 +12,8 @@ package struct OfflineRefund: Record, Hashable {
     /// Whether an order owes the amount again. Otherwise the refund lowers its price. An order's refund that was stored
     /// below feature level 6 has a zero ``recordedAt``, and does neither until staff classify it.
     package var isDueAgain = false
+    /// Oldest first.
+    package var formerDates: [FormerDate] = []
     package var unknownFields = UnknownFields()
 
     package init(date: CalendarDate, amount: Int64, recordedAt: Instant) {
@@ -26,6 +28,7 @@ package struct OfflineRefund: Record, Hashable {
         isByHand = try reader.flag(ifPresent: 4) ?? false
         isFromHand = try reader.flag(ifPresent: 5) ?? false
         isDueAgain = try reader.flag(ifPresent: 6) ?? false
+        formerDates = try reader.records(7)
     }
 
     package func write(to writer: inout RecordWriter) {
@@ -35,5 +38,6 @@ package struct OfflineRefund: Record, Hashable {
         writer.flag(4, isByHand ? true : nil)
         writer.flag(5, isFromHand ? true : nil)
         writer.flag(6, isDueAgain ? true : nil)
+        writer.records(7, formerDates)
     }
 }

@@ -60,8 +60,8 @@ package struct BookEntry: Sendable {
     package var reference: String?
     /// When the entry was recorded. The books know that only of an accrual and of a change to a closed month.
     package var recordedAt: Instant?
-    /// Whether this is the receipt, a correction or the bounce of a *rebooked* sale: an offline payment for tickets that
-    /// was entered or changed after its month was closed. The payment's record does not have the days of the books.
+    /// Whether this entry has the money of a *rebooked* sale: a payment for tickets that was entered, changed or settled
+    /// after its month was closed. The payment's record does not have the days of the books.
     package var isOfRebookedSale = false
 
     package init(_ kind: Kind, _ money: Money, date: CalendarDate, bookedOn: CalendarDate, origin: Origin) {

@@ -1,5 +1,6 @@
 package import DomainCore
 package import DomainPayments
+package import DomainTickets
 package import KVStore
 
 /// The capability that keeps the books. Queries read them through it, and so cannot disagree with them.
@@ -13,12 +14,19 @@ package protocol BookProvider: Capability {
         storingSumsIn database: Database
     ) async throws -> any BookEntrySource
 
-    /// Returns the ids of those offline payments for tickets that are rebooked. See ``BookEntry/isOfRebookedSale``.
-    static func rebookedSales(
-        among ids: [UInt64],
+    static func rebookedPayments(
         of organization: OrganizationID,
         in snapshot: Snapshot
-    ) async throws(TransactionError) -> Set<UInt64>
+    ) async throws -> any RebookedPayments
+}
+
+/// Finds an organization's rebooked payments for tickets at one snapshot. See ``BookEntry/isOfRebookedSale``.
+package protocol RebookedPayments: Sendable {
+    /// Returns those ids of offline payments that are rebooked.
+    func offline(among ids: [UInt64]) async throws -> Set<UInt64>
+
+    /// Returns the ids of the transfers of those online payments that are rebooked.
+    func online(among payments: [OnlinePayment]) async throws -> Set<UInt64>
 }
 
 extension ServiceRegistry {

@@ -47,6 +47,8 @@ package struct OfflineGift: DatedRecord, Hashable {
     package var voidedAt: Instant?
     /// The day of the bounce, which is ignored unless the gift is void.
     private var bouncedOn: CalendarDate?
+    private var formerDates: [FormerDate] = []
+    private var formerBounceDates: [FormerDate] = []
     /// Whether staff have changed the gift's donor or a detail on its receipt.
     package internal(set) var isCorrected = false
     package var importID: GiftImportID?
@@ -78,6 +80,8 @@ package struct OfflineGift: DatedRecord, Hashable {
     package var payment: OfflinePayment {
         var payment = OfflinePayment(money, on: date, by: method, reference: reference)
         payment.refunds = refunds
+        payment.formerDates = formerDates
+        payment.formerBounceDates = formerBounceDates
         payment.postmarkedOn = terms.postmarkedOn
         if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
         return payment
@@ -90,6 +94,8 @@ package struct OfflineGift: DatedRecord, Hashable {
         reference = payment.reference
         refunds = payment.refunds
         bouncedOn = payment.bouncedOn
+        formerDates = payment.formerDates
+        formerBounceDates = payment.formerBounceDates
         terms.postmarkedOn = payment.postmarkedOn
         voidedAt = payment.isVoid ? voidedAt ?? now : nil
     }
@@ -140,6 +146,8 @@ package struct OfflineGift: DatedRecord, Hashable {
         certifiedElsewhere = try reader.flag(ifPresent: 21)
         bouncedOn = try reader.text(ifPresent: 30).flatMap { CalendarDate($0) }
         isCorrected = try reader.flag(ifPresent: 31) ?? false
+        formerDates = try reader.records(32)
+        formerBounceDates = try reader.records(33)
         guard date.year >= 1970 else { throw RecordError("field 5 is before 1970") }
     }
 
@@ -165,6 +173,8 @@ package struct OfflineGift: DatedRecord, Hashable {
         writer.flag(21, certifiedElsewhere)
         writer.text(30, isVoid ? bouncedOn?.description : nil)
         writer.flag(31, isCorrected ? true : nil)
+        writer.records(32, formerDates)
+        writer.records(33, formerBounceDates)
     }
 }
 

@@ -12,6 +12,7 @@ struct RowSelection: Sendable {
     let admissions: TimeRange
     /// Each selected row has its time, or its time of recording, at or after this. Nil if the period has no start.
     let earliestChange: Instant?
+    let recordingTimes: RecordingTimes
     private let eventIDs: [String]?
     private let eventNames: [String]?
 
@@ -20,6 +21,7 @@ struct RowSelection: Sendable {
         let finder = PeriodFinder(for: .at, in: plan, zone)
         period = finder.period(with: evaluator)
         admissions = PeriodFinder(for: .usedAt, in: plan, zone).period(with: evaluator)
+        recordingTimes = RecordingTimes(for: scope, zone)
         eventIDs = plan.requiredTexts(of: .eventId)
         eventNames = plan.requiredTexts(of: .event)
         if scope.sumsOpeningBalance, plan.table == .movements { period.from = nil }

@@ -24,7 +24,8 @@ enum ValueDomain: Equatable {
             case (.date, _): .period(.day)
             case (.net, .books): .unrestricted
             case (.kind, .books): .choice(BookEntry.Kind.allCases.map(\.rawValue))
-            case (.kind, .sales): .choice(([.tickets, .bounce] + BookEntry.Kind.returns).map(\.rawValue))
+            case (.kind, .sales):
+                .choice((BookEntry.Kind.payments.filter { $0 != .gift } + BookEntry.Kind.returns).map(\.rawValue))
             case (.asset, _): .choice(BookEntry.Asset.allCases.map(\.rawValue))
             case (.net, _), (.coveredFee, _): .unsigned
             case (.currency, _): .currency

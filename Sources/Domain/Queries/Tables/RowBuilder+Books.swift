@@ -15,21 +15,24 @@ private struct RecordedOfflinePayment {
 
     /// Returns the movements in an entry of the payment. The books add up the refunds of a day, and store a bounce like
     /// a correction.
-    func movements(in stored: BookEntry) -> [BookEntry] {
+    func movements(in stored: BookEntry, _ times: RecordingTimes) -> [BookEntry] {
         var entry = stored
         if entry.kind == .correction, entry.money.amount < 0, entry.date == payment.bouncedOn { entry.kind = .bounce }
         guard entry.recordedAt == nil else { return [entry] }
+        func time(of refund: OfflineRefund) -> Instant? {
+            times.time(refund.recordedAt, after: refund.formerDates, hasReversals: true)
+        }
         switch entry.kind {
-        case .gift, .tickets: entry.recordedAt = recordedAt
-        case .bounce: entry.recordedAt = voidedAt
+        case .gift, .tickets: entry.recordedAt = times.time(recordedAt, after: payment.formerDates, hasReversals: true)
+        case .bounce: entry.recordedAt = times.time(voidedAt, after: payment.formerBounceDates, hasReversals: true)
         case .refund where entry.money.amount < 0:
             let refunds = payment.refunds.filter { $0.date == entry.date }
-            entry.recordedAt = refunds.map(\.recordedAt).max()
+            entry.recordedAt = refunds.compactMap(time).max()
             guard refunds.reduce(0, { $0 - $1.amount }) == entry.money.amount else { break }
             return refunds.map { refund in
                 var part = entry
                 part.money = Money(-refund.amount, entry.money.currency)
-                part.recordedAt = refund.recordedAt
+                part.recordedAt = time(of: refund)
                 return part
             }
         default: entry.recordedAt = payment.status == .removed ? voidedAt : nil
@@ -61,7 +64,8 @@ extension RowBuilder {
             let payment = (offline ?? gifts[subject]?.offline).map {
                 RecordedOfflinePayment(payment: $0.payment, recordedAt: $0.recordedAt, voidedAt: $0.voidedAt)
             }
-            return (payment ?? sales[subject].map(RecordedOfflinePayment.init))?.movements(in: entry) ?? [entry]
+            return (payment ?? sales[subject].map(RecordedOfflinePayment.init))?.movements(in: entry, recordingTimes)
+                ?? [entry]
         }
         return movements.map { entry in
             let gift = entry.subject.flatMap { gifts[$0] }

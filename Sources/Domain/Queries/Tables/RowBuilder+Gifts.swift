@@ -44,7 +44,8 @@ extension RowBuilder {
     ) async throws -> [[QueryValue]] {
         let offline = try entries.records(of: OfflineGift.self).filter { !$0.isVoid || table == .allDonations }
         return zip(offline, try await scan.gifts(of: offline)).flatMap { stored, gift in
-            stored.payment.income(recordedAt: stored.recordedAt, voidedAt: stored.voidedAt).map { income in
+            stored.payment.income(recordedAt: stored.recordedAt, voidedAt: stored.voidedAt, recordingTimes).map {
+                income in
                 row { field in
                     switch field {
                     case .at: .time(zone.startOfDay(income.date))

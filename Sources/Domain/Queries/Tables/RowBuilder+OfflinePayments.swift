@@ -19,26 +19,31 @@ struct OfflineIncome {
 }
 
 extension OfflinePayment {
-    func income(recordedAt: Instant?, voidedAt: Instant?) -> [OfflineIncome] {
+    func income(recordedAt: Instant?, voidedAt: Instant?, _ times: RecordingTimes) -> [OfflineIncome] {
         movements.filter { $0.kind != .refunded }.map { movement in
+            let time =
+                movement.kind == .received
+                ? times.time(recordedAt, after: formerDates) : times.time(voidedAt, after: formerBounceDates)
             let paidBack = Money(movement.kind == .received ? refunded : 0, money.currency)
             return OfflineIncome(
                 date: movement.date,
                 paid: Money(movement.amount, money.currency),
                 paidBack: paidBack,
-                recordedAt: (movement.kind == .received ? recordedAt : voidedAt).map(QueryValue.time) ?? .null
+                recordedAt: time.map(QueryValue.time) ?? .null
             )
         }
     }
 }
 
 extension OfflineSale {
-    fileprivate var income: [OfflineIncome] { payment.income(recordedAt: recordedAt, voidedAt: voidedAt) }
+    fileprivate func income(_ times: RecordingTimes) -> [OfflineIncome] {
+        payment.income(recordedAt: recordedAt, voidedAt: voidedAt, times)
+    }
 
     /// The receipt without its money, which gives the tickets of a rebooked sale their rows.
-    fileprivate var emptyIncome: [OfflineIncome] {
+    fileprivate func emptyIncome(_ times: RecordingTimes) -> [OfflineIncome] {
         let zero = Money.zero(money.currency)
-        return income.prefix(1).map {
+        return income(times).prefix(1).map {
             OfflineIncome(date: $0.date, paid: zero, paidBack: zero, recordedAt: $0.recordedAt)
         }
     }
@@ -50,18 +55,25 @@ extension Sale {
     ///
     /// - Parameters:
     ///   - settled: The times at which card payments were settled. Any other counts as recorded at its charge.
-    ///   - rebooked: The ids of the offline payments whose money is in rows from the books.
-    func income(in zone: NamedTimeZone, settled: [TransferID: Instant], rebooked: Set<UInt64>) -> [OfflineIncome] {
+    ///   - rebooked: The ids of the offline payments and of the transfers whose money is in rows from the books.
+    func income(
+        in zone: NamedTimeZone,
+        settled: [TransferID: Instant],
+        rebooked: Set<UInt64>,
+        _ times: RecordingTimes
+    ) -> [OfflineIncome] {
         let cards = reservation.cardParts.map { part in
             let chargedBack = part == reservation.cardParts.last ? returns.chargedBack : 0
             return OfflineIncome(
                 date: zone.date(at: part.charged ?? reservation.made),
-                paid: Money(part.amount, reservation.currency),
+                paid: Money(rebooked.contains(part.transfer.rawValue) ? 0 : part.amount, reservation.currency),
                 paidBack: Money(part.refunded + chargedBack, reservation.currency),
                 recordedAt: (settled[part.transfer] ?? part.charged).map(QueryValue.time) ?? .null
             )
         }
-        let offline = offlinePayments.flatMap { rebooked.contains($0.id.rawValue) ? $0.emptyIncome : $0.income }
+        let offline = offlinePayments.flatMap {
+            rebooked.contains($0.id.rawValue) ? $0.emptyIncome(times) : $0.income(times)
+        }
         return (offline + cards).sorted { $0.date < $1.date }
     }
 }
@@ -80,7 +92,8 @@ extension RowBuilder {
                 switch field {
                 case .id: QueryValue(id: id)
                 case .at: .time(zone.startOfDay(refund.date))
-                case .recordedAt: .time(refund.recordedAt)
+                case .recordedAt:
+                    recordingTimes.time(refund.recordedAt, after: refund.formerDates).map(QueryValue.time) ?? .null
                 case .eventId: QueryValue(id: event.id)
                 case .event: QueryValue(text: event.name)
                 case .currency: .text(payment.money.currency.code)
@@ -92,14 +105,19 @@ extension RowBuilder {
         }
     }
 
-    /// Returns the ids of the payments whose rows the table takes from the books, which alone have their days.
-    func rebookedSales(among sales: [OfflineSale], in table: QueryTable) async throws(TransactionError) -> Set<UInt64> {
-        guard table == .sales, let books, let organization = sales.first?.organization else { return [] }
-        return try await books.rebookedSales(among: sales.map(\.id.rawValue), of: organization, in: snapshot)
+    /// Returns the reader of the payments whose rows the table takes from the books, which alone have their days.
+    mutating func rebookedPayments(
+        of organization: OrganizationID,
+        in table: QueryTable
+    ) async throws -> (any RebookedPayments)? {
+        if table == .sales, rebookedPayments == nil {
+            rebookedPayments = try await books?.rebookedPayments(of: organization, in: snapshot)
+        }
+        return rebookedPayments
     }
 
     /// Returns the rows of the payments that have bought no tickets: their orders had lapsed, or were paid online.
-    func salesWithoutTickets(
+    mutating func salesWithoutTickets(
         _ sales: [OfflineSale],
         events: [EventID: String],
         in table: QueryTable,
@@ -107,9 +125,11 @@ extension RowBuilder {
     ) async throws -> [[QueryValue]] {
         let orders = try await snapshot.reservations(withIDs: sales.map { (id: $0.order, holder: $0.holder) })
         let unused = zip(sales, orders).filter { $1?.tickets.isEmpty == true || $1?.isPaidOnline == true }
-        let rebooked = try await rebookedSales(among: unused.map(\.0), in: table)
+        guard let organization = unused.first?.0.organization else { return [] }
+        let rebooked =
+            try await rebookedPayments(of: organization, in: table)?.offline(among: unused.map(\.0.id.rawValue)) ?? []
         return unused.filter { !rebooked.contains($0.0.id.rawValue) }.flatMap { sale, order in
-            sale.income.map { income in
+            sale.income(recordingTimes).map { income in
                 row { field in
                     switch field {
                     case .id: QueryValue(id: sale.id)

@@ -13,7 +13,7 @@ extension RowBuilder {
         of event: EventSummary,
         in table: QueryTable,
         _ zone: NamedTimeZone
-    ) async throws(TransactionError) -> [[QueryValue]] {
+    ) async throws -> [[QueryValue]] {
         let tickets = try entries.records(of: Ticket.self)
         let hasReturns = (needs(.returned) || needs(.paidBack)) && (event.hasRefunds || event.hasChargebacks)
         var reservations: [Reservation] = []
@@ -47,9 +47,14 @@ extension RowBuilder {
         let named = tickets.map { ticket in sales[ticket.reservation].map { ticket.namedHolder(soldBy: $0) } }
         let holders = needs(.holder) ? try await names(of: named) : []
         let settledParts = table == .sales && needs(.recordedAt) ? try await cardPartTimes(of: ordered) : [:]
-        let rebooked = try await rebookedSales(among: offline.flatMap(\.offlinePayments), in: table)
+        var rebooked: Set<UInt64> = []
+        if let payments = try await rebookedPayments(of: event.organization, in: table) {
+            rebooked = try await payments.offline(among: offline.flatMap(\.offlinePayments).map(\.id.rawValue))
+            rebooked.formUnion(try await payments.online(among: reservations.flatMap(\.onlinePayments)))
+        }
         let incomes =
-            listsPayments ? orders.mapValues { $0.income(in: zone, settled: settledParts, rebooked: rebooked) } : [:]
+            listsPayments
+            ? orders.mapValues { $0.income(in: zone, settled: settledParts, rebooked: rebooked, recordingTimes) } : [:]
         let items = tickets.indices.flatMap { index -> [(index: Int, income: OfflineIncome?, isFirst: Bool)] in
             let own = incomes[tickets[index].reservation] ?? []
             return own.isEmpty ? [(index, nil, true)] : own.indices.map { (index, own[$0], $0 == 0) }
@@ -83,6 +88,7 @@ extension RowBuilder {
             case .paidOffline: .money(share(order?.paidOffline) ?? zero)
             case .price where !item.isFirst, .due where !item.isFirst: .money(zero)
             case .price: .money(share(order?.isPricedOffline == true ? order?.price : nil) ?? ticket.price)
+            case .paid where order?.sale.map { rebooked.contains($0.rawValue) } == true: .money(zero)
             case .paid: .money(share(income?.paid ?? orders[ticket.reservation]?.paid) ?? ticket.price)
             case .kind: .text((income?.kind ?? .tickets).rawValue)
             case .paidBack where table == .sales: .money(zero)

@@ -10,15 +10,19 @@ import KVStore
 struct RowBuilder: Sendable {
     let snapshot: Snapshot
     let books: (any BookProvider.Type)?
+    let recordingTimes: RecordingTimes
+    /// Nil until a table needs it.
+    var rebookedPayments: (any RebookedPayments)?
 
     private let fields: [QueryField]
     private var names: [NamedUser: QueryValue] = [:]
     private static let maxCachedNames = 50_000
 
-    init(_ fields: [QueryField], in snapshot: Snapshot, books: (any BookProvider.Type)?) {
+    init(_ fields: [QueryField], in snapshot: Snapshot, books: (any BookProvider.Type)?, times: RecordingTimes) {
         self.fields = fields
         self.snapshot = snapshot
         self.books = books
+        recordingTimes = times
     }
 
     func needs(_ field: QueryField) -> Bool { fields.contains(field) }

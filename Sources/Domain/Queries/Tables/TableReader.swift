@@ -63,7 +63,7 @@ struct TableReader: Sendable {
         self.openBooks = openBooks
         self.limits = limits
         self.position = position
-        builder = RowBuilder(plan.fields, in: snapshot, books: bookProvider)
+        builder = RowBuilder(plan.fields, in: snapshot, books: bookProvider, times: selection.recordingTimes)
         tickets = TicketFinder(selection, zone, in: snapshot)
     }
 

@@ -127,6 +127,8 @@ package struct OfflineSale: DatedRecord, Hashable {
         payment.postmarkedOn = try reader.text(ifPresent: 20).flatMap { CalendarDate($0) }
         recordedAt = try reader.instant(ifPresent: 21)
         voidedAt = try reader.instant(ifPresent: 22)
+        payment.formerDates = try reader.records(23)
+        payment.formerBounceDates = try reader.records(24)
         if isVoid { payment.status = bouncedOn.map { .bounced(on: $0) } ?? .removed }
         if let returnedOn { payment.refunds = [.unclassified(money.amount, on: returnedOn)] }
     }
@@ -152,6 +154,8 @@ package struct OfflineSale: DatedRecord, Hashable {
         writer.text(20, payment.postmarkedOn?.description)
         writer.instant(21, recordedAt)
         writer.instant(22, voidedAt)
+        writer.records(23, payment.formerDates)
+        writer.records(24, payment.formerBounceDates)
     }
 }
 

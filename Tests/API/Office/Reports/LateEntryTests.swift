@@ -108,6 +108,89 @@ import Testing
         }
     }
 
+    /// The report of each day covers the day before. A schedule sees the first date only if `wasListed`.
+    @Test(arguments: [true, false]) func aMovementThatGetsAnEarlierDateIsListedOnce(wasListed: Bool) async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let queries = [
+                "select net from books", "select amount from all_donations", "select amount from all_refunds",
+            ]
+            var schedules: [String] = []
+            for query in queries { schedules.append(try await scene.scheduleDaily(query, period: "day")) }
+            let payments = scene.uri + "/offline-payments/"
+            let bounced = payments + (try await scene.recordGift(100, on: "2031-03-09"))
+            let refunded = payments + (try await scene.recordGift(200, on: "2031-03-09"))
+            _ = try await scene.report(of: schedules[0], on: "2031-03-11")
+            try await scene.advance(to: "2031-03-12T12:00:00Z")
+            let moved = payments + (try await scene.recordGift(300, on: "2031-03-12"))
+            try await scene.create(bounced + "/bounce", #"{"date": "2031-03-12"}"#)
+            try await scene.create(refunded + "/refunds", #"{"amount": 50, "date": "2031-03-12"}"#)
+
+            var listed: [[String]] = [[], [], []]
+            for day in 12...15 {
+                if day == (wasListed ? 14 : 13) {
+                    try await scene.create(moved + "/correct", #"{"date": "2031-03-10"}"#)
+                    try await scene.create(bounced + "/correct", #"{"status": "bounced", "bouncedOn": "2031-03-10"}"#)
+                    try await scene.create(
+                        refunded + "/correct",
+                        #"{"refunds": [{"amount": 50, "date": "2031-03-10"}]}"#
+                    )
+                }
+                for (index, schedule) in schedules.enumerated() {
+                    listed[index] += try await scene.amounts(of: schedule, on: "2031-03-\(day)")
+                }
+            }
+            expectEqual(listed.map { $0.sorted() }, [["-0.50", "-1.00", "3.00"], ["-1.00", "3.00"], ["0.50"]])
+        }
+    }
+
+    @Test func aReturnThatLeavesAClosedMonthOffsetsItsReversal() async throws {
+        try await CharityScene.run { scene in
+            try await scene.advance(to: "2031-03-10T12:00:00Z")
+            let schedule = try await scene.scheduleDaily("select net from books", period: "day")
+            let payments = scene.uri + "/offline-payments/"
+            let bounced = payments + (try await scene.recordGift(100, on: "2031-03-05"))
+            let refunded = payments + (try await scene.recordGift(200, on: "2031-03-05"))
+            try await scene.create(bounced + "/bounce", #"{"date": "2031-03-10"}"#)
+            try await scene.create(refunded + "/refunds", #"{"amount": 50, "date": "2031-03-10"}"#)
+            try await scene.closeMarch(afterReportOf: schedule)
+            _ = try await scene.report(of: schedule, on: "2031-04-03")
+            try await scene.create(bounced + "/correct", #"{"status": "bounced", "bouncedOn": "2031-04-02"}"#)
+            try await scene.create(refunded + "/correct", #"{"refunds": [{"amount": 50, "date": "2031-04-02"}]}"#)
+            let listed = try await scene.amounts(of: schedule, on: "2031-04-04")
+            expectEqual(listed.sorted(), ["-0.50", "-1.00", "0.50", "1.00"])
+        }
+    }
+
+    /// A month that is closed early does not get the later sales either.
+    @Test(arguments: [false, true]) func aCardSaleThatIsSettledAfterTheClosingIsInTheNextMonth(
+        isEarly: Bool
+    ) async throws {
+        try await CheckoutScene.run { scene in
+            let zone = NamedTimeZone(storedOrUTC: "UTC")
+            let lastDay = zone.date(at: scene.server.backend.estimatedNow.instant).adding(days: 1).lastOfMonth
+            let evening = zone.startOfDay(lastDay).advanced(by: .hours(23))
+            try await scene.runJobs(after: evening.duration(since: scene.server.backend.estimatedNow.instant))
+            let path = try await scene.hold(price: 700)
+            try await scene.pay(scene.post(path + "/payment", #"{"source": \#(CheckoutScene.checkout)}"#, key: "pay"))
+            scene.server.backend.advance(by: isEarly ? .minutes(30) : .hours(2))
+            let organizer = try require(UserID(scene.organizer.id))
+            let closing = #"{"month": "\#(lastDay.description.prefix(7))", "early": true}"#
+            let months = "/v1/organizations/\(OrganizationID.personal(organizer))/closed-months"
+            try await expectComparison(scene.asOrganizer(months, closing).status, <, 300)
+            try await scene.runJobs(after: .minutes(1))
+            try await scene.runJobs(after: .hours(48))
+
+            for table in ["sales", "books"] {
+                let query = "select month(at), sum(paid) from \(table) where paid != 0 group by month(at), currency"
+                let scope = QueryScope(organization: .personal(organizer))
+                let result = try await scene.server.platform.queries.run(query, scope, by: organizer)
+                let nextMonth = String(lastDay.adding(days: 1).description.prefix(7))
+                expectEqual(result.rows.map { $0.map(result.formatter.text) }, [[nextMonth, "7.00"]], "\(table)")
+            }
+        }
+    }
+
     @Test func ticketSalesFollowTheBooksOnceAMonthIsClosed() async throws {
         try await CharityScene.run { scene in
             try await scene.advance(to: "2031-03-10T12:00:00Z")
