@@ -5,7 +5,6 @@ package enum DayOfWeek: Int, Hashable, Comparable, Sendable, CaseIterable {
     case monday, tuesday, wednesday, thursday, friday, saturday, sunday
 
     private static let codes = ["MO", "TU", "WE", "TH", "FR", "SA", "SU"]
-    private static let names = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"]
 
     /// Parses a two-letter code such as `MO`, in any case.
     package init?(code: some StringProtocol) {
@@ -19,7 +18,7 @@ package enum DayOfWeek: Int, Hashable, Comparable, Sendable, CaseIterable {
     package var code: String { Self.codes[rawValue] }
 
     /// The English name.
-    package var name: String { Self.names[rawValue] }
+    package var name: String { DateFormat.english.weekdays[rawValue] }
 
     package static func < (a: DayOfWeek, b: DayOfWeek) -> Bool { a.rawValue < b.rawValue }
 }
@@ -34,11 +33,6 @@ extension CalendarDate {
     /// The days from 1 January of the year 1 to 31 December 9999, counted from 1970.
     static let dayRange = -719_162...2_932_896
 
-    private static let monthNames = [
-        "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
-        "December",
-    ]
-
     /// Creates the first day of a month, counted from January of the year 0.
     init(monthNumber: Int) {
         let number = min(max(monthNumber, 12), 9999 * 12 + 11)
@@ -51,7 +45,7 @@ extension CalendarDate {
     var monthNumber: Int { year * 12 + month - 1 }
 
     /// The English name of the month.
-    package var monthName: String { Self.monthNames[month - 1] }
+    package var monthName: String { DateFormat.english.month(of: self) }
 
     package var dayOfWeek: DayOfWeek { DayOfWeek(daysSince1970: daysSince1970) }
 

@@ -56,5 +56,5 @@ extension RecurrenceRule {
 
 extension CalendarDate {
     /// For example `28 March 2027`.
-    package var inWords: String { "\(day) \(monthName) \(year)" }
+    package var inWords: String { DateFormat.english.text(of: self) }
 }

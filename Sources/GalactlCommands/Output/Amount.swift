@@ -1,30 +1,18 @@
+import DomainCore
+
 /// An amount in minor units, as the API returns it.
 struct Amount: Codable, Equatable {
     let amount: Int64
     let currency: String
 
-    /// The ISO 4217 currencies whose minor unit is not a hundredth.
-    private static let withoutDecimals = Set(
-        "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF".split(separator: " ")
-    )
-    private static let withThreeDecimals = Set("BHD IQD JOD KWD LYD OMR TND".split(separator: " "))
-
-    private static func decimals(of currency: String) -> Int {
-        withoutDecimals.contains(currency[...]) ? 0 : withThreeDecimals.contains(currency[...]) ? 3 : 2
-    }
+    /// A newer node may know more currencies.
+    private static func decimals(of currency: String) -> Int { Currency(currency)?.exponent ?? 2 }
 
     /// Such as `12.50 USD`.
     var text: String { "\(decimal) \(currency)" }
 
     /// In major units with all decimal places, such as `12.50`.
-    var decimal: String {
-        let decimals = Self.decimals(of: currency)
-        let digits = String(amount.magnitude)
-        let sign = amount < 0 ? "-" : ""
-        guard decimals > 0 else { return sign + digits }
-        let padded = String(repeating: "0", count: max(0, decimals + 1 - digits.count)) + digits
-        return "\(sign)\(padded.dropLast(decimals)).\(padded.suffix(decimals))"
-    }
+    var decimal: String { MoneyFormat.english.plain(amount, decimals: Self.decimals(of: currency)) }
 }
 
 extension Amount {

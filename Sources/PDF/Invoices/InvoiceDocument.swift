@@ -1,3 +1,5 @@
+import DomainCore
+
 /// An invoice or a credit note for an associate's work.
 ///
 /// Its content is exposed as facts and lines, so that the page to print shows the same as the PDF.
@@ -105,7 +107,8 @@ package struct InvoiceDocument: Sendable {
     private var taxRate: String {
         let (whole, hundredths) = taxBasisPoints.quotientAndRemainder(dividingBy: 100)
         guard hundredths > 0 else { return "\(whole)" }
-        return "\(whole)\(language.decimalSign)\(hundredths / 10)\(hundredths % 10 == 0 ? "" : "\(hundredths % 10)")"
+        let separator = language.moneyFormat.decimalSeparator
+        return "\(whole)\(separator)\(hundredths / 10)\(hundredths % 10 == 0 ? "" : "\(hundredths % 10)")"
     }
 
     /// Lays out the document.

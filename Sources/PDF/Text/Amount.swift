@@ -1,3 +1,5 @@
+import DomainCore
+
 /// An amount of money for display.
 public struct Amount: Hashable, Sendable {
     public let minorUnits: Int64
@@ -16,17 +18,9 @@ public struct Amount: Hashable, Sendable {
 
     /// Returns the formatted integer and fractional parts: `−1,250` and `.50`.
     func digits(in language: DocumentLanguage) -> (whole: String, fraction: String) {
-        let digits = String(minorUnits.magnitude)
-        let padded = String(repeating: "0", count: max(0, decimals + 1 - digits.count)) + digits
-        var whole = padded.dropLast(decimals)
-        var groups: [Substring] = []
-        while whole.count > 3 {
-            groups.append(whole.suffix(3))
-            whole = whole.dropLast(3)
-        }
-        let grouped = ([whole] + groups.reversed()).joined(separator: language.thousandsSign)
-        let fraction = decimals == 0 ? "" : language.decimalSign + padded.suffix(decimals)
-        return ((minorUnits < 0 ? "−" : "") + grouped, fraction)
+        let format = language.moneyFormat
+        let (whole, fraction) = format.split(minorUnits, decimals: decimals)
+        return ((minorUnits < 0 ? "−" : "") + format.grouped(whole), fraction)
     }
 
     /// Formats the amount with its currency: `1,250.50 USD`.

@@ -1,3 +1,6 @@
+import DomainCalendar
+import DomainCore
+
 /// A document language. The raw value is its BCP 47 tag.
 public enum DocumentLanguage: String, Hashable, Sendable, CaseIterable {
     case english = "en"
@@ -5,13 +8,25 @@ public enum DocumentLanguage: String, Hashable, Sendable, CaseIterable {
     case spanish = "es"
     case french = "fr"
 
-    var decimalSign: String { self == .english ? "." : "," }
-
-    var thousandsSign: String {
+    var dateFormat: DateFormat {
         switch self {
-        case .english: ","
-        case .german, .spanish: "."
-        case .french: "\u{202F}"
+        case .english: .english
+        case .german: .german
+        case .spanish: .spanish
+        case .french: .french
+        }
+    }
+
+    var moneyFormat: MoneyFormat {
+        switch self {
+        case .english: return .english
+        case .german: return .german
+        case .spanish:
+            // Unlike pages, documents also group four digits, and those that were issued must keep their bytes.
+            var format = MoneyFormat.spanish
+            format.minGrouped = 1_000
+            return format
+        case .french: return .french
         }
     }
 

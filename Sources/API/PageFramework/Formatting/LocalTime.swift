@@ -31,8 +31,7 @@ package enum LocalTime {
     package static func text(_ moment: Instant?, in zone: String?) -> String? {
         guard let moment else { return nil }
         let parts = TimeText.parts(moment, in: zone)
-        let two = { (number: Int) in (number < 10 ? "0" : "") + "\(number)" }
-        return "\(parts.date)T\(two(parts.hour)):\(two(parts.minute))"
+        return "\(parts.date)T\(Digits.text(parts.hour, 2)):\(Digits.text(parts.minute, 2))"
     }
 }
 

@@ -15,47 +15,24 @@ package enum TimeText {
             self.minute = minute
         }
 
-        private var weekdayIndex: Int { ((date.daysSince1970 + 3) % 7 + 7) % 7 }
+        private var format: DateFormat { PageLanguage.current.dateFormat }
 
-        var weekday: String { DateNames.current.weekdays[weekdayIndex] }
-        package var shortWeekday: String { DateNames.current.shortWeekdays[weekdayIndex] }
-        package var month: String { DateNames.current.months[date.month - 1] }
-        package var shortMonth: String { DateNames.current.shortMonths[date.month - 1] }
+        var weekday: String { format.weekday(of: date) }
+        package var shortWeekday: String { format.shortWeekday(of: date) }
+        package var month: String { format.month(of: date) }
+        package var shortMonth: String { format.shortMonth(of: date) }
 
         /// For example `7 pm`, `8.30 pm` or `noon`; `20:30` in the other languages.
-        package var time: String {
-            let minutes = (minute < 10 ? "0" : "") + "\(minute)"
-            switch PageLanguage.current {
-            case .english:
-                if minute == 0, hour == 0 || hour == 12 { return hour == 0 ? "midnight" : "noon" }
-                return "\((hour + 11) % 12 + 1)" + (minute == 0 ? "" : "." + minutes) + (hour < 12 ? " am" : " pm")
-            case .german: return "\(hour):\(minutes) Uhr"
-            case .spanish: return "\(hour):\(minutes)"
-            case .french: return "\(hour)\u{A0}h" + (minute == 0 ? "" : "\u{A0}" + minutes)
-            }
-        }
+        package var time: String { format.time(hour: hour, minute: minute, style: .page) }
 
         /// For example `12 June 2027`.
-        package var fullDate: String {
-            dayAndMonth + (PageLanguage.current == .spanish ? " de " : " ") + "\(date.year)"
-        }
+        package var fullDate: String { format.text(of: date) }
 
         /// Formats the date as `12 June`, adding the year if it is not the current one.
-        package func day(now: Parts) -> String { date.year == now.date.year ? dayAndMonth : fullDate }
+        package func day(now: Parts) -> String { date.year == now.date.year ? format.dayAndMonth(of: date) : fullDate }
 
         /// Formats the date as `Saturday 12 June`, adding the year if it is not the current one.
-        func weekdayAndDay(now: Parts) -> String {
-            weekday + ([.german, .spanish].contains(PageLanguage.current) ? ", " : " ") + day(now: now)
-        }
-
-        private var dayAndMonth: String {
-            switch PageLanguage.current {
-            case .english: "\(date.day) \(month)"
-            case .german: "\(date.day). \(month)"
-            case .spanish: "\(date.day) de \(month)"
-            case .french: "\(date.day)\(date.day == 1 ? "er" : "") \(month)"
-            }
-        }
+        func weekdayAndDay(now: Parts) -> String { format.weekdayPrefix(of: date) + day(now: now) }
     }
 
     /// - Parameter zone: An IANA time zone name; nil for UTC.

@@ -199,9 +199,6 @@ public enum Language: String, Hashable, Sendable, CaseIterable {
     case german = "de"
     case spanish = "es"
     case french = "fr"
-
-    /// Whether the decimal separator is a comma.
-    var hasDecimalComma: Bool { self != .english }
 }
 
 /// The entity that a notification refers to.

@@ -92,26 +92,13 @@ extension TemplateCatalog {
     }
 }
 
-extension Money {
-    /// Formats the amount and currency: `12.50 USD`, `1250 JPY`, or `12,50 USD` in German.
-    package func text(in language: Language) -> String {
-        let exponent = currency.exponent
-        guard exponent > 0 else { return "\(amount) \(currency)" }
-        let digits = Digits.text(Int(amount.magnitude), exponent + 1)
-        let point = language.hasDecimalComma ? "," : "."
-        return "\(amount < 0 ? "-" : "")\(digits.dropLast(exponent))\(point)\(digits.suffix(exponent)) \(currency)"
-    }
-}
-
 extension Instant {
     /// The time in RFC 5322 format: `Sun, 01 Mar 2026 12:00:00 +0000`.
     var mailText: String {
-        let days = Int(milliseconds / .millisecondsPerDay)
-        let date = CalendarDate(daysSince1970: days)
-        let weekday = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"][days % 7]
-        let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
+        let date = CalendarDate(daysSince1970: Int(milliseconds / .millisecondsPerDay))
+        let weekday = DateFormat.english.shortWeekday(of: date)
+        let month = date.monthName.prefix(3)
         let time = description.dropFirst(11).prefix(8)
-        return
-            "\(weekday), \(Digits.text(date.day, 2)) \(months[date.month - 1]) \(Digits.text(date.year, 4)) \(time) +0000"
+        return "\(weekday), \(Digits.text(date.day, 2)) \(month) \(Digits.text(date.year, 4)) \(time) +0000"
     }
 }

@@ -158,12 +158,7 @@ package struct AmountLimits: Hashable, Sendable {
 
     /// Returns the validation error if a card cannot pay `money`.
     package func fault(in money: Money) -> (code: String, detail: String)? {
-        func text(_ amount: Int64) -> String {
-            let exponent = Int(money.currency.exponent)
-            let digits = String(repeating: "0", count: max(0, exponent + 1 - String(amount).count)) + String(amount)
-            let fraction = exponent == 0 ? "" : ".\(digits.suffix(exponent))"
-            return "\(digits.dropLast(exponent))\(fraction) \(money.currency.code)"
-        }
+        func text(_ amount: Int64) -> String { MoneyFormat.english.withCode(Money(amount, money.currency)) }
         let rule: String
         if money.amount < minimum {
             rule = "must be at least \(text(minimum)): cards cannot pay less"

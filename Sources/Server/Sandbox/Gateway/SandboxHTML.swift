@@ -27,11 +27,7 @@ enum SandboxHTML {
     /// Formats an amount in Stripe's units, as in `12.50 USD`.
     static func money(_ amount: Int64, _ currency: String) -> String {
         guard let money = StripeAmount.money(amount, currency) else { return "\(amount) \(currency)".htmlEscaped }
-        let exponent = money.currency.exponent
-        let digits = String(money.amount.magnitude)
-        let padded = String(repeating: "0", count: max(0, exponent + 1 - digits.count)) + digits
-        let fraction = exponent == 0 ? "" : ".\(padded.suffix(exponent))"
-        return "\(money.amount < 0 ? "-" : "")\(padded.dropLast(exponent))\(fraction) \(money.currency.code)"
+        return MoneyFormat.english.withCode(money)
     }
 
     private static let style = """

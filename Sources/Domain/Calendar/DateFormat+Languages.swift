@@ -1,22 +1,7 @@
-import APISiteServices
-
-/// The names of weekdays and months in one language, from CLDR. Weeks start on Monday.
-struct DateNames: Sendable {
-    let weekdays: [String]
-    let shortWeekdays: [String]
-    let months: [String]
-    let shortMonths: [String]
-
-    static var current: DateNames {
-        switch PageLanguage.current {
-        case .english: english
-        case .german: german
-        case .spanish: spanish
-        case .french: french
-        }
-    }
-
-    private static let english = DateNames(
+/// The names are from CLDR.
+extension DateFormat {
+    package static let english = DateFormat(
+        grammar: .english,
         weekdays: ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"],
         shortWeekdays: ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"],
         months: [
@@ -26,7 +11,8 @@ struct DateNames: Sendable {
         shortMonths: ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sept", "Oct", "Nov", "Dec"]
     )
 
-    private static let german = DateNames(
+    package static let german = DateFormat(
+        grammar: .german,
         weekdays: ["Montag", "Dienstag", "Mittwoch", "Donnerstag", "Freitag", "Samstag", "Sonntag"],
         shortWeekdays: ["Mo", "Di", "Mi", "Do", "Fr", "Sa", "So"],
         months: [
@@ -36,7 +22,8 @@ struct DateNames: Sendable {
         shortMonths: ["Jan", "Feb", "Mär", "Apr", "Mai", "Jun", "Jul", "Aug", "Sep", "Okt", "Nov", "Dez"]
     )
 
-    private static let spanish = DateNames(
+    package static let spanish = DateFormat(
+        grammar: .spanish,
         weekdays: ["lunes", "martes", "miércoles", "jueves", "viernes", "sábado", "domingo"],
         shortWeekdays: ["lun", "mar", "mié", "jue", "vie", "sáb", "dom"],
         months: [
@@ -46,7 +33,8 @@ struct DateNames: Sendable {
         shortMonths: ["ene", "feb", "mar", "abr", "may", "jun", "jul", "ago", "sept", "oct", "nov", "dic"]
     )
 
-    private static let french = DateNames(
+    package static let french = DateFormat(
+        grammar: .french,
         weekdays: ["lundi", "mardi", "mercredi", "jeudi", "vendredi", "samedi", "dimanche"],
         shortWeekdays: ["lun.", "mar.", "mer.", "jeu.", "ven.", "sam.", "dim."],
         months: [
