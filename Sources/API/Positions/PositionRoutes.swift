@@ -53,7 +53,8 @@ package struct PositionRoutes: PlatformRouteGroup {
                 "Reports the caller's position.",
                 details: """
                     The position with the newest `at` counts; an older one is ignored. `at` may be up to 120 seconds \
-                    in the past and 60 in the future. More than one report a second gives 429.
+                    in the past and 60 in the future. More than one report a second gives 429. A node holds at most \
+                    200,000 positions, and refuses further users with 503.
                     """,
                 for: .users,
                 bodyBytesLimit: Self.bodyBytesLimit,

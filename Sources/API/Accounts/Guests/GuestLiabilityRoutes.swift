@@ -24,7 +24,15 @@ package struct GuestLiabilityRoutes: PlatformRouteGroup {
             Route(
                 .get("/v1/guest-liabilities"),
                 "Lists the money that is owed to payers.",
-                details: "A page may be short or empty and still have a `nextCursor`.",
+                details: """
+                    A page may be short or empty and still have a `nextCursor`.
+
+                    A user with an account spends their other money first, and a top-up is never owed. A chargeback \
+                    that the wallet bears can take owed money, because the payer then has it from their bank. The \
+                    money is `disputed` until the bank decides: do not send it meanwhile, but record a transfer that \
+                    was already sent. A guest's chargeback takes only what is owed for its own payment, and the \
+                    remainder is written off, as is a transfer that was already sent.
+                    """,
                 for: .admins,
                 reply: .page(Self.liability)
             ) { call in

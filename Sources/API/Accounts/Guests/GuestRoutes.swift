@@ -69,7 +69,18 @@ package struct GuestRoutes: PlatformRouteGroup {
             Route(
                 .post("/v1/guests/sessions"),
                 "Returns a guest's token for a link from a mail.",
-                details: "A used sign-in link works again only with the same `Idempotency-Key`.",
+                details: """
+                    A used sign-in link works again only with the same `Idempotency-Key`. A link to one object works \
+                    until its guest is erased or no longer holds the ticket, or the operator removes the link key that \
+                    signed it. While an admin has blocked the guest, their tokens and links do not work.
+
+                    If a charity corrects a guest's address, the links and tokens of the replaced address no longer \
+                    open the gifts to that charity. The same holds for an account that confirms the replaced address \
+                    afterwards, until it confirms the corrected one. A gift that is divided among several charities \
+                    then shows only the other charities' shares. The replaced address can change the amounts of those \
+                    shares, and pause, resume and end them. All shares have one card and one schedule, so a change of \
+                    either gets 409 `shared-payment`.
+                    """,
                 for: .nobody,
                 rate: .addresses(rate),
                 key: .custom,

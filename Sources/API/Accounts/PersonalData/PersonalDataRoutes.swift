@@ -32,7 +32,12 @@ struct PersonalDataRoutes: RouteGroup {
             Route(
                 .get("/v1/users/me/export"),
                 "Exports the caller's data.",
-                details: "One consistent snapshot. It omits secrets, and the caller's work on other people's records.",
+                details: """
+                    One consistent snapshot. It omits secrets, and the caller's work on other people's records. \
+                    `storedResponses` lists the caller's idempotency keys. Their `response` has each refusal, and the \
+                    results of the caller's own gifts, top-ups and similar requests. It is null where a result may \
+                    hold a secret or other people's data.
+                    """,
                 for: .sessions,
                 reply: Self.download(requests)
             ) { call in

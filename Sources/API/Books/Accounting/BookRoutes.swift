@@ -43,6 +43,17 @@ package struct BookRoutes: PlatformRouteGroup {
         let summary = Route(
             .get(Self.path + "/books"),
             "Returns the opening balances, movements and closing balances of a period.",
+            details: """
+                A Gift Aid claim has a line for each cause to which its gifts belonged when they were claimed. The \
+                cause with the largest share gets the pence that rounding leaves over, and an adjustment goes to the \
+                cause that got the tax. Interest, and the shares of causes beyond the 100 largest, have no cause.
+
+                The site's charity books the orders of all sellers. Each line has the number of its invoice or credit \
+                note, and the seller's id if that is another organization. A refund is booked on the day of its credit \
+                note. Orders from before the site became the charity's are booked once, each on its own day or on the \
+                first open day. If the site passes to another charity, the booked lines and the balance of `helpers` \
+                stay with the former one.
+                """,
             for: .users(foreign: 403),
             query: [Self.from, Self.to, Self.payout],
             reply: .value(Self.summary),
@@ -107,7 +118,14 @@ package struct BookRoutes: PlatformRouteGroup {
             Route(
                 .put(Self.path + "/books/first-day"),
                 "Sets the first day of the books. Older offline gifts become history, unless they are in a deposit.",
-                details: "The request rebooks up to 100 existing gifts, and a job rebooks the others.",
+                details: """
+                    The request rebooks up to 100 existing gifts, and a job rebooks the others.
+
+                    Online payments and ticket sales are always booked. So is the bounce of an older gift, or its \
+                    refund from `bank`, if it is dated on or after the first day. If a closed month has booked a gift \
+                    that becomes history, that line stays, and no open month's income changes. A cheque or cash then \
+                    leaves `undeposited` on the first open day, against `opening`.
+                    """,
                 for: .users(foreign: 403),
                 body: Self.newStart,
                 reply: .value(Self.start)

@@ -33,6 +33,12 @@ package struct GatewayPayoutRoutes: PlatformRouteGroup {
             Route(
                 .get(Self.path + "/{payout}"),
                 "Returns a payout, by the gateway's id.",
+                details: """
+                    An automatic payout appears a few minutes after the gateway has listed its transactions. `whole` \
+                    is present unless another organization has money in the payout. If it includes money of no \
+                    organization, such as top-ups, only an approved organization gets `whole`. A gift from a wallet is \
+                    in no payout, because the gateway paid that money out when the wallet was filled.
+                    """,
                 for: .users(foreign: 403),
                 texts: ["payout": .string()],
                 reply: .value(Self.payout)

@@ -28,8 +28,11 @@ struct CommitmentRoutes: SimpleRouteGroup {
             Route(
                 .enterCommitment,
                 "Records that a paddle was raised at a level. For staff of the event.",
-                details:
-                    "Returns 200 and the existing commitment if the paddle's holder already has one of this amount.",
+                details: """
+                    Returns 200 and the existing commitment if the paddle's holder already has one of this amount. If \
+                    that one was undone, it is reopened. A promiser has at most 50 commitments, and keeps them when \
+                    their ticket moves on.
+                    """,
                 for: .users(foreign: 404),
                 key: .optional,
                 body: CommitmentSchemas.Entry.read,
@@ -129,7 +132,10 @@ struct CommitmentRoutes: SimpleRouteGroup {
             Route(
                 .payCommitmentsOffline,
                 "Records an offline gift that pays commitments of one promiser. For organizers of the event.",
-                details: "It is a gift even if a card has paid meanwhile. If it bounces, it no longer pays them.",
+                details: """
+                    It is a gift even if a card has paid meanwhile. If it bounces, it no longer pays them. The gift is \
+                    applied to `commitmentIds`, or else to the open commitments, oldest first.
+                    """,
                 for: .users(foreign: 404),
                 key: .required,
                 body: CommitmentSchemas.offlinePayment,
@@ -180,6 +186,11 @@ struct CommitmentRoutes: SimpleRouteGroup {
             Route(
                 .get(path),
                 "Returns all who have promised something, with their balances and gifts. For organizers of the event.",
+                details: """
+                    For totals, add up `paid`, `due` and `writtenOff` in the balances, and not the commitments' \
+                    amounts by status. A commitment is `paid` once gifts have covered or settled it, even if it was \
+                    undone or written off while the money was on its way.
+                    """,
                 for: .users(foreign: 404),
                 reply: .value(CommitmentSchemas.promisers)
             ) { call in
@@ -211,7 +222,10 @@ struct CommitmentRoutes: SimpleRouteGroup {
             Route(
                 .post(path + "/{promiser}/attached-gifts"),
                 "Applies an existing gift to a promiser's commitments. Idempotent. For organizers of the event.",
-                details: "An anonymous gift cannot be attached.",
+                details: """
+                    An anonymous gift cannot be attached. The gift's covered fee and earlier refunds do not count. \
+                    Detaching or removing the gift acts like a bounce.
+                    """,
                 for: .users(foreign: 404),
                 body: CommitmentSchemas.Attachment.read,
                 reply: .value(CommitmentSchemas.promiser),

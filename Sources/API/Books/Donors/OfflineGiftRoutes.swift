@@ -77,7 +77,11 @@ struct OfflineGiftRoutes: PlatformRouteGroup {
             Route(
                 .put(path + "/tax-terms"),
                 "Sets how much of an offline gift is deductible. Its receipt is replaced. Idempotent.",
-                details: "An empty object makes all of it deductible.",
+                details: """
+                    An empty object makes all of it deductible. Absent members are cleared, including `postmarkedOn`, \
+                    which is at most 31 days before the gift's `date`. The receipt's `eligible` is the amount less \
+                    refunds and `valueReceived`, and at least 0. With `noTaxReceipt`, it is 0.
+                    """,
                 for: .users(foreign: 404),
                 body: TaxTerms.read(_:),
                 reply: .value(OfflineGiftSchemas.gift),

@@ -38,6 +38,14 @@ package struct GiftAidClaimRoutes: PlatformRouteGroup {
             Route(
                 .get(Self.path + "/next-claim"),
                 "Returns what a claim would contain now.",
+                details: """
+                    After donors are merged, a declaration also covers the gifts of the merged records that have a \
+                    similar name. If an online donor had not confirmed their address, their declaration covers only \
+                    their own gifts. `held` also lists merged gifts from a couple, or from another person with the \
+                    same last name. A claimed gift that is later refunded, charged back, voided, excluded or no longer \
+                    covered is in `adjustments`, whose tax is rounded up. If a dispute is won later, the amount is \
+                    claimed again.
+                    """,
                 for: .users(foreign: 403),
                 query: [Self.from, Self.to, Self.imported, Self.otherNames],
                 reply: .value(GiftAidSchemas.schedule)

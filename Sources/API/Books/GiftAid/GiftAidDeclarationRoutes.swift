@@ -72,6 +72,10 @@ package struct GiftAidDeclarationRoutes: PlatformRouteGroup {
             Route(
                 .post(Self.path + "/{declaration}/cancel"),
                 "Ends a declaration and all others of its donor. Idempotent.",
+                details: """
+                    An oral declaration covers no gift at all if its cancellation applies from at most 30 days after \
+                    `confirmedOn`.
+                    """,
                 for: .users(foreign: 403),
                 body: Self.firstDay,
                 reply: .value(GiftAidSchemas.declaration)

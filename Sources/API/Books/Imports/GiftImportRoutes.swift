@@ -51,7 +51,19 @@ struct GiftImportRoutes: SimpleRouteGroup {
                 details: """
                     The body is the file itself: up to 1,000,000 rows, separated by commas, semicolons or tabs, in \
                     UTF-8, in UTF-16 with a byte order mark, or in an `encoding`. Titles above the header and empty \
-                    rows are ignored. It may also be an .xlsx workbook of up to 25 MiB, which unpacks to at most 200 MiB.
+                    rows are ignored. It may also be an .xlsx workbook of up to 25 MiB, which unpacks to at most 200 \
+                    MiB.
+
+                    If several sheets have gifts, name one in `sheet`. Hidden rows are read, but hidden sheets are \
+                    not. An `encoding` that lacks one of the file's bytes gets 422.
+
+                    `Company Name` or `Donating Company` is the donor. A plain `Company` is the donor only if the row \
+                    has no name, or its `Donor Type` is a company. A gift without a name or an email address, or from \
+                    `Anonymous`, has no donor, and an invalid email address beside a name is ignored. For each donor, \
+                    the address and consent of the latest gift apply. A time that names its time zone is converted to \
+                    the organization's zone. A refund in its own row belongs to the payment that it names, or else to \
+                    an earlier gift of that donor in the same file. If a purchase has an `Extra Donation`, only that \
+                    donation is imported.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,
@@ -115,6 +127,25 @@ struct GiftImportRoutes: SimpleRouteGroup {
             Route(
                 .get(Self.path + "/rows"),
                 "Lists the rows of an import that is not confirmed, with what would become of each.",
+                details: """
+                    Each row has a standing. A `new` row matches nothing, and is booked. A `known` row was charged by \
+                    this site, or was imported or decided before. It is not booked again, but can add a refund or \
+                    update the donor's details. A `probably-known` row resembles a recorded gift, sale or deposit. A \
+                    `replacing` row has an imported gift's transaction id, but another donor, day, amount or status.
+
+                    A row is `known` by its transaction id, or else by its cause, donor, day, amount and reference. A \
+                    standing order repeats its id, so only Stripe's and PayPal's ids identify a payment across causes \
+                    and days. If such an id appears with another amount in another cause, the row is a further share \
+                    of the same payment. Until the next reconciliation, this site's own charges are recognized only by \
+                    a `pi_` id, in a row that is dated within a day of the charge.
+
+                    A row is `probably-known` if a record has the same amount and is within five days, and both have \
+                    the same email address or similar names, or one has no name. A deposit needs only the date. A row \
+                    that quotes an invoice number can be 31 days from the sale's payment, or 14 days if the amount is \
+                    still due. Anonymous online gifts are left out, and a row with Stripe's or PayPal's id is compared \
+                    only with gifts. A line of a bank statement never matches an online gift, or a cheque that had \
+                    bounced by then.
+                    """,
                 for: .users(foreign: 404),
                 query: [Self.selection],
                 reply: .page(GiftImportSchemas.line),
@@ -130,6 +161,27 @@ struct GiftImportRoutes: SimpleRouteGroup {
             Route(
                 .patch(Self.path),
                 "Corrects the columns, answers questions or unticks rows, and returns the new preview. Idempotent.",
+                details: """
+                    `answers` is for single rows. Lines count from 1, including the headings, and earlier answers \
+                    stay. `acceptProposals` answers the rows that have a `proposal`, and `otherAnswers` the rest by \
+                    kind of question, as in `{"probablyKnown": "skip"}`. The warnings `bank`, `funds` and `columns` \
+                    need the members of those names. The warning `size` has no answer: divide the file.
+
+                    For the question `probablyKnown`, `skip` says that the row is the money in its `match`, and for \
+                    `giftAid`, that it is HMRC's payment of a claim. For `payment`, `pay` pays the invoice or promise \
+                    in `due` and makes an excess a gift, while `overpay` keeps an invoice's excess to be returned. For \
+                    `donor`, `assign` accepts the proposed donor. For `replacing`, `replace` voids the earlier gift \
+                    and books a paid row anew, but corrects the amount of a cheque or cash in place. `book` rejects \
+                    each of these. For `refund`, answer `deduct` or `skip`. `secondPayment` asks about a line that \
+                    equals a known one, but has another balance or is on the one day that two statements share: answer \
+                    `separate` or `skip`.
+
+                    An entry of `donors` also applies to that payer's other lines, unless the entries disagree. Later \
+                    statements reuse the donor if the payer's last three lines had no other donor, and the file has a \
+                    column of names or the line's description contains the donor's last name. An unchanged row does \
+                    not overwrite corrections that staff have made, and excluding a row in `lines` never changes an \
+                    earlier gift.
+                    """,
                 for: .users(foreign: 404),
                 body: GiftImportSchemas.correction,
                 reply: .value(GiftImportSchemas.full.stored),
@@ -163,6 +215,13 @@ struct GiftImportRoutes: SimpleRouteGroup {
             Route(
                 .put(Self.path + "/decisions/{line}"),
                 "Changes the decision about a line, and removes what the earlier one has booked. Idempotent.",
+                details: """
+                    It rebooks a decided line of incoming money at once, unless its decision is `refund` or \
+                    `unchanged`. A statement's line whose decision is `open` is decided only on the page Bank, and \
+                    setting a line to `open` lists it there again. The request fails with `import-changed-since` if \
+                    something relies on the line's money. Decisions are not remembered after a file's 16,000th \
+                    repeated row.
+                    """,
                 for: .users(foreign: 404),
                 body: LineDecisionSchemas.change,
                 reply: .nothing,
@@ -201,6 +260,11 @@ struct GiftImportRoutes: SimpleRouteGroup {
             Route(
                 .post(Self.path + "/undo"),
                 "Starts reversing a finished import: its gifts, payments and changes, except those in `kept`. Idempotent.",
+                details: """
+                    It fails with `import-changed-since` if one of the import's refunds or replacements has since been \
+                    changed or imported again, or if a replacement is in a deposit or pays a promise. A donor's \
+                    details are restored only for that donor's last eight imports.
+                    """,
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(GiftImportSchemas.full, statuses: [202]),

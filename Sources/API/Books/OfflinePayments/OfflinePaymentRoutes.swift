@@ -53,12 +53,30 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
             route(
                 .correctOfflinePayment,
                 "Corrects or removes a wrong record, or its bounce or refunds. Absent members stay as they are.",
+                details: """
+                    Moving a payment to or from a ticket order gives it a new `id`. A payment with refunds cannot be \
+                    moved in this way, or removed.
+                    """,
                 problems: [.balanceLimit, .paymentInProgress]
             ) { .correct(Self.correction(&$0)) },
-            route(.bounceOfflinePayment, "Records that the bank took it back. What it paid is due again. Idempotent.") {
+            route(
+                .bounceOfflinePayment,
+                "Records that the bank took it back. What it paid is due again. Idempotent.",
+                details: """
+                    The income is reversed on `date`, which cannot be before the payment's deposit. Refunds stay in \
+                    the books, and a gift leaves all totals.
+                    """
+            ) {
                 .bounce(on: $0.required("date", .date, "The day on which the bank took it back."))
             },
-            route(.refundOfflinePayment, "Records that the organization has paid some of it back.") {
+            route(
+                .refundOfflinePayment,
+                "Records that the organization has paid some of it back.",
+                details: """
+                    A payment can have 20 refunds. Only cash or a whole cheque can be refunded from `hand`, and not \
+                    after its deposit.
+                    """
+            ) {
                 .refund(Self.refund(&$0))
             },
         ]
@@ -67,12 +85,14 @@ struct OfflinePaymentRoutes: SimpleRouteGroup {
     private func route(
         _ endpoint: Endpoint,
         _ summary: String,
+        details: String,
         problems: [ProblemKind] = [],
         _ body: @escaping @Sendable (inout Body) -> PaymentChange
     ) -> Route {
         Route(
             endpoint,
             summary,
+            details: details,
             for: .users(foreign: 404),
             key: .optional,
             body: body,

@@ -99,6 +99,11 @@ package struct ReceiptRoutes: PlatformRouteGroup {
             Route(
                 .reservationReceipt,
                 "Returns the receipt for a sale that is paid in full. For its buyer and organizers of the event.",
+                details: """
+                    To find the deductible amount, the receipt subtracts each ticket's `valueReceived` from the money \
+                    that has not been refunded. It does so even for a ticket that has ended, until that ticket's price \
+                    has gone back.
+                    """,
                 for: .users(foreign: 404),
                 guests: .object(.reservation),
                 query: [PDFRoutes.size],
@@ -205,7 +210,14 @@ package struct ReceiptRoutes: PlatformRouteGroup {
             Route(
                 .put(Endpoint.receiptSignature.path),
                 "Sets the signature for future receipts. For owners.",
-                details: "The body is a JPEG, PNG or WebP file. Canada and France have no tax receipts without one.",
+                details: """
+                    The body is a JPEG, PNG or WebP file. Canada and France have no tax receipts without one.
+
+                    The signature has no public URL, but anybody who holds a signed receipt can see it. An issued \
+                    receipt keeps its signature, so former signatures still count against the storage quota. In Canada \
+                    and France, a replacement after a refund has the present signature, and is no tax receipt if there \
+                    is none.
+                    """,
                 for: .users(foreign: 403),
                 largeBody: body,
                 bytesLimit: Self.pictureBytesLimit,

@@ -22,6 +22,11 @@ extension StatementRoutes {
             Route(
                 .get(Endpoint.startYearEnd.path),
                 "Returns what the donors of a tax year lack, as its last task found it. For managers.",
+                details: """
+                    For each currency, `stated + returned + unnamed − history + bookedInOtherYears = booked`, where \
+                    `booked` is the account `gifts` for the days of the tax year. Anonymous gifts appear only in \
+                    `unnamed`.
+                    """,
                 for: .users(foreign: 403),
                 query: [Self.year],
                 reply: .value(YearEndSchemas.state)
@@ -30,8 +35,25 @@ extension StatementRoutes {
                 .startYearEnd,
                 "Starts a task of a year end. For managers.",
                 details: """
-                    `check` lists what donors lack. `issue` also issues it, and mails it or prepares a letter. \
-                    Only an approved organization mails. `confirm-post` notes that the downloaded letters are in the post.
+                    `check` lists what donors lack. `issue` also issues it, and mails it or prepares a letter. Only an \
+                    approved organization mails. `confirm-post` notes that the downloaded letters are in the post.
+
+                    Only one task runs at a time for each year, and one that has made no progress for ten minutes can \
+                    be replaced. A task's results are not updated when gifts are added later. If the user who started \
+                    `issue` is no longer a manager, or the organization becomes hidden, the task only checks from then \
+                    on. Mail goes to at most ten donors a second. A donor lacks a document until it is confirmed as \
+                    posted or queued for mail, and again if the latest mail to them has failed.
+
+                    `issue` replaces each plain receipt of the year that could be a tax receipt today, without a \
+                    separate notice of its cancellation. A payer can fetch their receipt, and anybody can give under a \
+                    known donor's name. An online gift's receipt therefore gets the donor's recorded address only if \
+                    all of the donor's records belong to the payer, or if the payer has confirmed the donor's email \
+                    address or is the guest with that address. A guest's gift must also be at least a day old. Any \
+                    other receipt gets the address only by `replace`.
+
+                    If `issue` sends mail, the payers of anonymous gifts get a separate statement without a number, \
+                    unless a mailing of that year began in the last 24 hours. A payer gets it again only if one of its \
+                    gifts has changed or the year has ended since.
                     """,
                 for: .users(foreign: 403),
                 key: .optional,

@@ -49,7 +49,14 @@ package struct StatementRoutes: PlatformRouteGroup {
             Route(
                 .donorStatement,
                 "Returns the caller's statement from one organization.",
-                details: "Each name that the caller has given under has its own pages, and so have anonymous gifts.",
+                details: """
+                    Each name that the caller has given under has its own pages, and so have anonymous gifts.
+
+                    The caller gets the numbered statement only if the organization's donor record has their name, has \
+                    only gifts that they made online, and was not merged with anybody else's. Otherwise they get an \
+                    unnumbered statement of their own online gifts, as they also do during the year unless staff have \
+                    issued an up-to-date one.
+                    """,
                 for: .users(foreign: 200),
                 guests: .address,
                 query: [Self.year, PDFRoutes.size],

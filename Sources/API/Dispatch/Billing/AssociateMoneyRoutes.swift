@@ -10,8 +10,7 @@ struct AssociateMoneyRoutes: SimpleRouteGroup {
     static let title = "Associates' money"
     static let about = """
         An order that is paid by wallet or card adds its earnings to the associate's balance. After a cash order the \
-        associate owes its commission and tax, so a balance can be negative. A manager who confirms the cash owes them \
-        instead, unless the seller owns the site.
+        associate owes its commission and tax, so a balance can be negative.
         """
     static let problems: [ProblemKind] = []
 
@@ -25,8 +24,14 @@ struct AssociateMoneyRoutes: SimpleRouteGroup {
         Route(
             .get("/v1/associates/me/entries"),
             "Lists the changes of the caller's balance as an associate, newest first.",
-            details:
-                "An open payout or a pending card refund lowers the balance at once, and is listed when it is paid.",
+            details: """
+                An open payout or a pending card refund lowers the balance at once, and is listed when it is paid.
+
+                Closing an order posts `order` (the total less tax, from the wallet or `gateway-clearing`; none for \
+                cash), `order-tax` (to `tax`; for cash, from the associate), `order-discount` (from `promo`) and \
+                `order-commission` (to `commission`). A repayment from the wallet is `associate-repayment`. A reversal \
+                has the kind `refund`, `dispute` or `dispute-won`.
+                """,
             for: .users,
             reply: .page(BillSchemas.entry)
         ) { call in
@@ -38,7 +43,13 @@ struct AssociateMoneyRoutes: SimpleRouteGroup {
         Route(
             .requestEarnings,
             "Requests a payout of the caller's earnings, and holds the amount.",
-            details: "It is read, cancelled, approved and paid under `/v1/payouts`, like the payout of an event.",
+            details: """
+                It is read, cancelled, approved and paid under `/v1/payouts`, like the payout of an event.
+
+                A debt of the wallet lowers what can be paid out. A chargeback cancels the requested payouts that it \
+                leaves uncovered, and so does a refund to a card or wallet if the seller owns the site. After a cash \
+                order or any other refund, an uncovered payout stays open and cannot be approved.
+                """,
             for: .users(foreign: 404),
             key: .required,
             body: PayoutBody.read,

@@ -32,6 +32,10 @@ struct DispatchPromoRoutes: SimpleRouteGroup {
             Route(
                 .createDispatchPromo,
                 "Creates a promo code for orders.",
+                details: """
+                    A code can be ended, but not changed. It has no limit per user, and a refund returns nothing to \
+                    its budget.
+                    """,
                 for: .admins,
                 key: .optional,
                 body: Self.read,

@@ -35,7 +35,8 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
             "Pays an order. For its requester.",
             details: """
                 Returns 202 while the gateway has not decided, and for cash, which the associate confirms. Announced \
-                cash excludes other payments for the service's `paymentSeconds`, or until the associate denies it.
+                cash excludes other payments for the service's `paymentSeconds`, or until the associate denies it. A \
+                card cannot pay a total that is not in its currency's steps, unless a tip rounds it up.
                 """,
             for: .users(foreign: 404),
             key: .required,
@@ -91,8 +92,18 @@ struct OrderPaymentRoutes: SimpleRouteGroup {
             .refundOrder,
             "Refunds an order in full or in part, and issues a credit note. For managers.",
             details: """
-                Every part of the bill is reversed in proportion. Cash must be returned by hand. If the seller owns the \
-                site, admins can refund too, and earnings that were paid out become the associate's debt.
+                Every part of the bill is reversed in proportion. Cash must be returned by hand. If the seller owns \
+                the site, admins can refund too, and earnings that were paid out become the associate's debt. It is \
+                refused with `disputed` while any part is charged back. The amount is divided among price, tax and tip \
+                by largest remainder. Discount and commission are reversed in proportion, rounded down, and the last \
+                refund reverses what remains of them. For cash, the ledger reverses only tax, discount and commission; \
+                the returned amounts first repay any debt, and then reverse what was written off since the order was \
+                paid.
+
+                If a refund to a card or wallet exceeds the associate's balance, and the seller owns the site, \
+                requested payouts are cancelled, newest first. Any other seller gets `insufficient-funds` once the \
+                associate has an open or paid payout. A refund in the gateway's dashboard is booked in the same way, \
+                and so is a chargeback, which has no credit note. These two can always take the balance below zero.
                 """,
             for: .users(foreign: 404),
             key: .required,

@@ -25,7 +25,17 @@ struct AssignmentRoutes: SimpleRouteGroup {
             Route(
                 .put(Self.managed),
                 "Offers a request to an associate. For managers.",
-                details: "Replaces its offer or assignment. A request that found nobody can be assigned for 24 hours.",
+                details: """
+                    Replaces its offer or assignment. A request that found nobody can be assigned for 24 hours. That \
+                    reopens it without a `cancelFee`, and is refused if its promo code's budget has run out.
+
+                    The associate must have accepted the engagement, have the skills and the zone, and owe no more \
+                    than `dispatch.debtLimit`. These conditions are checked only now. An associate has at most 50 \
+                    assignments. `answerBy` is 24 hours after the assignment or 30 minutes before the start, whichever \
+                    comes first, but the associate always has at least 10 minutes. If they decline, withdraw, leave, \
+                    are blocked, stay busy or miss `answerBy`, the managers are notified and the automatic search \
+                    takes over.
+                    """,
                 for: .users(foreign: 404),
                 body: AssignmentSchemas.associate,
                 reply: .value(DispatchRequestSchemas.request),

@@ -42,7 +42,11 @@ struct FeedbackRoutes: SimpleRouteGroup {
             Route(
                 .orderFeedback,
                 "Rates the other party of an order.",
-                details: "Each party once, within 30 days after the order has closed.",
+                details: """
+                    Each party once, within 30 days after the order has closed. A rating of 1 or 2 is a complaint. It \
+                    counts in the mean rating, from which the other party may infer it. Searches no longer match that \
+                    requester with that associate, for up to 100 associates of each requester.
+                    """,
                 for: .users(foreign: 404),
                 key: .optional,
                 bodyBytesLimit: 64 << 10,

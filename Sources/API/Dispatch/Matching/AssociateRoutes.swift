@@ -45,7 +45,11 @@ struct AssociateRoutes: PlatformRouteGroup {
             Route(
                 .put(Self.list + "/{user}"),
                 "Engages a user, or replaces their skills and zones. For managers.",
-                details: "A user who is on shift for another organization can get offers at once.",
+                details: """
+                    A user who is on shift for another organization can get offers at once. The user appears offline \
+                    to the organization until they accept the engagement. After that, the list of free associates can \
+                    reveal their position. An associate who has left cannot be engaged again without their consent.
+                    """,
                 for: .users(foreign: 404),
                 bodyBytesLimit: 128 << 10,
                 body: AssociateSchemas.Terms.read,

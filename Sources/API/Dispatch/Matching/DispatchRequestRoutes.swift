@@ -34,7 +34,21 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
             Route(
                 .createDispatchRequest,
                 "Requests an associate.",
-                details: "The response shows the request before its first offer.",
+                details: """
+                    The response shows the request before its first offer.
+
+                    A request for a later time, up to 366 days ahead, is a booking. A user may have 200 requests that \
+                    are scheduled or searching, including those for callers. They can make none for themselves while a \
+                    bill of their own has been unpaid for more than `paymentSeconds`. Wrong promo codes have the same \
+                    limit as for tickets.
+
+                    The oldest request is served first. The search skips an associate whose accepted booking, of any \
+                    organization, overlaps the request. Each of the two takes 30 minutes for the journey, which begins \
+                    now at the earliest, and then its `minutes`, or without `minutes` at least an hour. When no other \
+                    associate is left, those who let their offer expire are asked again. One search makes at most \
+                    1,000 offers, and ends as `no-associate` after `searchSeconds`. A booking ends without a search if \
+                    an outage lasts until an hour after its start.
+                    """,
                 for: .users,
                 key: .required,
                 body: DispatchRequestSchemas.Draft.read,
@@ -70,7 +84,10 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
             Route(
                 .delete("/v1/dispatch/requests/{request}/caller"),
                 "Erases a caller's details from their request and its orders. For managers.",
-                details: "Idempotent. An open request is cancelled. Invoices keep the name.",
+                details: """
+                    Idempotent. An open request is cancelled. Invoices keep the name. The request's order must be \
+                    closed or cancelled first. Feedback and the reasons of refunds are erased shortly afterwards.
+                    """,
                 for: .users(foreign: 404),
                 reply: .nothing,
                 problems: [.openOrders]
@@ -80,9 +97,14 @@ struct DispatchRequestRoutes: PlatformRouteGroup {
             Route(
                 .cancelDispatchRequest,
                 "Cancels a request, with its offer or order.",
-                details:
-                    "The requester can until the work starts, and may owe `cancelFee`. If a step is overdue, a manager "
-                    + "may bill the time instead. Managers can cancel until the work ends.",
+                details: """
+                    The requester can until the work starts, and may owe `cancelFee`. If a step is overdue, a manager \
+                    may bill the time instead. Managers can cancel until the work ends.
+
+                    The fee is due after a timely arrival, and between `freeCancelSeconds` after `acceptedAt` and \
+                    `arriveBy`. A manager's cancellation bills nothing; to bill work that has started, a manager stops \
+                    the order instead.
+                    """,
                 for: .users(foreign: 404),
                 key: .optional,
                 reply: .recorded(DispatchRequestSchemas.request, statuses: [200]),

@@ -61,6 +61,16 @@ struct OrderRoutes: PlatformRouteGroup {
             Route(
                 .get("/v1/orders/{order}"),
                 "Returns an order.",
+                details: """
+                    `bill` is an estimate until `endedAt`, and stays as invoiced; `netBill` deducts refunds and \
+                    chargebacks. The associate gets offers again at `releasedAt`: when the order closes, at a \
+                    cancellation or a no-show, and at the latest `paymentSeconds` after the work.
+
+                    An associate who does not manage the organization no longer sees the place, address, recipient, \
+                    skills and note from `releasedAt` on. Once they have left the organization, the requester's name \
+                    is `[withheld]` too, also on invoices and credit notes. A retry of a request returns only the \
+                    personal data that the caller may read at that time.
+                    """,
                 for: .users(foreign: 404),
                 reply: .value(OrderSchemas.order)
             ) { call in
@@ -83,8 +93,11 @@ struct OrderRoutes: PlatformRouteGroup {
             route(
                 .arrive,
                 "Reports that the associate is at the place.",
-                "Needs the code, or a current position whose distance and accuracy are both within "
-                    + "\(OrderLimits.arrivalMeters) m. " + tries,
+                """
+                Needs the code, or a current position whose distance and accuracy are both within \
+                \(OrderLimits.arrivalMeters) m. A position that was typed into a page never counts. An arrival after \
+                `arriveBy`, which is 30 minutes after `acceptedAt`, forfeits `cancelFee`. \(tries)
+                """,
                 problems: [.tooFar, .wrongOrderCode, .rateLimited]
             ) { .arrive(code: $0.optional("code", OrderSchemas.code, "The four digits that the requester sees.")) },
             route(.start, "Starts the work.", "For the associate. " + tries, problems: [.wrongOrderCode, .rateLimited])
@@ -119,10 +132,29 @@ struct OrderRoutes: PlatformRouteGroup {
             route(
                 .correct,
                 "Corrects an unpaid bill, or ends an ongoing order and bills its `minutes`.",
-                "For managers. `minutes` can be at most the time from the arrival, or from `acceptedAt` if the "
-                    + "arrival is missing or in doubt, to the end of the order. Work that was never started is also "
-                    + "limited to the estimate, unless it is for a caller or the seller owns the site. "
-                    + "Discount, tax and commission follow. A total of 0 closes the order."
+                """
+                For managers. `minutes` must be within `minimumMinutes` and `maximumMinutes`, and at most the time \
+                from the arrival to the end of the order. That time counts from `acceptedAt` if there was no arrival, \
+                and also after a late one if the order is for a caller or the seller owns the site. Work that was \
+                never started can be billed only after the arrival or `arriveBy`, and for at most the greater of the \
+                request's `minutes` and `minimumMinutes`, unless it is for a caller or the seller owns the site.
+
+                `price` lowers the bill's gross to that amount. Discount, tax and commission follow, and a total of 0 \
+                closes the order. A raised bill gets a higher discount as far as the promo code's budget allows. Cash \
+                must be announced again, and a dispute about cash must be decided first.
+
+                A closed or cancelled order cannot be billed. An order that may hide unbilled work therefore ends as \
+                `unpaid` with a total of 0, and waits for this route or for `waive`. That happens if its start is \
+                overdue when the requester cancels, the engagement ends, a party is blocked or the service is hidden. \
+                It also happens if a manager reassigns it after its start or while the start is overdue, and if the \
+                start came late and a promo code covers the recorded minutes. For a caller, or a seller that owns the \
+                site, an overdue arrival counts like an overdue start. If no work was done and `cancelFee` was due, \
+                send the fee as `price`, without `minutes`.
+
+                While the order waits, nobody can pay it, its promo code stays reserved, and its parties cannot erase \
+                their accounts. If the request searches again, the code applies only to its next order. \
+                `paymentSeconds` count from the manager's bill.
+                """
             ) { body in
                 let correction = BillCorrection(
                     minutes: body.optional("minutes", MatchingRules.minutes, "The minutes to bill."),

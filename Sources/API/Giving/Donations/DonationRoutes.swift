@@ -36,8 +36,20 @@ package struct DonationRoutes: PlatformRouteGroup {
             Route(
                 .donate,
                 "Donates to one or more events.",
-                details:
-                    "Returns 202 while a card payment is pending. The donation then settles automatically.",
+                details: """
+                    Returns 202 while a card payment is pending. The donation then settles automatically. A donation \
+                    with `taxReceipt` saves its address in the donor's record. With `taxReceipt.company`, the gift is \
+                    listed under the person who paid, whose record keeps its own address, and no Gift Aid declaration \
+                    covers it.
+
+                    `giftAid` needs a `taxReceipt` without `company`, and a gift in GBP to that event. The donor's \
+                    name and street must be in Latin letters, and a UK address needs its full postcode. The event's \
+                    organization gets the declaration shortly after the payment. For a guest who has only typed their \
+                    address, or whose address the charity has corrected, `all` counts as `gift`.
+
+                    `coverFee` adds the estimated fee to the allocations, in proportion. With a `pledgeId`, what \
+                    exceeds the amount due pays the pledge in advance, up to its limit, unless it has ended.
+                    """,
                 for: .users,
                 guests: .creating,
                 key: .required,

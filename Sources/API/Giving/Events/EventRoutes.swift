@@ -44,7 +44,13 @@ struct EventRoutes: SimpleRouteGroup {
             Route(
                 .get("/v1/events"),
                 "Lists the public events, newest first.",
-                details: "With a filter, a page may be short or empty and still have a `nextCursor`.",
+                details: """
+                    With a filter, a page may be short or empty and still have a `nextCursor`.
+
+                    The search ignores words after the sixteenth, and does not read stories. In a name or location, a \
+                    word also matches a later part that begins at least three letters (fewer outside ASCII) before the \
+                    word's end. In Chinese, Japanese, Korean and Thai, it matches any part of a description too.
+                    """,
                 for: .optional,
                 query: [Self.status, Self.organization, Self.owner, Self.words],
                 reply: .page(EventSchemas.event.found(), .unspecified)
@@ -92,6 +98,22 @@ struct EventRoutes: SimpleRouteGroup {
             Route(
                 .patch("/v1/events/{event}"),
                 "Updates an event, unless it is cancelled.",
+                details: """
+                    A change of `startsAt` or `endsAt` moves `saleStartsAt`, `saleEndsAt` and `refundableUntil` of the \
+                    ticket types, and the dates of the promo codes that have not ended, in the same commit. A date \
+                    before the event's day stays the same number of days before it, at the same time of day. A later \
+                    date keeps its distance from the start or, if it is at or after the end, from the end.
+
+                    A date that has passed does not move, unless it is the end of a sale or a deadline for returns on \
+                    one of the event's own days. A start that would move into the past becomes the present. A deadline \
+                    that would do so keeps its date, but is no later than the event's new start or, if the event has \
+                    begun, its end. No date moves if the start is added or removed, or if the event is already over \
+                    with its new dates.
+
+                    A second change within 24 hours sets all dates as if it had been the only one, except in a type or \
+                    code whose dates were edited in between. Tickets that were sold in between keep their deadline for \
+                    returns.
+                    """,
                 for: .users(foreign: 403),
                 hasVersion: true,
                 bodyBytesLimit: 64 << 10,

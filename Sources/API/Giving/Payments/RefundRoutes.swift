@@ -69,6 +69,16 @@ package struct RefundRoutes: PlatformRouteGroup {
             Route(
                 .get("/v1/refunds/{refund}"),
                 "Returns a refund. For its recipient and organizers of the refunding events.",
+                details: """
+                    The money of an overtaken refund waits in the account `suspense`, and pays for the dashboard \
+                    refund or the chargeback once that is booked. Any remainder is refunded to the card or, after a \
+                    lost dispute, owed to the payer.
+
+                    A dashboard refund of money that Gala had already refunded to the payer's wallet takes it back \
+                    from the wallet. If a dashboard refund fails, its amount is owed to the payer, and the next \
+                    dashboard refund of that payment first takes this amount back. If it has failed for lack of funds, \
+                    Gala sends the money to the card again instead, except for a top-up.
+                    """,
                 for: .users(foreign: 404),
                 guests: .object(.refund),
                 reply: .value(PaymentSchemas.refund)

@@ -34,6 +34,12 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 details: """
                     If the first donation is declined, the recurring gift never starts. Returns 202 while the payment \
                     is pending; poll Location for the outcome. The gateway stores the card until the gift is ended.
+
+                    Later donations skip the dates on which the donor is blocked. If the cluster was down on several \
+                    dates, only the latest is charged. If the gateway refuses the key or the account, or is not \
+                    reached for 30 minutes, the donation is retried daily until the next date; that is not counted as \
+                    a failure, and the donor is not notified. While a donation is `processing`, the next one does not \
+                    start. A month that is too short uses its last day.
                     """,
                 for: .users,
                 guests: .creating,
@@ -78,7 +84,11 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
             Route(
                 .patch(path),
                 "Pauses or resumes a recurring gift, or changes its amount or next date.",
-                details: "A donation in progress is not stopped.",
+                details: """
+                    A donation in progress is not stopped. Resuming fails with `new-card-needed` if the bank has \
+                    advised against another attempt or wants the donor to authenticate, and with `dispute-open` until \
+                    the bank has decided a dispute. If the donor covers the fee, a new amount includes it.
+                    """,
                 for: .users(foreign: 404),
                 guests: .confirmedObject(.recurringGift),
                 hasVersion: true,

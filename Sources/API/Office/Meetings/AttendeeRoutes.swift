@@ -51,6 +51,19 @@ struct AttendeeRoutes: SimpleRouteGroup {
             Route(
                 .get(Self.path + "/messages"),
                 "Lists attendees' notes and mailed replies, newest first. For the meeting's organizers.",
+                details: """
+                    A calendar's reply counts as an answer if its `ATTENDEE` is the invited address, with or without a \
+                    `+tag`, whoever sends it. Its note becomes a message. A reply for "this and following" dates is \
+                    recorded for the first, with a message that says so. A reply under another address, a delegation, \
+                    a proposal of another time (`COUNTER`), and a reply to a time that has changed or a date that is \
+                    cancelled, over or unknown become messages, and leave the answer unchanged. An attendee who \
+                    accepts a full meeting is notified that it is full. A reply that arrives after a newer one changes \
+                    nothing.
+
+                    Gala omits the text that Google Calendar generates, and the bare sentence "… has accepted your \
+                    invitation". It cannot tell other generated text from a note. Messages beyond an attendee's 100, \
+                    out-of-office replies and mail from a removed attendee are treated as inbound mail for support.
+                    """,
                 for: .users(foreign: 404),
                 reply: .page(MeetingSchemas.message)
             ) { call in
@@ -87,6 +100,11 @@ struct AttendeeRoutes: SimpleRouteGroup {
                 details: """
                     Inviting a current attendee again changes nothing. A user can invite `meetings.guestsPerDay` \
                     guests a day, and then gets 429.
+
+                    An invitation to a confirmed address also appears in that account. Somebody who is invited by \
+                    address and by username is listed twice until they answer `accepted` or `maybe`. A request with \
+                    more than 100 invitations, or with invitations to several parts, takes several commits. After a \
+                    504, repeat it to invite the rest.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,

@@ -26,7 +26,14 @@ struct CalendarRoutes: SimpleRouteGroup {
             Route(
                 .get("/v1/meetings/{meeting}/calendar.ics"),
                 "Returns a meeting as an iCalendar file.",
-                details: "An attendee gets their invitation (`REQUEST` or `CANCEL`), and other readers `PUBLISH`.",
+                details: """
+                    An attendee gets their invitation (`REQUEST` or `CANCEL`), and other readers `PUBLISH`.
+
+                    Each part of a split series is an event of its own in a calendar. Ending a series early leaves its \
+                    earlier dates there, but cancelling it removes the past dates of the current part too. After an \
+                    edit of a series, the file keeps the earlier location and agenda of the last 20 past dates. It \
+                    never has minutes or files.
+                    """,
                 for: .users(foreign: 404),
                 reply: .calendar
             ) { call in

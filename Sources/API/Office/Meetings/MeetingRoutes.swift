@@ -124,6 +124,20 @@ struct MeetingRoutes: SimpleRouteGroup {
                     begun, start, time zone and rule are fixed except for `COUNT` and `UNTIL`. After it has ended or \
                     was cancelled, only `agenda`, `minutes` and `attachmentIds` change. Unless it was cancelled, a \
                     change can still add a coming occurrence or correct a mistyped start.
+
+                    A start counts as mistyped if there is no feedback, and either the meeting was already over when \
+                    it was entered, or no occurrence has begun since then and the start moves by at least 300 days. \
+                    Attendees are notified of every change except that of `reminderMinutes`.
+
+                    With another start or rule, an occurrence whose day is still in the series keeps its changes. If \
+                    its day is gone, the notes, files, location and link of the n-th occurrence go to the new n-th \
+                    occurrence. Its cancellation and its own start and duration go along too, if the series did not \
+                    meet on the new day before, and that day is less than a week from the old one or, in a monthly \
+                    series, in the same month. Otherwise the request gets `illegal-transition`, which names the date. \
+                    However, an earlier end of the series drops such an occurrence, and a rule that adds no day drops \
+                    a cancelled one. Notes or files for which no occurrence is left stay in the list as a cancelled \
+                    occurrence; if that occurrence has begun, or the meeting would no longer repeat, the request gets \
+                    409.
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,
@@ -224,6 +238,18 @@ struct MeetingRoutes: SimpleRouteGroup {
                 details: """
                     Unless this occurrence is the first, the series ends before it, and a new meeting with the same \
                     attendees continues it. Returns the meeting that has these occurrences afterwards.
+
+                    The two meetings are parts of a split series, and the earlier one names the later in `nextId`. \
+                    Occurrences take their notes and files along. The meeting's own minutes, files, messages and \
+                    feedback stay with the earlier part, which is not archived automatically while a later part is \
+                    scheduled. Attendees read only the parts to which they were invited.
+
+                    Unless a request has `scope=part`, invitations and changes also reach the later parts with a \
+                    coming occurrence, which take only the members that changed, but no minutes or files. An answer \
+                    for the whole meeting and a cancellation reach all parts with a coming occurrence. Removing an \
+                    attendee, archiving and hiding reach all parts. Parts must not overlap. Without `scope=part`, only \
+                    the last part's end can change, and its `UNTIL` follows a new weekday so that the number of dates \
+                    stays.
                     """,
                 for: .users(foreign: 404),
                 hasVersion: true,

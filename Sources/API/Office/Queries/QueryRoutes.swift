@@ -40,8 +40,8 @@ struct QueryRoutes: PlatformRouteGroup {
                 "Runs a query and returns its rows. For the organization's managers and owners.",
                 details: """
                     Reads one snapshot and changes nothing, so a repeated request runs again. The limits are 1,000 \
-                    rows, 10,000 groups or sorted rows, and 5 seconds. Results are never truncated: create a report \
-                    for larger ones.
+                    rows, 50,000 groups (10,000 with many columns), 10,000 sorted rows, and 5 seconds. Results are \
+                    never truncated: create a report for larger ones.
                     """,
                 for: .users,
                 bodyBytesLimit: QuerySchemas.bodyBytesLimit,

@@ -66,6 +66,11 @@ struct ReportRoutes: SimpleRouteGroup {
             Route(
                 .get(path),
                 "Returns a report's status.",
+                details: """
+                    The `reason` `interrupted` means that the work broke off six times in a row without progress, for \
+                    example because a node died. `no-fonts` means that the node has no fonts for a PDF file. After \
+                    `internal-error`, `galactl jobs list` shows the cause in a dead job.
+                    """,
                 for: .users(foreign: 404),
                 reply: .stored(ReportSchemas.report.stored)
             ) { call in

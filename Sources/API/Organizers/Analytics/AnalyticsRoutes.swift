@@ -40,7 +40,8 @@ struct AnalyticsRoutes: PlatformRouteGroup {
                 details: """
                     A `dashboard` event is sent at once, also after a reconnect, and usually within two seconds of a \
                     change. Each has the whole dashboard. The feed ends after 15 minutes, or if the caller is no \
-                    longer an organizer.
+                    longer an organizer. If the dashboard exceeds 256 KiB, the feed closes without sending it, and the \
+                    client must poll.
                     """,
                 for: .users(foreign: 403),
                 reply: Reply.events(AnalyticsSchemas.dashboard)
@@ -55,6 +56,12 @@ struct AnalyticsRoutes: PlatformRouteGroup {
             Route(
                 .get("/v1/events/{event}/analytics"),
                 "Returns an event's activity by day, its attendance, and the ages of its people.",
+                details: """
+                    `days` lists the days with activity, in the organization's time zone or else in UTC, and their \
+                    figures add up to the event's totals. An offline gift counts on the day on which it was received. \
+                    Online refunds count on their own day, but a returned, unused ticket leaves `tickets` on the day \
+                    of its sale. For an event with more than 10,000 gifts and tickets, `ages` can be ten minutes old.
+                    """,
                 for: .users(foreign: 403),
                 reply: .value(AnalyticsSchemas.analytics)
             ) { call in

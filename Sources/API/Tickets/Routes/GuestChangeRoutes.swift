@@ -28,7 +28,10 @@ struct GuestChangeRoutes: SimpleRouteGroup {
             Route(
                 .post("/v1/events/{event}/guests/changes"),
                 "Corrects or replaces guests. For organizers; door staff can only name and replace them.",
-                details: Self.changing + " Paddles are set last, so `paddle-taken` leaves the other changes saved.",
+                details: """
+                    \(Self.changing) Paddles are set last, so `paddle-taken` leaves the other changes saved. Up to 500 \
+                    changes are committed ten at a time, so repeat a request that fails partway through.
+                    """,
                 for: .users(foreign: 404),
                 bodyBytesLimit: 512 << 10,
                 body: Self.readChanges,

@@ -47,6 +47,16 @@ package struct ReservationRoutes: PlatformRouteGroup {
         Route(
             .createReservation,
             "Holds places of an event.",
+            details: """
+                Each place counts against its type's `quantity` and `maxPerUser`, and the event's `capacity`. This \
+                route always adds a hold, whereas the event's page replaces the buyer's hold in one transaction and \
+                keeps its expiry. A user can try 10 wrong promo codes on each node, and then one a minute; in between, \
+                correct codes get 429 too.
+
+                A reservation is `held` until it is paid, and `processing` until the gateway has a result. It is \
+                `paid` once its tickets are issued, even if an invoice is unpaid, and `refunded` once all of them have \
+                ended. Without a payment, it ends as `expired`, `released` or, with its event, `cancelled`.
+                """,
             for: .users,
             guests: .creating,
             key: .required,
@@ -78,7 +88,10 @@ package struct ReservationRoutes: PlatformRouteGroup {
             details: """
                 If the card is declined or the wallet has insufficient funds, the places stay held: retry with a new \
                 key. Returns 202 while a card payment is pending. The hold is then extended, and the reservation \
-                becomes paid, or returns to held, without another request.
+                becomes paid, or returns to held, without another request. The extension is at most 15 minutes by \
+                default. If the card is charged after that, the buyer gets the places if they are still available, and \
+                otherwise a full refund. A payment for an unpaid order is refunded if less is due by the time that it \
+                succeeds.
                 """,
             for: .users(foreign: 404),
             guests: .object(.reservation),
@@ -124,6 +137,21 @@ package struct ReservationRoutes: PlatformRouteGroup {
                 organizers of the event can end other tickets or those priced offline, and choose the `amount`. A \
                 table's tickets end together. The money returns to its source, or to the wallet after a lost dispute. \
                 A card refund is `processing` until the payment gateway decides.
+
+                Without an `amount`, the refund is the tickets' price less the advance, which is the money that \
+                refunds and chargebacks have returned without ending a ticket. When a ticket ends, the part of its \
+                price that is not refunded at that moment is deducted from the advance. For example, if £25 of a sale \
+                of two £25 tickets was refunded in the gateway's dashboard, ending the first ticket refunds nothing, \
+                and ending the second refunds £25. Money that an organizer has kept of an ended ticket does not lower \
+                a later advance. A buyer cannot return paid tickets while their sale has both, because the advance may \
+                have repaid the kept money.
+
+                Organizers have no deadline, and can refund what is left of the price after all tickets have ended. \
+                They get `insufficient-funds` if the event no longer has the money, and so does a buyer whose return \
+                is allowed only because `refundableUntil` was extended after the sale. During a dispute, a request \
+                that might return money gets `disputed`, but an organizer can end valid tickets with an `amount` of 0. \
+                On an unpaid order, the share of an ended ticket is no longer due, and any rest of that share is \
+                refunded to the order's card payments, the latest first.
                 """,
             for: .users(foreign: 404),
             guests: .confirmedObject(.reservation),

@@ -49,7 +49,9 @@ package struct SaleRoutes: PlatformRouteGroup {
                 "Asks for an invoice, or corrects its recipient. For the buyer and organizers of the event.",
                 details: """
                     A sale gets its invoice at once, and a hold when it is paid. An earlier invoice is cancelled. \
-                    Absent members are cleared. After the sale, a buyer can set or change the details five times.
+                    Absent members are cleared. After the sale, a buyer can set or change the details five times. To \
+                    have an invoice show the organization's new profile or settings, an organizer sends the same \
+                    details again.
                     """,
                 for: .users(foreign: 404),
                 guests: .object(.reservation),

@@ -7,6 +7,11 @@ package struct SeatingRoutes: PlatformRouteGroup {
         Numbered tables, who sits at them, and paddles. For organizers of the event. A party is the guests of one \
         reservation. A seat belongs to a ticket until that ticket ends, even after a transfer. Every change is \
         idempotent, and returns the whole seating.
+
+        The buyer holds a party's paddle, and the first guest with a valid ticket holds a shared one. When a place \
+        goes to another person, that person still shares the paddle of a party with several places. Any other paddle \
+        goes along only if it is neither used nor shared. A paddle is used while it has a commitment that is not \
+        undone; other guests can then join its holder.
         """
     package static let problems = [tableInUse, paddleTaken, tooManyGuests]
 

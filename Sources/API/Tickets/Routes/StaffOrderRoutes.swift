@@ -36,7 +36,14 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
             Route(
                 .addStaffOrder,
                 "Adds a guest or a table. For organizers of the event.",
-                details: "It uses blocked places first, and ignores sale times and `maxPerUser`.",
+                details: """
+                    It uses blocked places first, and ignores sale times and `maxPerUser`.
+
+                    With `free`, the reservation is `paid` and `complimentary`. With `cheque`, `transfer` or `cash`, \
+                    it is `paid`, and has `paidOffline` and any rest as `due`. With `invoice`, it is `paid` and has \
+                    its tickets, but is an unpaid order with an amount `due`. With `link`, which needs an `email`, it \
+                    is `held` until `payBy`, without tickets.
+                    """,
                 for: .users(foreign: 404),
                 key: .required,
                 body: Self.draft,
@@ -48,8 +55,15 @@ package struct StaffOrderRoutes: PlatformRouteGroup {
             Route(
                 .payStaffOrderOffline,
                 "Records an offline payment of an unpaid or held staff order. For organizers of the event.",
-                details: "A part payment leaves the rest due. Any payment of a held order issues its tickets. "
-                    + "Money for a cancelled event issues none, and is due back.",
+                details: """
+                    A part payment leaves the rest due. Any payment of a held order issues its tickets. Money for a \
+                    cancelled event issues none, and is due back.
+
+                    An unpaid order takes up to 51 payments, and never expires. A payment that bounces or is removed \
+                    is due again. A price that a `final` payment has set stays when the payment bounces, changes when \
+                    its amount is corrected, and no longer applies when it is removed. The webhook `reservation.paid` \
+                    is sent each time that a payment, a correction or a cancelled ticket leaves nothing due.
+                    """,
                 for: .users(foreign: 404),
                 key: .required,
                 body: Self.entry,

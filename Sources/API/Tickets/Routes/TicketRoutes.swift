@@ -60,6 +60,11 @@ struct TicketRoutes: SimpleRouteGroup {
         Route(
             .transferTicket,
             "Transfers a ticket to a user or a mail address. The ticket gets a new code, and the old one becomes invalid.",
+            details: """
+                The ticket must be valid and unused, and loses its name and answers. A refund still goes to the buyer. \
+                A type that is not `transferable` refuses transfers, except by the buyer of a table. Organizers can \
+                transfer only the tickets that their organization keeps, whatever the type's terms.
+                """,
             for: .users(foreign: 404),
             guests: .confirmedObject(.ticket),
             key: .required,
@@ -96,6 +101,12 @@ struct TicketRoutes: SimpleRouteGroup {
                 details: """
                     Exactly one scan of a valid ticket returns `valid`. If a response is lost, resend the scan with \
                     the same `nonce` to get the same result.
+
+                    The result `already-redeemed` has the `gate` and `at` of the earlier scan. `cancelled` has the \
+                    `reason` `transferred`, `refunded`, `event-cancelled` or `disputed`. `wrong-event` means that the \
+                    ticket is for an event other than `eventId`, or that the caller is not staff of its event. \
+                    `unknown` means that no ticket has this code. Neither the event's dates nor an unpaid invoice \
+                    prevent admission.
                     """,
                 for: .users,
                 body: TicketSchemas.scan,

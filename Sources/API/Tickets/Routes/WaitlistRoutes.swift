@@ -34,6 +34,13 @@ package struct WaitlistRoutes: PlatformRouteGroup {
             Route(
                 .joinWaitlist,
                 "Joins the waitlist of a ticket type that has too few places left.",
+                details: """
+                    An entry ends without an offer if that would exceed the user's `maxPerUser`. An offer lasts a day \
+                    by default. It is shortened to half of the time that remains until the event starts or the sale \
+                    ends, but not to less than an ordinary hold, and it never outlasts the sale. After the event has \
+                    started, an offer lasts as long as an ordinary hold, unless the event will still be running when a \
+                    full offer ends.
+                    """,
                 for: .users(foreign: 200),
                 key: .optional,
                 body: JoinRequest.read,

@@ -1,6 +1,6 @@
 package import DomainNotifications
 
-/// What one country requires on a receipt. `docs/api/tax-receipts.md` names the sources.
+/// What one country requires on a receipt. `docs/organizers/receipts.md` names the sources.
 ///
 /// Issued receipts refer to their profile by name, so new wording for a released profile needs a new name.
 package struct CountryProfile: Sendable, CaseIterable {

@@ -1,4 +1,4 @@
-/// A bill, or a part of one, in cents. The formulas are those of `docs/api/dispatch.md`.
+/// A bill, or a part of one, in cents. The formulas are those of `docs/organizers/helpers.md`.
 struct ModelBill: Equatable {
     /// Gross less discount.
     var price = 0
