@@ -8,6 +8,16 @@ import KVStore
 ///
 /// A revision is a timestamp, a lease is the service's lease, and a token is an API key, so every node can serve every
 /// request.
+///
+/// Clients need revisions only to be ordered integers. Consecutive revisions would send every write through one
+/// counter, and so through one partition, whereas a namespace with timestamps as revisions can still split.
+///
+/// **Bursts wait.** etcd rarely refuses a call, so its clients pass `overloaded` to the application instead of
+/// retrying. A fleet that restarts also sends all its lists, or contends for one lock, at once. A call therefore waits
+/// in its namespace's bounded queues until it is cancelled. To exclude deadlocks, every call waits in this order:
+/// credit for the body, the key's turn, credit for the response, admission, memory for reads, a page's turn. During an
+/// outage, a call fails if no other call has succeeded during its long wait, because the timeouts would otherwise add
+/// up.
 package final class EtcdAPI: Sendable {
     /// The head of a request, as far as it matters.
     struct Call: Sendable {

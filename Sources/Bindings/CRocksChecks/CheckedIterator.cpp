@@ -5,6 +5,17 @@
 //     CheckedIterator ──▶ RocksDB's iterator ──▶ CheckedFileSystem
 //            ▲                                          │
 //            └─────────────── ReadMonitor ◀─────────────┘
+//
+// Gala builds with Debian 12's RocksDB. Later versions have the fixes (pull requests 11782 and 11786 of RocksDB), and
+// do not need this wrapper. Lookups and compactions do not take the faulty paths.
+//
+// The wrapper relies on these details of RocksDB: a C handle begins with its C++ object, `ComputeBuiltinChecksum` is
+// exported, an iterator reads one block at a time, and a table filter is called after each open. The file system
+// verifies each block, so the iterator skips RocksDB's own verification.
+//
+// Proving each table boundary with a lookup would not suffice: near range tombstones, errors in the middle of a table
+// are lost too, and a read that failed once may succeed for the proof. Nor can the engine apply range tombstones
+// itself, because iterators do not expose the sequence numbers that decide which rows they cover.
 
 #include <rocksdb/c.h>
 #include <rocksdb/iterator.h>

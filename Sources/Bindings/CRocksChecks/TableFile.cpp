@@ -1,5 +1,6 @@
 // Cache-only reads, below RocksDB. Its own `kBlockCacheTier` does not see the page cache, and reports a miss through
 // the same code that looks for the row. Here the file records the miss, so no result of RocksDB can hide it.
+// On a file system without `RWF_NOWAIT`, such as tmpfs, every read outside the block cache counts as a miss.
 
 #include "TableFile.h"
 

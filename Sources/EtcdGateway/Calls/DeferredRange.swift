@@ -6,6 +6,8 @@ import KVStore
 /// With the range in their read sets, all contenders for a lock would conflict. But no write depends on it, and it must
 /// see exactly the state that the commit leaves. Each commit has its own timestamp, so a snapshot at that timestamp gives
 /// the same result. Only a range that cannot be invalid or too large is deferred, because that must undo the puts.
+///
+/// If the range cannot be read after the commit, the client gets a timeout, which tells it that the outcome is unknown.
 struct DeferredRange {
     /// The transaction without the range.
     let transaction: Step

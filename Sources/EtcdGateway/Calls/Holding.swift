@@ -4,6 +4,8 @@ import KVService
 ///
 /// A response's size is known only after reading it, and calls that waited with half a response could deadlock. So a call
 /// that runs out of credit discards its partial result, waits for several times as much, and starts again.
+///
+/// Reserving the largest possible response before reading would make small lists queue too.
 final class Holding {
     private struct Shortage: Error {
         let neededBytes: Int

@@ -3,6 +3,8 @@ import Synchronization
 
 /// Lets a node's transactions on one key take turns. Each reads the key first, so together all but one would conflict and
 /// start again. Correctness does not depend on it.
+///
+/// Turns are not ordered between nodes, so one node's transactions may wait for another's.
 final class KeyTurns: Sendable {
     private struct Key: Hashable {
         let namespace: NamespaceID

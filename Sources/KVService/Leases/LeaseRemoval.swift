@@ -8,6 +8,10 @@ import KVStore
 /// A removal must know all attachments, so it fails if one is added after its read, and busy writers can make it fail
 /// forever. Closing reads nothing, so it only has to wait for its turn. It moves the lease to another key, which fails
 /// the check of every later renewal and attachment.
+///
+/// Every use of a lease already checks that its row exists, so closing adds no check to a put. A flag in the row would
+/// make puts conflict with renewals. A revocation first tries to remove the lease without closing it, because its
+/// holder has usually stopped writing.
 struct LeaseRemoval {
     /// The result of an attempt. The leases that it does not mention were renewed, closed or ended by others.
     struct Outcome {

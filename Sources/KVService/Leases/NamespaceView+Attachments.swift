@@ -1,6 +1,9 @@
 import KVStore
 
 /// Making keys and locks end with a lease or a TTL.
+///
+/// The attachments of a lease's former keys are pruned in the background. Pruning only at the limit could leave a lease
+/// with one key thousands of rows to delete before its lock is free.
 extension NamespaceView {
     /// Adds the rows that delete keys which the transaction writes.
     func setLifetimes(_ writes: [(key: [UInt8], lifetime: KeyLifetime)], in transaction: Transaction) async throws {

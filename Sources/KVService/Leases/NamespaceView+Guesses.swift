@@ -2,6 +2,10 @@ package import KVStore
 
 /// Taking or releasing an uncontended lock needs no read and no task. The node guesses the lock's state, and the commit
 /// validates the guess. A wrong guess changes nothing, and the caller then repeats the request in its general form.
+///
+/// A free lock is always taken in the first slot, and the commit validates that the other slots have not changed since
+/// the node saw them empty. A row that counts a lock's requests would make the guess unnecessary, but every release and
+/// expiry would have to maintain it.
 extension NamespaceView {
     /// Called once, on any thread. The value is nil if the caller must repeat the request in its general form.
     package typealias GuessReply<Value> = @Sendable (Result<Value?, TransactionError>) -> Void

@@ -31,6 +31,10 @@ package struct OversizedCommitError: Error, Hashable {
 }
 
 /// One namespace's access to the pools of a node; see ``SharedPool``.
+///
+/// Large bodies and responses wait for *credit*, and not for the memory itself, because waiting bodies could otherwise
+/// take the memory that their responses need. A namespace that holds no credit gets it at once, so that other
+/// namespaces' small requests cannot starve a large one.
 package final class NamespaceShares: Sendable {
     let commits = CommitTable()
     private let id: NamespaceID

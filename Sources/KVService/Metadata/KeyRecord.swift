@@ -5,6 +5,9 @@ package import KVStore
 ///     format: 1 │ created: 8 bytes │ writes: 8 bytes │ lease: 8 bytes │ value
 ///
 /// A write does not know its own timestamp, so the first one stores zero for `created`, and the second one fills it in.
+///
+/// Keeping the metadata in rows of its own would make every range and watch read two ranges, and every expiry delete
+/// one more row.
 package struct KeyRecord: Hashable, Sendable {
     package let key: [UInt8]
     package var value: [UInt8]

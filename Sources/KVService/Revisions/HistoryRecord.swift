@@ -1,9 +1,11 @@
 import KVStore
 
-/// The one row of table 16, which ``NamespaceView/prepareHistory()`` gives a namespace with key metadata.
+/// Stores the range of revisions that clients of a namespace with key metadata may read: when its history began, and up
+/// to which revision they have compacted it.
 ///
-/// In a snapshot without this row, the revision is the snapshot's timestamp. All nodes agree on whether a snapshot has
-/// the row, so they report the same revisions.
+/// The record is the one row of table 16, and ``NamespaceView/prepareHistory()`` writes it. In a snapshot without this
+/// row, the revision is the snapshot's timestamp. All nodes agree on whether a snapshot has the row, so they report the
+/// same revisions.
 struct HistoryRecord {
     /// The row's first commit. It stores zero until it is written again.
     let since: Timestamp

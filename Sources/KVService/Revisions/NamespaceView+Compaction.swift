@@ -3,6 +3,10 @@ package import KVStore
 /// The compaction floor of a namespace with key metadata. It is never above the namespace's revision.
 ///
 /// The store does not know the floor, and keeps the history for its whole retention, because backups rely on that.
+///
+/// A continuous backup resumes, and `backup create --at` reads, anywhere within the retention and without a pin.
+/// Kubernetes compacts every five minutes, so collecting below the floor would shorten that time for the whole cluster.
+/// Only a limited amount of the history below the floor is exempt from the quota, so the quota still bounds the disk.
 extension NamespaceView {
     /// Gives up the history before a revision, and returns the present revision.
     ///

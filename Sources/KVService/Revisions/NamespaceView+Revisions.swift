@@ -22,6 +22,11 @@ package struct FutureRevisionError: Error, Hashable {}
 ///
 ///     commit R ─────────── safe point ─────────── next commit
 ///                                                ▲ a read at R takes place here
+///
+/// etcd's clients expect a revision that only writes advance. A counter that each write increments would provide that,
+/// but all writes would then pass through one partition. A read instead asks the namespace's partitions for its last
+/// commit. It waits for the earlier writes to any of them, and so for the expiry of a transaction that has lost its
+/// coordinator. Reads of Gala's own API report no revision, and wait only for their keys.
 extension NamespaceView {
     package func present() async throws -> Present { try await runtime.revisions.present(of: self) }
 

@@ -4,6 +4,8 @@ import KVStore
 ///
 /// They are ordered by id, so a pass reads all of them. It begins when a sixteenth may have expired or is new, which
 /// limits how often an outcome is read during its life.
+///
+/// An index by expiry would cost each transaction another row.
 struct OutcomeSweep {
     /// Nil between passes.
     var cursor: [UInt8]?

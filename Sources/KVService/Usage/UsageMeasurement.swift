@@ -2,6 +2,17 @@ import KVStore
 
 /// One step of a namespace's accounting: it updates the ``UsageLedger``, continues its scan and its sweeps, and stores the
 /// usage if all rows are counted. Of concurrent steps, one commits.
+///
+/// A namespace can be far larger than memory, so a step adds only the difference since the ledger's timestamp. It takes
+/// that difference from the first of these sources that has it:
+///
+/// 1. The leader's `ChangeJournal`, which notes the old and new size of each row.
+/// 2. After a restart, a split, a merge or an overflow of the journal: the index by time for keys and locks, and a scan
+///    of the leases, expiries and outcomes, which have no such index.
+/// 3. A scan of all rows: at first, in a new epoch, and if the writes have left the history or are too many to replay.
+///
+/// The index by time alone would read a bulk load back whole. Replicated statistics in each partition would be written
+/// by every commit, and a split would have to count one half before it applies.
 struct UsageMeasurement {
     private let service: NamespaceService
     private let id: NamespaceID

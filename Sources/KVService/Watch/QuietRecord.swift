@@ -18,6 +18,15 @@ struct QuietPeriod: Hashable {
 ///
 ///     first ──── start of the watch ──── safe point ──── through ──── present
 ///                                                        ▲ it continues here
+///
+/// By default etcd never compacts, and a client such as vip-manager answers "compacted" by watching from the present,
+/// which misses a change. A single key that exists needs no record, because its version proves the same. A compaction,
+/// a restore and a recovery still end all earlier revisions. A record is deleted a retention after its last period, so
+/// a range that nobody watches for that long cannot be resumed.
+///
+/// Progress reports that the client has not requested cannot replace these records, because clients do not expect them:
+/// etcd-client-py ends a watch at a response without events, and Go's client passes it to the application. Keeping
+/// every deletion would grow without bound.
 struct QuietRecord {
     /// Of ``QuietPeriod/keys``.
     static let maxKeyBytes = 64 << 10

@@ -8,6 +8,14 @@
 /// the gap. Garbage collection only removes tombstones, so a gap outlives them, and then hides the engine's own.
 ///
 /// The cache is not replicated, and may evict a gap at any time.
+///
+/// A new leader therefore passes the deleted keys once. A reader from before a gap's last deletion finds the keys to
+/// visit in the ``ChangeJournal``, and passes all of them if the journal does not reach back that far.
+///
+/// The alternatives cost more. Stored gaps would make every write read its neighbours, and splits, merges and backups
+/// would have to carry them. Moving tombstones to a key space of their own would leave RocksDB's tombstones in the same
+/// place, and reads of the past would need both spaces. Frequent compactions cannot remove what is within the
+/// retention.
 struct DeletedRanges {
     struct Gap: Hashable {
         var range: KeyRange

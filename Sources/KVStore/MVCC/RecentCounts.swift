@@ -1,6 +1,9 @@
 /// The results of a replica's latest counts. A repeated count adds only what the writes in between have changed.
 ///
 /// A result is a fact about its timestamp, so only a restore, which writes into the past, can outdate it.
+///
+/// The first count of a range visits every key, and RocksDB loads each value with its key. Storing values apart from
+/// their keys would avoid that, but every get would then need two lookups.
 struct RecentCounts {
     fileprivate struct Count {
         let range: KeyRange

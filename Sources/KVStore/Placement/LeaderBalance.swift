@@ -13,6 +13,9 @@ import Raft
 ///
 /// Domain partitions will carry most of the load, so they are counted first. Then only the other partitions move, until the
 /// totals are even. That is always possible: a node that leads two more in total leads at least one more of the others.
+///
+/// One leader for all partitions would save a few messages. But all jobs would then run on that node, which delays
+/// receipts, and its failure would interrupt every partition.
 struct LeaderBalance {
     /// One node's view of the cluster.
     struct View: Hashable {

@@ -11,6 +11,10 @@ struct LoggedState: Hashable {
 }
 
 /// The steps of splits and merges that a survivor has. A takeover commits the whole log, so unapplied ones count too.
+///
+/// A recovery marks an unfinished change as abandoned, and judges each partition by the epoch at the end of its log. If
+/// a lock or a change of members may make an unapplied step void, both outcomes must fit the records. The recovery is
+/// refused if the survivors have a step without the one that it depends on, such as a merge's rows without the fence.
 extension Store {
     /// Whether the left partition has a step that relies on the right one: the release of a child's rows, or a page of a
     /// merge. True if its log is unreadable.

@@ -14,6 +14,12 @@ extension PartitionDescriptor {
 ///
 /// A split is marked only while its child has no group, so no replica of the child ever starts. In a merge, the left
 /// partition's log decides, and the right one stays fenced until then.
+///
+/// Only one change may run at a time, so a change that cannot finish must be abandoned before any other can begin.
+/// Removing the order would not suffice, because a leader may already have proposed a step. A *reopen* step therefore
+/// restores the partition's range at an epoch above those of the change's steps, which makes a late step void. A
+/// merge's page names the epoch of its fence, because a replica that lags may still be fenced for an abandoned merge.
+/// Both partitions pause until their new epochs are recorded.
 extension StoreLoop {
     func continueAbandoning(_ change: PartitionChange, _ stage: PartitionChange.Abandonment, _ topology: Topology) {
         let isLast = change.kind == .split || stage == .leftIsReopened

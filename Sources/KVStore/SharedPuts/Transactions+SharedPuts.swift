@@ -47,6 +47,17 @@ final class QueuedPut {
 /// **Limits.** A draft has at most 256 puts, and a put of over 24 KiB has an entry of its own. A draft waits 50 ms for
 /// a locked key. After that, or if the values that it replaces do not fit on the disks, the coordinator records a
 /// rollback, and sends each put alone. If the draft's outcome is unknown, so is that of each put.
+///
+/// **Timestamps.** Each put keeps its own timestamp, because etcd's clients expect one revision and one event for each
+/// put. Versions, watches and backups therefore have the same rows as for separate entries.
+///
+/// **One outcome.** A refused or locked key costs the other puts of its draft a second round. An outcome for each put
+/// would avoid that rare case, but the transaction record and the deduplication slot would grow with the draft, and a
+/// retry would have to name the puts that are left.
+///
+/// The receiving node joins the puts below every API, so the APIs cannot differ. No put waits for others: a turn with
+/// one put writes an ordinary entry, as every turn does below feature level 9. Namespaces never share a draft, because
+/// a busy disk must slow only the namespace that writes most.
 extension Transactions {
     /// The size of the keys and values of a shared draft. It keeps the request below ``PartitionRequest/isBulkWrite``.
     private static var maxSharedBytes: Int { 48 << 10 }

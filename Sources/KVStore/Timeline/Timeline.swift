@@ -8,6 +8,15 @@
 ///
 /// **Invariant.** For any time from its safe point on, a partition has the rows of its own keys in a namespace's last
 /// commit up to that time, if that commit is after ``completeAfter``.
+///
+/// Versions are ordered by key, so without this index a watch that catches up would scan all keys of its range. With
+/// it, a scan reads the timeline, and one key of its range for each row outside the range, and whichever of the two
+/// ends first has the result. All replicas must begin to record at the same point, so one entry starts the recording,
+/// and a second entry names a timestamp that was fetched after the first.
+///
+/// The key-value service cannot write such rows itself, because a transaction does not know its timestamp, and a put to
+/// a split namespace would need two partitions. A larger cache would be empty after a restart, when watches need it
+/// most.
 enum Timeline: Hashable, Sendable {
     case off
     /// Writes are indexed, but it is not yet known from which timestamp on.

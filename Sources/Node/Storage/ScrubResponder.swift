@@ -5,6 +5,10 @@ import Logging
 ///
 /// No request has needed the damaged block yet, so the node keeps serving until the cluster can do without its data.
 /// A single node serves until its operator restores a backup.
+///
+/// A bad block that nobody reads must not cost the cluster its majority. The node therefore drains first, and discards
+/// its data only after it has retired all its replicas in one conditional write of the topology. That requires, in each
+/// partition, a healthy majority without this node and a leader that is not draining.
 final class ScrubResponder: @unchecked Sendable {
     private weak var loop: StoreLoop?
     private let thread: LoopThread

@@ -6,9 +6,35 @@
 ///
 ///     simple {1,2,3} ──change──▶ joint {1,2,4} + outgoing {1,2,3} ──automatic──▶ simple {1,2,4}, retired {3}
 ///
-/// A configuration takes effect on a replica when its entry is *applied* there. Configurations in use are at most one
-/// change apart, and adjacent ones never have disjoint quorums. See
-/// `docs/decisions/0002-configurations-take-effect-when-applied.md` for the full argument.
+/// A configuration entry contains the whole configuration, and takes effect on a replica when the entry is *applied*
+/// there, as in etcd. In the thesis (4.1), a server uses the latest configuration in its log, and must roll it back if
+/// the log is truncated. The price of avoiding that is one more entry for each change of voters, and that a replica
+/// which is slow to apply entries is also slow to adopt a configuration.
+///
+/// **Safety.** Let C0, C1, C2 … be the configurations in log order. Every change of the voters uses a joint
+/// configuration, so any quorums of two adjacent configurations overlap.
+///
+/// 1. A leader proposes C(n+1) only after it has applied C(n) and has committed an entry of its own term.
+/// 2. A message that carries C(n+1) also carries a commit index that covers C(n), and a follower persists both
+///    together. A replica that stores C(n+1) therefore knows that C(n) is committed, even after a crash.
+/// 3. A replica does not campaign while it knows of a committed configuration that it has not applied. Together with 2,
+///    this means that a candidate using C(n) has at most C(n+1) in its log.
+/// 4. Assume that a leader is elected under C(n) while entries are being committed under C(n+2). Then C(n+2) was
+///    committed by a quorum of C(n+1), which overlaps the quorum of C(n) that elected the leader. A replica in both
+///    quorums stores C(n+2) and votes only for a log that also contains it, which contradicts 3.
+///
+/// A leader and any replica that could replace it therefore use the same configuration or adjacent ones.
+///
+/// **Liveness.** Three rules keep a replica with an outdated configuration from waiting for a member that has left:
+///
+/// - Vote requests and responses carry the sender's commit position. A replica that has the entry at that position
+///   learns that it is committed, and applies the configuration before it campaigns again. Otherwise a removed voter
+///   with a longer log and a remaining voter that lacks the latest configuration could block each other forever.
+/// - When a replica applies a configuration, it persists the fact that the entry is committed, even if it has nothing
+///   else to write.
+/// - After leaving a joint configuration, the leader appends one more entry. Once that entry is committed, a quorum of
+///   the new voters has durably recorded that the old voters are no longer needed (`configurationSettled`). Only then
+///   may the removed replicas be destroyed.
 public struct Configuration: Hashable, Sendable {
     /// The voters; in a joint configuration those of the new half. Ascending.
     public let voters: [NodeID]

@@ -1,6 +1,7 @@
 #pragma once
 
-// Detects damaged tables and cache misses where RocksDB's C API cannot. See docs/decisions/0146 and 0176.
+// Detects damaged tables and cache misses where RocksDB's C API cannot.
+// `CheckedIterator.cpp` and `TableFile.cpp` explain why.
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -7,6 +7,13 @@
 ///
 /// `lifetime` guards `database`: ``close()`` takes it exclusively and every other call shares it. `history` serializes
 /// writes and ingestions. Readers do not take it.
+///
+/// RocksDB's write buffers are skip lists, in which each insertion of a scattered key misses the CPU caches. Sorting
+/// each batch first does not remove that cost, and RocksDB's insertion hints
+/// (`memtable_insert_with_hint_prefix_extractor`) fail an assertion in Debian's version. A write need not reach RocksDB
+/// at once, because the Raft log makes it durable. Memtables are ingested in order, so a crash leaves a prefix of the
+/// writes. During an ingestion, RocksDB holds its main lock while it syncs the file's sequence number, which can delay
+/// new snapshots.
 public final class RocksEngine: Engine, SkipLimitingReader, @unchecked Sendable {
     private let lifetime = ReadWriteLock()
     private let history = ReadWriteLock()

@@ -25,6 +25,17 @@ package protocol ConcurrentReadExecutor: LoopExecutor {
 /// - A partition that applies an entry or collects garbage waits while the pool warms its rows; see
 ///   `Store+Prefetching`.
 /// - A leader skips its checks before a proposal, because the entry is checked again when it is applied.
+///
+/// One thread runs all of a node's Raft groups. If it read the disk, the node would serve one read at a time, and a
+/// transaction with a thousand uncached keys would outlast an election timeout.
+///
+/// The pool reads single keys from the live engine, and the loop checks the replica and its epoch afterwards, because a
+/// snapshot would sort the memtable and take RocksDB's main lock for each get. Scans use a snapshot. For the log, the
+/// change feed and stale reads, the pool only warms the caches, and the loop then reads as usual.
+///
+/// The loop still waits for the disk when it opens a replica, prunes gaps, or writes and installs a received snapshot.
+/// It also does so for the meta partition's records, the pages of a merge, a counter's additions that commit out of
+/// order, and rows that were evicted after their prefetch.
 package final class ReadPool {
     /// How much a job reads, and therefore how long it may take on a healthy disk.
     enum Extent {

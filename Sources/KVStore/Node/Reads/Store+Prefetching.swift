@@ -25,6 +25,10 @@ struct PrefetchState {
 ///
 /// Only the replica with the miss waits. For a while afterwards, its entries are prefetched during their replication.
 /// Prefetching only warms caches, so no result depends on it.
+///
+/// All reads of an entry precede its writes, so it can be abandoned at a miss. Prefetching every entry would decode it
+/// and look up its keys twice, also on nodes whose data is cached. A linearizable read waits for its partition's
+/// earlier entries, and so for their prefetching.
 extension Store {
     private static var coldTicks: Int { 100 }
     /// The loop checks so many of an entry's rows itself, which spares most small entries the pool.

@@ -9,6 +9,13 @@ import Raft
 ///                        └─ with the revision, otherwise ───────────▶ read at a timestamp ◀─┘
 ///
 /// A batch is sent after all its reads have begun, so its response is valid for each of them.
+///
+/// A read waits for the slowest key of its batch, such as one that is being written or is not cached. A slow batch
+/// without a revision is therefore divided into single keys. Both ways of finding the revision give the same result, so
+/// a namespace may change between them at any time, as when it splits.
+///
+/// Waiting for the previous request would make larger batches, but would add a round trip to every read under load.
+/// Only reads that need a timestamp wait in that way, because their revision costs a request to each partition.
 extension Transactions {
     func start(_ read: KeyRead) {
         if keyReads.arrived.isEmpty {

@@ -30,6 +30,9 @@ extension StateMachineError {
 /// Beyond ``maxBatchBytes``, each copy is written to the engine by itself, ahead of the entry's batch. No read reaches a
 /// history row while the same version is the current one. All earlier entries are written first, so after a crash, or
 /// on a replica that installs a snapshot of this state, this entry is the next one, and writes the same rows again.
+///
+/// The bytes that a transaction replaces are limited only by free space, because a lease must end together with its
+/// keys, whatever their size.
 extension EntryApplier {
     /// The size at which a batch is written, and up to which an entry holds large values.
     static var maxBatchBytes: Int { 4 << 20 }

@@ -18,6 +18,12 @@ import Raft
 ///
 /// **Cleanup.** Participants with intents are sent the outcome until they acknowledge it or the node gives up. After
 /// that, any transaction that meets an intent resolves it by querying the primary.
+///
+/// **Why the primary does not prepare.** The store is bound by the processor, and a prepared key is written three
+/// times: as an intent, as a version and as the intent's deletion. Validating and committing the primary in one entry
+/// makes a transaction in two partitions take three log entries instead of five. In return, a conflict at the primary
+/// is found only after the others have prepared, so another partition's refusal may be reported in its place. Parallel
+/// commits would save a round of latency, but no work.
 struct Coordinator: Hashable {
     let attempt: TransactionAttempt
     /// The draft, until `begin` moves it into the requests.

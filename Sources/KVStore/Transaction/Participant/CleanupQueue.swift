@@ -2,6 +2,8 @@
 ///
 /// Readers wait for resolutions, so the owner must propose them before its next write to the log. Only garbage
 /// collection waits for settlements, and it repeats those that are lost, so they can wait for an entry to carry them.
+///
+/// The leader batches this work, and not the coordinator, so that each request follows its own key through a split.
 struct CleanupQueue: Hashable {
     private(set) var resolutions: [CleanupBatch.Resolution] = []
     /// The request of each resolution.

@@ -4,6 +4,9 @@
 /// requests cannot determine whether they are ordered before or after it.
 ///
 /// Dictionaries are never iterated; lists are in acquisition order.
+///
+/// Puts that do not depend on their key share its latch, and each keeps its own version. A hot key would otherwise take
+/// one sync of the log for each write.
 struct LatchTable {
     private var keys = UsedKeys()
     private var ranges: [(range: KeyRange, number: UInt64)] = []

@@ -2,6 +2,11 @@ import Raft
 
 /// The term that the requester's replica was in after a read had begun. If that replica and the leader form a quorum,
 /// it replaces the round of heartbeats; see ``RaftCore/isConfirmed(by:in:)``. It is valid for one request only.
+///
+/// The term carries the same information as a heartbeat's response: the replica has not voted in a later term, so no
+/// other leader was elected before the request was sent. A later caller may know of a newer leader, which is why the
+/// witness cannot be reused. A leader lease would save the round for every caller, but it assumes bounded clock drift,
+/// and nothing in the store relies on clocks for correctness.
 struct ReadWitness: Hashable {
     let replica: NodeID
     let term: Term
