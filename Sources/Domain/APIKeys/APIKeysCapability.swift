@@ -13,6 +13,9 @@ import KVStore
 /// account is recovered: see `PersonalGrant`. The other keys belong to their programs, and outlive their creators' rights.
 ///
 /// Keys are checked before any route runs, so the web layer creates ``APIKeys`` itself and nothing is registered here.
+///
+/// A password reset ends only an organization's keys, so that it does not stop an application or a backup. A key's last
+/// use is written at most once an hour, in the background, so that read requests write nothing.
 package enum APIKeysCapability: Capability {
     package static let tables: [any DeclaredTables] = [APIKey.table]
 

@@ -23,6 +23,12 @@ package import DomainCore
 /// A request is authorized when it arrives. Whatever outlives the request, such as a link or a schedule, is a ``Grant``
 /// and is authorized again at each use. After a right has ended, a ``RightsSweep`` updates the records that depended on
 /// it, one page for each commit. Emails about accounts are sent by jobs, whose handlers are in `DomainNotifications`.
+///
+/// A required second factor is a condition of a role and not of the login, so one rule covers new admins, existing
+/// sessions and lost factors.
+///
+/// Idempotency records hold no secrets, so logins and refreshes ignore the `Idempotency-Key`. The digest of a sign-up
+/// request omits the password, and its response is replayed only if the password matches the new user's.
 package enum AccountsCapability: Capability {
     package static func register(in registry: inout ServiceRegistry) {
         registry.add(Organizations(registry.services))

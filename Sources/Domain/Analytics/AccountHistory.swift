@@ -14,6 +14,13 @@ import KVStore
 ///
 /// Entries are ordered by id, so a late commit can follow older ones. The reader therefore goes on until its result
 /// agrees with the account's balance and number of donations. A quiet account costs one entry.
+///
+/// The counters are kept by quarter hour, from which the days of any time zone follow. Counting in the donation's
+/// commit would add keys to the fast path, and take the day from an untrusted clock. Counting in the donation's job
+/// would lag behind the totals of the same snapshot.
+///
+/// The reader does not find a sale and its refund that both commit far behind the checkpoint's entries, because they
+/// cancel out. The sums stay right, and verification reports the counters if the two belong to different quarter hours.
 struct AccountHistory {
     /// How many counted entries a reader passes, unless it meets one from ``skew`` before the checkpoint. A late sale
     /// and its late refund leave the balance unchanged.

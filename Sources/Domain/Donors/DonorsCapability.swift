@@ -28,6 +28,11 @@ import KVStore
 ///
 /// Only an organization's managers and owners may see its donors, and an anonymous donation is never connected with a
 /// donor. Dependent capabilities follow changes as a ``DonorBookObserver`` or a ``ReceivedGiftObserver``.
+///
+/// Offline gifts are not in the ledger, because money there could be paid out. They are not in an event's `raised`
+/// either, because clients reconcile that total with the balance. No table lists online and offline gifts together,
+/// because it would lag and cost writes. An organization's bucket cannot be split, so all its offline gifts are in one
+/// partition.
 package enum DonorsCapability: NotificationProvider, SettingsProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let context = DonorContext(

@@ -2,6 +2,8 @@ package import DomainCore
 
 /// A change that records of other capabilities can depend on: an ``EventMove``, an ``EventChange``, or the removal of
 /// imported money. It includes the view from which those records are read.
+///
+/// It is a protocol and not an enum, because this module cannot name the records of an import.
 package protocol IntendedChange {}
 
 /// A capability with records that depend on an event or on imported money.
@@ -63,6 +65,16 @@ extension Dependent {
 
 /// Finds what depends on a change. Every removal of imported money, and every move, copy, closing, cancellation and
 /// hiding of an event, uses this type.
+///
+/// The caller passes an ``IntendedChange`` before it writes. Each ``DependentProvider`` is asked, and the result has
+/// one ``Dependent`` for each kind of record. A capability that adds records about an event or about offline money must
+/// report them as such a provider.
+///
+/// - An ``EventMove`` is refused if a dependent blocks it. The move reads its dependents in its own transaction, so a
+///   concurrent gift or order makes it conflict.
+/// - For an ``EventChange``, the page lists the dependents that are shown.
+/// - For a `MoneyRemoval`, an import's undo leaves the money that a dependent blocks or keeps, and removes the rest. A
+///   reopened line or a changed decision is refused if a dependent blocks it.
 package struct Dependents: Sendable {
     private let providers: [any DependentProvider.Type]
 

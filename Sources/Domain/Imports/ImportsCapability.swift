@@ -19,6 +19,10 @@ import DomainDonors
 /// or a ``PromiseProvider``. Each of those must also be a `DonorBookObserver`, because it is looked up among them.
 ///
 /// ``ImportJob`` books or undoes an import, and ``ImportExpiry`` deletes an upload that was not confirmed.
+///
+/// In a column such as a gift's status, an import accepts the known words and asks about all others, because no list of
+/// forbidden words is complete. A row can refund, void or replace the gift of an earlier import. The amount of a cheque
+/// or of cash without refunds is corrected in place, so that the gift stays in its deposit.
 package enum ImportsCapability: Capability {
     package static func register(in registry: inout ServiceRegistry) {
         let imports = GiftImports(context: registry[DonorDirectory.self].context)

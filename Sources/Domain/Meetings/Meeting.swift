@@ -27,6 +27,12 @@ package struct MeetingID: Identifier {
 ///
 /// An answer (RSVP) remembers the ``sequence`` at which it was given, and is outdated by a newer time of the meeting.
 /// Answers, feedback and reminders are stored in other records, so they do not change this record's version.
+///
+/// One read gives the whole timetable, and one version covers it. A record for each occurrence would need a horizon and
+/// a job that extends it, and a new rule would rewrite all of them. An answer writes only its attendee and two
+/// counters, and the counter of acceptances has the capacity as its ceiling, so answers do not conflict. There are no
+/// counters for single dates, because an answer for an endless series would have to change them all. There is no search
+/// index either: a user has few meetings, which are scanned within a budget and listed in the order of their creation.
 package struct Meeting: Record, Hashable {
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {
         case scheduled = 1

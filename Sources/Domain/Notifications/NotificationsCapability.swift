@@ -22,6 +22,9 @@ package import KVStore
 /// An email's ``MailContent``, such as links and attachments, is added before each attempt and is never stored. Each
 /// attempt also finds the recipient's current address, whose ``MailboxStatus`` has its bounce mark and opt-outs.
 /// ``Bounces`` processes the failures that mail servers report later.
+///
+/// A notification's stored arguments can include names, but secret links, private text, calendar parts and PDF files
+/// are part of that late content. A withdrawn consent and an erasure therefore also apply to emails that are waiting.
 package enum NotificationsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let testMode = registry.capabilities.lazy.compactMap { $0 as? any TestModeProvider.Type }.first

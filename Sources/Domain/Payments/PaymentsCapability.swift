@@ -25,6 +25,14 @@ package import DomainNotifications
 /// Requests, callbacks, jobs and ``Reconciliation`` may all report the same gateway object, in any order and on any
 /// node. Each object is booked once. A charge that matches no payment is rebuilt from its ``ChargeMemo``, or is booked
 /// to the `suspense` account for an administrator to decide.
+///
+/// An error of the gateway counts as "nothing happened" only if that is certain. An error about a reused idempotency
+/// key, and most error pages that are not Stripe's, leave the outcome unknown. A refund never gets a new idempotency
+/// key after a server error, because Stripe may still complete the first request.
+///
+/// A refund in Gala, a refund in the gateway's dashboard and a chargeback can return the same money. Each is booked
+/// when it arrives, and the payment stores the difference between what its events have paid back and what the payer has
+/// received. A refund that another return has overtaken is not undone, because its tickets may have been resold.
 package enum PaymentsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let services = registry.services

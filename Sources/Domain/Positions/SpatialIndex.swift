@@ -4,6 +4,9 @@ import DomainCore
 ///
 /// The index is a value. A copy shares all nodes, and a later change copies only one path from the root, so a search
 /// works on a consistent snapshot without holding a lock.
+///
+/// On the unit sphere, the poles and the date line are not special. Geohash cells degenerate at the poles, and a search
+/// in them has to know its radius in advance.
 struct SpatialIndex: Sendable {
     struct Item: Sendable {
         let position: UserPosition

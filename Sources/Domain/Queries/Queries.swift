@@ -44,6 +44,12 @@ package struct QueryResult: Sendable {
 }
 
 /// Runs queries over an organization's data. It changes none of that data.
+///
+/// Tables are computed from the records that exist, so a donation writes nothing for queries, and older data needs no
+/// backfill. A query reads only the period that its filter allows (``PeriodFinder``): offline gifts come from the index
+/// by day, and other records from a range of ids (``IDWindow``). A card gift that was settled days after its charge is
+/// found only once the settlement's job has indexed it. No index has the event of an order, or the days of offline
+/// payments for tickets, so a query reads all of those payments.
 package struct Queries: Sendable {
     /// The time limit of a query whose caller waits for the result.
     package static let interactiveTimeout = Duration.seconds(5)

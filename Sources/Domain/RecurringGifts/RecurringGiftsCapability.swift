@@ -23,6 +23,9 @@ package import KVStore
 /// A wallet's renewal is one commit. A card's renewal commits a payment, and the transaction that records the gateway's
 /// decision also updates the recurring gift. When an event closes, a ``GiftOfClosedCause`` job visits each recurring
 /// gift to it. Donors are notified by further jobs.
+///
+/// A recurring gift has a revision, and a job with an outdated revision does nothing. The gateway's subscriptions are
+/// not used, because they cannot charge wallets, and would be a second source of truth.
 package enum RecurringGiftsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let gifts = RecurringGifts(

@@ -36,6 +36,9 @@ package import KVStore
 ///
 /// Records are stored with their event or with their user (see ``TicketKeys``). The *home* of an event or user is the
 /// shard of keys that holds its records and jobs.
+///
+/// A table is issued as ordinary tickets, and a seat is a field of its ticket, so doors, transfers, refunds and erasure
+/// need no second guest list.
 package enum TicketsCapability: NotificationProvider, PaymentPurposeProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let observers = registry.capabilities.compactMap { $0 as? any SaleObserver.Type }

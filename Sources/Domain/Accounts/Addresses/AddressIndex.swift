@@ -5,6 +5,9 @@ package import KVStore
 ///
 /// - A *holder* entry names the one user for whom an address is confirmed.
 /// - A *listing* exists for each user's current address and for each of their ``FormerAddresses``. Guests have none.
+///
+/// An address belongs to the account that confirmed it last, because the former user of a recycled mailbox could
+/// otherwise block it for ever.
 package enum AddressIndex {
     /// The maximum number of unconfirmed accounts that one lookup returns.
     private static let lookupLimit = 10

@@ -29,6 +29,12 @@ package struct EffectiveRole: Hashable, Sendable {
 /// The only readers of memberships that may decide access. They return the same in a request, a feed, a job and an
 /// email, except that a request with an organization's API key needs no second factor there. In a transaction, a
 /// concurrent change of the role conflicts.
+///
+/// A membership records the role that a user was given, and a block or a missing second factor limits it. The limits
+/// are applied when the role is read, because otherwise every added or removed factor would have to find and rewrite
+/// the user's memberships. `Membership.role` and `User.roles` stay visible for the pages that show teams, and `make
+/// lint` covers their other uses. Operator accounts cannot have a second factor, and keep their roles. Notifications
+/// that were delivered before a role ended stay in the inbox.
 extension RecordView {
     /// Returns a user's role in one organization, which may be their personal one.
     package func effectiveRole(

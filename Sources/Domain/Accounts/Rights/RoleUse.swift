@@ -1,4 +1,7 @@
 /// The purpose for which a role is read. Each case but ``access`` waives one rule, and `make lint` lists its uses.
+///
+/// Organizations can share a report with door staff, so its recipients need no second factor. The owner of a schedule
+/// does, or they could keep their access by naming themselves as a recipient.
 package enum RoleUse: Sendable {
     /// The user reads, receives or changes something.
     case access

@@ -2,6 +2,16 @@
 ///
 /// A service passes it to `Services.recordSensitive`, which checks the caller's login and writes the logs. Pages and
 /// routes call the same service, so neither can omit that. ``AdminWrite`` covers the other writes of admins.
+///
+/// The check is in the service's transaction, and not a mark on a route, because whether a request is sensitive can
+/// depend on stored state: the profile form changes the bank account only if that field differs. A recent login is a
+/// new session, so a copied cookie gains nothing. Operators must be able to sign in during an outage, so their token
+/// carries the time of the login instead.
+///
+/// The actor is emailed along with the other owners or admins, because a sole owner's password may be the stolen one. A
+/// new owner, like a new second factor, must wait a day to change the bank account, or a thief would promote an account
+/// that has an old factor. Paged lists, such as the donors, need no recent login, so the rule for exports slows a thief
+/// down without stopping them.
 package struct SensitiveAction: Sendable {
     /// What the caller must have proved. An API key needs no proof, and an operator account needs only a recent login.
     enum Proof: Sendable {

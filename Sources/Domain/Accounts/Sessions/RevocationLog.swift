@@ -5,6 +5,9 @@ public import KVStore
 ///
 /// An entry is keyed by its transaction's snapshot time, which precedes the commit by at most the transaction timeout.
 /// A reader must therefore resume slightly before the time it has read up to.
+///
+/// Nodes poll the log instead of watching it. A read proves that the node's view is current, which a silent watch
+/// cannot, because its leader may be cut off. A node whose view is not current checks each token against the store.
 public struct RevocationLog: Sendable {
     private let database: Database
 

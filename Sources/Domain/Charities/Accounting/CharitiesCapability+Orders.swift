@@ -6,6 +6,13 @@ package import DomainPayments
 package import KVStore
 
 /// The site's charity holds the money of all orders on its site, so each ``OrderMovement`` is a line of its books.
+///
+/// The movements are booked before the books are read, closed or reconciled, so reading the books may write. A job
+/// could run after its month was closed, and a site that takes only cash is never reconciled. Summing the ledger for
+/// each view would read hundreds of histories, and would change closed months.
+///
+/// The charity's income is the commission, and the associate's share is a liability. A movement that the books already
+/// contain as `unassigned` is taken out of that account in the commit that books it, or `online` would count it twice.
 extension CharitiesCapability {
     package static func book(
         orders movements: [OrderMovement],

@@ -7,6 +7,14 @@ import KVStore
 /// A payout, an account fee or an order's movement has its own ``Booking``. Other amounts share one booking for each
 /// day. The gateway's lines that belong in a month that is already closed are added up in one *adjustment*, a booking
 /// under the organization's id. The daily amounts and the adjustment are written only by ``save()``.
+///
+/// A charity that owns the gateway's account needs its payouts, fees and other money in the books, or the money held by
+/// the gateway would go negative. What the ledger holds there outside the charity's events and orders is booked as
+/// `unassigned`. That amount comes from the ledger and never from the gateway's reported balance, so it cannot hide a
+/// difference. The account `online` is therefore not the sum of the events' balances.
+///
+/// The ledger's `bank` account cannot stand in for these lines, because its entries are dated by their commits. Nor is
+/// a payout transferred out of the events' accounts: a manual payout names no event, and refunds need those balances.
 struct GatewayBook {
     private struct DayID: Identifier {
         /// The id of the first day of 1970, which is far below all minted ids.

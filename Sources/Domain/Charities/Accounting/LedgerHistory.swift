@@ -15,6 +15,13 @@ import KVStore
 ///
 /// A donation writes nothing for this history. A reader builds the segments after the checkpoint in memory, so its
 /// result is exact for its snapshot. The reader stores the new segments if that saves later readers enough work.
+///
+/// Sums by day or by quarter hour would not do, because a payout, and a month that is closed early, end at an arbitrary
+/// commit.
+///
+/// A checkpoint must agree with the account's balance and income, so it misses no gift or sale. It may miss two other
+/// entries that cancel out, such as a chargeback and its reversal, if both commit more than ten minutes after their ids
+/// were minted. Verification reports that. A counter of entries would find them, but every gift would have to write it.
 struct LedgerHistory: Sendable {
     /// A segment ends with the commit that brings it to this many entries.
     private static let segmentEntries: Int64 = 32

@@ -36,6 +36,9 @@ package enum DocumentNumber: Hashable, Sendable, LosslessStringConvertible {
 ///
 ///     a change ──────────────▶ cancelled ──▶ emailed
 ///     an upgrade ─▶ outdated ──────┘  └────▶ toPost ──▶ posted
+///
+/// Staff decide whether to correct the documents that an upgrade finds outdated, because they may have settled them by
+/// hand.
 package struct PendingCorrection: Record, Hashable {
     /// The raw values are persisted.
     package enum Status: UInt64, Hashable, Sendable, CaseIterable {

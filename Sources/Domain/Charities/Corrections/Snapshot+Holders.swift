@@ -21,6 +21,11 @@ struct DocumentHolder {
     func isSame(as other: Self) -> Bool { (donor?.id, email, proxy) == (other.donor?.id, other.email, other.proxy) }
 }
 
+/// Finds the donors who hold a document, and so must learn of its cancellation.
+///
+/// A replacement that has not gone out names the documents that are held in its place, so that a later change still
+/// reaches their holder. Of several holders, only the last one's bounce is noticed. An old receipt in a separated
+/// donor's name is recognized only while that donor has the same name.
 extension Snapshot {
     /// Returns the donor that a document's gift belongs to now. Nil for tickets, and if the donor is deleted.
     func donor(of receipt: Receipt) async throws -> Donor? {

@@ -11,6 +11,9 @@ import KVStore
 ///
 /// A positive difference is a row of the schedule, and a negative one is an adjustment. Refunds, disputes, merges and
 /// cancellations therefore need no observer, and none of them can be missed or counted twice.
+///
+/// A merge of donors must not extend one person's declaration to another, so a claim holds back the gifts of a merged
+/// spouse or relative. A different last name may be the declarant's earlier name, which only staff can confirm.
 struct GiftAidPlanner {
     /// The earlier claims, newest first. The result holds only while these are unchanged.
     let claims: [GiftAidClaim]

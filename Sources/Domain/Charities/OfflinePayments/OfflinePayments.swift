@@ -23,6 +23,16 @@ import KVStore
 ///
 /// One transaction changes the payment, its gift or order, its deposit, the books (``Bookkeeper``) and the activity
 /// log. Jobs then correct the receipts and invoices. A preview runs the same transaction and rolls it back.
+///
+/// - A payment's movements are dates in one value and not rows of their own, because most gifts have only one. The
+///   deposit owns the movement to the bank, so recording a deposit does not rewrite its payments.
+/// - A refund of an order says whether its amount is due again, because the amounts alone cannot tell a returned
+///   instalment from a discount.
+/// - Money for a sale that a card has paid is not part of that sale, whose receipt and refunds stay those of the card.
+/// - A bounced gift counts as 0 in totals and lists, which are never negative. Only the books show a refund that was
+///   lost with it.
+/// - A void record from below level 6 is read as bounced if its deposit says so, and otherwise as removed. The `void`
+///   routes bounce a deposited cheque, because their callers rely on that.
 package struct OfflinePayments: Sendable {
     package static let maxRefunds = 20
 

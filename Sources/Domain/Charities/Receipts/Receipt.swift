@@ -6,6 +6,14 @@ package import DomainNotifications
 ///
 /// A document without ``issuedAt`` is a draft. Once it is issued, its printed content never changes: only whether it is
 /// valid, and who holds it. See ``Receipts`` for its states, and for its donor, addressee, holders and proxy.
+///
+/// Each download renders the document again, and an issued document must keep its bytes after an upgrade. New output
+/// must therefore depend on a stored field that older documents lack, and that is written only at a feature level at
+/// which every node prints it. Released wording cannot be corrected in place. Addresses are formatted before they are
+/// stored, so a better formatter changes only new documents.
+///
+/// PDF files are not stored, because each is many times larger than its gift's records, and a document is printed in
+/// its reader's language and paper size. A layout number in every receipt would say no more than the fields do.
 package struct Receipt: DatedRecord, Hashable {
     package enum Kind: UInt64, Hashable, Sendable, CaseIterable {
         /// One organization's part of a donation.

@@ -36,6 +36,9 @@ package import KVStore
 ///
 /// The methods in this file check no permission. They return the latest document, and issue or replace it first if its
 /// job has not run yet. For a gift without a donor's name, they return a draft.
+///
+/// One record holds an organization's number series. A job numbers the receipts in batches, so that no gift's commit
+/// touches that record.
 package struct Receipts: Sendable {
     let services: Services
     @Boxed var notifications: NotificationSettings

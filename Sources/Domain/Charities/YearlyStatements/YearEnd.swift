@@ -20,6 +20,10 @@ import KVStore
 /// The web pages read only this record and its rows, so they show what the last task found. The rows and counts omit
 /// anonymous donors. If the task `issue` may send email, it ends by starting a ``StatementMailing`` for them, at most
 /// once a day.
+///
+/// The list is computed on request, because keeping it current would raise the cost of each gift. For the same reason,
+/// a statement that only lacks a newer gift waits for the next year end. Each gift gets its own tax receipt, because
+/// one refund would cancel a receipt for the whole year.
 package struct YearEnd: DatedRecord, Hashable {
     /// The raw values are persisted.
     package enum Task: UInt64, Hashable, Sendable, CaseIterable {

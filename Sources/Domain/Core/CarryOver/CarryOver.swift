@@ -4,6 +4,8 @@ package import KVStore
 /// live cluster.
 ///
 /// A ``CarryOverProvider`` must list every table, so a new one neither brings test money along nor vanishes unnoticed.
+///
+/// Going live restores a backup that is filtered in this way, so nodes need no route that deletes money.
 package struct CarryOver {
     /// Marks the rows as a new beginning, so that their restore records no ``DataGap``. The restore deletes it.
     package static let marker = DomainKey(.settings, in: Bucket(0)).appending("carried-over")

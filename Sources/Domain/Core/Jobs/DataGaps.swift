@@ -53,6 +53,9 @@ package struct DataGap: Record, Hashable {
 /// A restore and a recovery from a lost majority each record one. A node that was started from an old disk image does
 /// not know that it lacks data, so a gap is also recorded when the continuous backup has later data, or when a charge
 /// at the gateway has no stored payment.
+///
+/// Recording a gap rewrites nothing. Payouts, number series and recurring gifts compare the gap with their own state
+/// when they are next used, which is when a person can be asked.
 package struct DataGaps: Record, Hashable {
     fileprivate static let key = DomainKey(.settings, in: Bucket(0)).appending("gaps")
     private static let maxCount = 32

@@ -9,6 +9,15 @@ package import KVStore
 ///
 /// The erasure of a guest user is *partial* if some of their data is ``withheld``. Its first commit removes only their
 /// address, and the steps skip that data. It has a key of its own, because the user does not count as erased.
+///
+/// Access tokens stay valid for seconds on other nodes, so idempotent requests and card payments check, without a read,
+/// that this record is absent. A wallet donation on the fast path needs no check, because the first commit has found
+/// the wallet empty. Writes that move no money are not fenced, and are left to the last pass.
+///
+/// The account is deleted, and its username becomes free. With an anonymized user record, every reader would have to
+/// know that it is not a person, and a reader that forgot would send it email or give it a ticket. Encrypting each
+/// user's data with a key that the erasure destroys would also cover backups, but would need a key store outside the
+/// backups, and a lookup of the key for every read.
 package struct Erasure: Record, Hashable {
     package let user: UserID
     package let requestedAt: Instant

@@ -2,6 +2,8 @@ package import DomainCore
 import KVStore
 
 /// Reads what managers need in order to dispatch.
+///
+/// The board's feed reads again at a fixed interval, because lateness and positions change without a commit.
 package struct DispatchBoards: Sendable {
     /// The limit for each of: open requests, unserved requests, ongoing orders, unfinished orders and unanswered
     /// doors.

@@ -1,6 +1,12 @@
 package import DomainCore
 import KVStore
 
+/// A *caller* is a person without an account, for whom a manager enters a request.
+///
+/// Each such request gets a new requester id that has no account, so access, blocks, ratings and overdue bills need no
+/// exception for the manager. A guest user cannot stand for the caller, because a guest is identified by an email
+/// address. Two requests of one caller are therefore unrelated: an unpaid bill does not block the next request, and
+/// each is erased separately. A caller cannot pay by card.
 extension DispatchRequests {
     /// Erases a caller, who has no account to delete and therefore asks a manager. A request that is still open is
     /// cancelled. Invoices keep the name. Repeating it changes nothing.

@@ -12,6 +12,15 @@ package import DomainCore
 ///
 /// An accepted assignment is *withdrawn* if the associate backs out, may no longer serve the request, or stays busy for
 /// too long. It is *revoked* if a manager takes it back or the request ends.
+///
+/// The order is created only when the work is due, because an associate has one order at a time, and its deadlines
+/// count from its creation. The associate must accept, because any user can found an organization, and an associate may
+/// work for several. Overlapping assignments are pointed out, but not refused. A due assignment waits for a busy
+/// associate and precedes automatic offers, because bookings often follow each other. If it fails, the automatic search
+/// gets its full length. A reopened request has no cancellation fee, because its requester was told that nobody would
+/// come.
+///
+/// The ``Associate`` record lists that person's assignments, so their feed and their removal need no index.
 package struct RequestAssignment: Record, Hashable {
     package let associate: UserID
     package let answerBy: Instant

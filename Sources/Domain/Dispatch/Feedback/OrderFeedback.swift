@@ -2,6 +2,9 @@ package import DomainCore
 package import KVStore
 
 /// What a party or a social post says about an order.
+///
+/// A rating counts in its subject's mean at once, so a party with few ratings can infer a hidden one. Delaying that
+/// would need a timer for each rating, and the later change would reveal the rating just the same.
 package struct OrderFeedback: Record, Hashable {
     package let order: OrderID
     package let source: Source

@@ -4,6 +4,8 @@ import DomainCore
 ///
 /// Positions change without a commit, so nothing else would notice that an associate has come near. A request that
 /// begins to wait schedules a pass, and a pass schedules the next as long as any request waits.
+///
+/// One pass serves all waiting requests, oldest first, because a timer for each request would cost a commit a second.
 struct MatchingPass: Job {
     static let kind = JobKind(211, "matching-pass")
 

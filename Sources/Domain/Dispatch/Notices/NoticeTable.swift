@@ -7,6 +7,10 @@ import KVStore
 /// Each ending and each movement of money reaches every party who did not cause it. A caller, for whom staff made the
 /// request, has no account, so the managers are told when a caller's order ends. Payments sends the notices that all
 /// sales share: the payer's about a refund or a declined card, and those about payouts and settled debts.
+///
+/// The switches are exhaustive, so a new event does not compile without its rows. A notice that is outdated within
+/// minutes is not emailed, so that an unconfirmed address has its daily limit left for bills. Bills are not exempt from
+/// that limit, because anybody can offer a service and order it under a stranger's address.
 enum NoticeTable {
     private typealias Row = NoticeRow
 

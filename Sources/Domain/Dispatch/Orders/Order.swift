@@ -43,7 +43,8 @@ package struct Order: Record, Hashable {
     package internal(set) var isFeeDue = false
     /// Whether a timer has moved the order to the list of archived orders. No user archives an order.
     package internal(set) var isArchived = false
-    /// Nil unless ``trackDebt(at:)`` has found the order to be a debt.
+    /// Nil unless ``trackDebt(at:)`` has found the order to be a debt. The field is stored, so that an order of an
+    /// earlier release keeps the timer that was stored with it, and an upgrade emails nobody.
     var reminder: Reminder?
     /// Whether the order has no timer that would end it. False only if its work was last changed below level 8:
     /// see ``timer``.

@@ -6,6 +6,9 @@ package import KVStore
 ///
 /// ``take(_:by:)`` changes only the editor's copy. ``save()`` then writes the record and all that derives from it:
 /// history, facts, index entries, the timer and the associate's release. They can therefore not disagree.
+///
+/// No reader therefore sees a paid order without its invoice. A refused step commits nothing, so an attempt to enter
+/// the order's code is counted in an earlier commit.
 package struct OrderEditor {
     package var order: Order
     package let now: Instant

@@ -5,6 +5,24 @@ import KVStore
 
 /// Reads orders and takes their steps, for the two parties (the requester and the associate) and the organization's
 /// managers. A timer archives an order some time after it has ended, but not while it is unpaid.
+///
+/// Fees and bills depend on where a phone was and when a button was tapped, and phones lose their signal. Gala
+/// therefore limits what a phone can prove:
+///
+/// - ``Presence`` is the one rule for positions. A typed position is reported with the worst accuracy. A device can
+///   still forge a measured position.
+/// - The reported time of a stop can only lower the minutes, and moves no deadline. An arrival or a start cannot be
+///   backdated, because a phone's clock would then raise a bill. An arrival that reaches Gala after `arriveBy`
+///   therefore forfeits the fee, even if it was tapped in time.
+/// - A missing tap proves nothing, so no timer ends an order. Its managers are alerted, and it keeps its associate
+///   until a person ends it. The associate's position cannot tell a visit whose start was forgotten from an unanswered
+///   door.
+/// - Only a manager raises a bill (``BillCorrection``), and only before it is paid. A payment can name the total that
+///   its payer has seen, and the pages always do.
+///
+/// Anybody can offer a service, so a manager must not be able to put another user into debt. A cancellation fee is
+/// therefore bounded by the estimate, and only the associate confirms cash. Only the charity that owns the site is
+/// trusted to put an associate into debt.
 package struct Orders: Sendable {
     let context: DispatchContext
     let positions: Positions

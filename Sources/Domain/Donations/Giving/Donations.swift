@@ -22,6 +22,10 @@ public import KVStore
 /// partitions, it does so only for ``BusyCauses``.
 ///
 /// A card donation first holds its transfers, and ``DonationPurpose`` later applies the payment gateway's decision.
+///
+/// A donation writes both histories and its follow-up job, although each row costs processor time on every replica.
+/// Omitting the entry in the wallet's history gains nothing measurable. Omitting the receipt does, but the receipt
+/// could then be lost.
 public struct Donations: Sendable {
     package let services: Services
     @Boxed package var payments: Payments?

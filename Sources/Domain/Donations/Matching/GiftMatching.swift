@@ -6,6 +6,9 @@ import KVStore
 ///
 /// The job runs in the event's home, so one worker updates a cause's pledges in batches and donations never contend for
 /// them. A pledge and the shares of its gifts change in one commit.
+///
+/// Matching in the gift's own commit would need a read or a second partition, and a pledge that is used up would refuse
+/// the gift. If a gift's share of a pledge is released, only later gifts can use it.
 struct GiftMatching: Job {
     static let kind = JobKind(153, "gift-matching")
     let event: EventID

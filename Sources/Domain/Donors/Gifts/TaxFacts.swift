@@ -11,6 +11,12 @@ package import DomainTickets
 /// | tickets        | its `BillingDetails`, or the buyer   | its ticket types'  | that of the last sum |
 ///
 /// The language is not among the facts, because the payer may change it: see `Snapshot.language(of:in:)`.
+///
+/// An online receipt shows only what the payer typed, because anybody can give under a known donor's name, and would
+/// otherwise read that donor's postal address.
+///
+/// A payment stores only the facts that are unusual. The time of a charge is stored only if it falls in another quarter
+/// of an hour than the time of the payment's record, so the time on a receipt can be 15 minutes off.
 package struct TaxFacts: Hashable, Sendable {
     package struct Payer: Hashable, Sendable {
         package let name: String?

@@ -3,6 +3,11 @@ package import KVStore
 
 /// A gift from before the first day of the books is *history*: it counts for its donor and its cause, but not as
 /// income. A gift that is in a deposit is not history, whatever its date.
+///
+/// Such a gift stores the first day, and then has no line. Changing the first day rewrites the affected gifts like any
+/// other correction, so stored sums and closed months need no rule of their own, and the books show a part of the
+/// change while it runs. Readers could not filter by the first day instead, because the stored sums have only the
+/// booking day.
 extension OfflineGift {
     /// Whether what happened to the gift on a day is in the books.
     package func isBooked(on day: CalendarDate) -> Bool { historyBefore.map { $0 <= day } ?? true }

@@ -5,6 +5,9 @@ import KVStore
 /// Decides which records are the same donor without asking staff. Records match if they have the same name and email
 /// address. Without an email address, nothing is merged, but an offline gift goes to a contact with the same name and
 /// no email address, if their postal addresses do not differ.
+///
+/// A donor's emails go to the root of the merged records, so somebody else's record is never merged automatically into
+/// an account whose address is unconfirmed.
 extension DonorBook {
     /// The maximum number of records that are read for one identity.
     private static let maxCandidates = 16

@@ -1,7 +1,12 @@
 package import DomainCore
 package import KVStore
 
-/// Finds all donors who may be a given person: those with the person's email address or with a similar name.
+/// Finds the known donors that a person may be, before a gift is recorded under that person's name. A form warns of
+/// them, a bank statement offers them to staff, and an import looks among their gifts for money that is already
+/// recorded.
+///
+/// A possible donor has the person's email address or a similar name. The finder only lists the possibilities:
+/// ``DonorBook`` has the stricter rule by which records are merged without asking.
 package struct DonorFinder {
     /// An email address that more records share, such as a placeholder, identifies nobody.
     private static let maxSharersOfAddress = DonorBook.maxRecordsPerDonor

@@ -29,6 +29,8 @@ package struct DonorDuplicate: Sendable {
     }
 }
 
+/// Finds the donors who may be the same person. The pairs are computed for each page, because keeping a list of them
+/// current would add three scans for each new donor, in every first gift and every import.
 extension DonorReader {
     /// A record is compared with this many others that have the same trait.
     private static let maxSimilar = 10

@@ -11,6 +11,11 @@ import KVStore
 ///
 /// Each organization's shares have one address. If these addresses differ, each gets a copy about its own shares, unless
 /// the notification reports nothing about them.
+///
+/// The gift stays one record when an organization corrects its donor's address, and each attempt to send an email finds
+/// the addresses again. Splitting the gift would let one charity cause another's donor a second charge and fee, could
+/// push a share below the card's minimum, and could not be undone. A notification for each organization would send
+/// every donor of a divided gift several receipts.
 struct GiftMail {
     private enum Subject {
         case donation(Donation)

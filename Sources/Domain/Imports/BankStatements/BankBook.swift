@@ -45,6 +45,13 @@ package struct BankEntry: Sendable {
 /// explained.
 ///
 /// The book is derived from the payments and the decisions each time, so a correction of either shows at once.
+///
+/// No payment is marked as reconciled, so no writer of payments knows about statements. Money that staff record after
+/// its line was decided is never refused, and shows as an unexplained movement.
+///
+/// The book reads the payments and not the lines of the books, because those include every online gift of the period,
+/// and a closed month holds a correction as two lines. It omits the repayments of a cause's debt to the platform, and
+/// the payouts that only an adjustment for closed months contains.
 struct BankBook {
     /// Bounds the reading: a record is offered to the lines within this many days. Money that is still due is offered
     /// at any age.

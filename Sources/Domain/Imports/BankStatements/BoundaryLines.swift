@@ -11,6 +11,9 @@ import KVStore
 /// that day have the same part of it, and need no question.
 ///
 /// ``ImportComparison`` uses this type for the preview of a statement.
+///
+/// Staff are asked before the lines are stored. A stored line would take an occurrence even if it were a repetition,
+/// and so would hide a real second payment in a later file.
 struct BoundaryLines {
     struct Result {
         /// The occurrences by line number. They replace the occurrences from ``LineCounter``.

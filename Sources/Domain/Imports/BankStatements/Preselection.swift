@@ -11,6 +11,9 @@ import DomainCore
 /// | a new gift, or leaving out money that came in | the ``PayerMemory`` |
 /// | leaving out a repeated line | the running balance of a booked line |
 /// | leaving out money that went out | nothing suggests a refund or a bounce |
+///
+/// Proof is required because staff often confirm a preselection unread. A name alone selects no refund and no donor. A
+/// cheque is preselected only by its number, because a line with the drawer's name is more likely a transfer.
 struct Preselection {
     /// The most days between a line and a preselected match. A more distant movement may have its own line in a
     /// statement that has yet to come.

@@ -66,6 +66,10 @@ extension DonorChoice {
 /// Each line is booked in its own transaction, with all of its parts or none, and the parts add up to the line's
 /// amount. That transaction checks that no other line has taken the matched money. Rows, options, preselections and
 /// coverage are never stored: each request derives them from the decisions and the books.
+///
+/// Most lines of a statement are not gifts, so an importer that books every row unless it finds a reason not to would
+/// book money twice. A statement also does not share the ``MoneyMatcher`` of lists of gifts, which compares with card
+/// gifts and over any number of years, and has no answer for a divided line, a bounce or a payout.
 package struct StatementRow: Sendable {
     /// Why a decision is preselected. `payer` is a remembered payer, and `expense` is outgoing money that nothing marks
     /// as a refund or a bounce.

@@ -2,7 +2,12 @@ import DomainAccounts
 import DomainCore
 import DomainDonors
 
-/// Plans the rows whose transaction id may belong to several gifts. See ``TransactionSlots``.
+/// Decides whether a row is a new gift or one that is already booked, if its transaction id alone cannot tell. A
+/// standing order, for example, has the same id every month.
+///
+/// Each gift with such an id has one of the id's numbered ``TransactionSlots``. A row updates the gift that fits it
+/// best, or else takes a vacated or a new slot. For a slot, ``ImportedRow/booked`` counts references and not gifts: one
+/// for the slot's gift, and one if a later slot exists.
 extension BatchPlanner {
     private func mayHaveOtherGifts(_ candidate: ImportCandidate) -> Bool {
         guard candidate.repeatableID != nil, let key = candidate.transaction else { return false }

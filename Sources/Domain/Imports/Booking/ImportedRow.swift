@@ -9,6 +9,9 @@ import DomainDonors
 /// A file books its n-th copy of a row only if fewer than n are booked. So two equal gifts in one file are two gifts,
 /// while a file that was corrected, extended or saved in another way adds only what is new. An undo that deletes a gift
 /// lowers the count, so that its row can be booked again.
+///
+/// A ``LineDecision`` and its indexes would add several writes to each row of a large file, so a list of gifts keeps
+/// only this count. Its digest has no secret key, so that the imports of earlier releases are recognized.
 struct ImportedRow: Record, Hashable {
     /// What the last file said about a transaction. The gift cannot serve for this, as staff may have changed its
     /// donor.

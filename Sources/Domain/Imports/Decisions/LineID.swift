@@ -3,6 +3,11 @@ import DomainCore
 import DomainDonors
 
 /// Identifies a line across an organization's files.
+///
+/// The id is a digest of the line, with a random key for each organization, and the line's occurrence among equal
+/// lines. The running balance is not in the digest, because banks reorder the lines of a day. Nor is the header row,
+/// because a bank that adds a column would then repeat the year's lines. Two accounts whose files have no account
+/// number are therefore told apart only by their balances.
 package struct LineID: Hashable, Sendable {
     /// The digest of ``ImportRowReader/content(of:_:)``, under the organization's ``LineKey``.
     let digest: UInt64

@@ -1,5 +1,7 @@
 /// A bipartite matching of rows and gifts, by augmenting paths (Kuhn). A matched row stays matched, though perhaps to
 /// another gift.
+///
+/// Each gift is offered to one row only, so that confirming all matches never drops a second, equal gift.
 struct BipartiteMatching {
     /// The ids of the gifts that each row may match, the preferred one first.
     private let options: [[UInt64]]

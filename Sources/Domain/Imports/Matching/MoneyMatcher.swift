@@ -7,6 +7,10 @@ import KVStore
 ///
 /// The matcher reaches gifts through a line's possible donors. It cannot find an anonymous online gift, which is in no
 /// donor's list. It finds the other offline gifts of the lines' days in ``NearbyGifts``.
+///
+/// A bank and a platform describe one gift with different ids, days and spellings. The donors' indexes exist already,
+/// whereas an index by day and amount would cost a key for each gift, and would put everybody who gave 25 on a busy day
+/// into one list. Reading all gifts of the file's period would read a year's card gifts for a year's statement.
 final class MoneyMatcher {
     /// Which of the transfers that staff have recorded may match a statement's line: the payer's own, or anybody's.
     enum Payers {

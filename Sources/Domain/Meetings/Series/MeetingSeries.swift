@@ -14,6 +14,13 @@ package enum MeetingScope: String, Hashable, Sendable, CaseIterable {
 }
 
 /// The parts of a series that one reader may see. A meeting that was never split has one part.
+///
+/// Users do not know that "this and following" creates a second meeting, so the parts are shown as one series. Each
+/// part keeps its own `UID` and attendees, because one list for all parts would widen the access to earlier ones. For
+/// the same reason, an invitation never reaches an earlier part, whose minutes it would disclose.
+///
+/// An edit, an answer or a cancellation of several parts is one transaction. Invitations and removals commit part by
+/// part, and can be repeated.
 package struct MeetingSeries: Sendable {
     /// In the order of their dates, and never empty. Each has the reader's own invitation to that part.
     package let parts: [MeetingView]

@@ -12,6 +12,10 @@ import KVStore
 /// 4. The notes, location and link of the n-th occurrence go to the new n-th one, unless that has a change.
 /// 5. Otherwise, an occurrence with notes remains as a cancelled one outside the rule. The edit fails instead if
 ///    that occurrence has begun, or if the meeting no longer repeats.
+///
+/// The *same date* is what people would call so: a new day that is less than a week away, or in the same month of a
+/// monthly series. The edit fails instead of guessing, because a guess would put a wrong date into every attendee's
+/// calendar. Notes alone do not make it fail, or an agenda would block a cancellation.
 extension Meetings {
     /// - Parameters:
     ///   - source: `target` before an edit, or its earlier part.

@@ -17,6 +17,9 @@ enum MailPriority: Int, Sendable {
 /// server's rate without coordination, as TCP connections share a link.
 ///
 /// A higher priority may overdraw the bucket further. Lower ones wait until that is paid back.
+///
+/// Each node paces its own emails, because one rate for the cluster would need a contended write for each email. Bulk
+/// email has job kinds of its own, so a receipt never queues behind it.
 struct SendingRate {
     /// Emails a second.
     private static let minRate = 0.1

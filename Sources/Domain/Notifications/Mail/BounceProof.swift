@@ -1,6 +1,9 @@
 import DomainCore
 
 /// What an email's header proves to ``Bounces``: which delivery it was, and to which address it went.
+///
+/// A bounce counts only with this `Gala-Proof` header. A `Message-ID` can be guessed, and not every mail server accepts
+/// a different sender address for each email.
 struct BounceProof {
     private static let purpose = "bounce"
 

@@ -12,6 +12,12 @@ import KVStore
 ///     commit 3   the session was read as paid or expired, and the payment ends
 ///
 /// The session's intent belongs to the gateway's page, so Gala never confirms or cancels it.
+///
+/// The gateway's rate limit bounds how many people can pay at once, so waiting payers must cause no further calls. A
+/// checkout takes two: one creates the session, and the session's callback reads the result. The return page waits for
+/// that commit, and the first poll comes so late that most never run. A callback never joins a read in flight, because
+/// that read may precede the payment. The callback's body cannot replace the read: it has no fee, and a leaked signing
+/// secret could then create money.
 extension Payments {
     /// The age at which Gala expires a session, in case the gateway has not done so.
     private static let maxSessionAge = Duration.minutes(40)

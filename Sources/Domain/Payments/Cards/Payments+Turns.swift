@@ -9,6 +9,12 @@ import KVStore
 ///   creates the session.
 ///
 /// Claims only save calls. If a claim expires too early, a second session is created but never shown.
+///
+/// A claim lasts longer the longer the payer has waited, because an overloaded node outlasts a short one.
+///
+/// Each node gives out turns for its own share of the rate, so the order holds only among the payers of one node, and
+/// an idle node's share is unused. One queue for the cluster would need a contended write for each payment, and a queue
+/// in memory would lose its order in a crash.
 extension Payments {
     /// How long after a turn the job waits, so that the payer's page can create the session first.
     private static let turnGrace = Duration.seconds(10)

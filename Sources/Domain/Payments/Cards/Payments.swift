@@ -22,6 +22,9 @@ public import KVStore
 /// The request waits for the gateway for ``answerTime``, and then reports the payment as processing. Commit 1 also
 /// schedules a ``PaymentJob``, so the payment ends even if the node crashes. The request, a callback from the gateway,
 /// a reader of the payment and the job can each make commit 3 (``Settlement``). The first decision wins.
+///
+/// The gateway's idempotency keys cannot replace commit 2, because Stripe expires them after a day, and replays a
+/// stored error for a known key. Intents that are never confirmed remain at the gateway, at no cost.
 public struct Payments: Sendable {
     /// The maximum number of attempts for a step with an unknown outcome. The stored status makes retries idempotent.
     private static let maxAttempts = 3

@@ -7,6 +7,9 @@ package import DomainLedger
 /// The ledger spreads these transfers over the accounts of all associates and homes, and names no seller. The commit
 /// that makes such a transfer therefore also writes this record, which waits until the site's charity has booked it. It
 /// is written on a platform too, where nobody books it.
+///
+/// The platform may later become a charity's site, which then books the waiting movements. An order's fee comes from
+/// the gateway's balance transaction, because a fee that reconciliation posts names no payment.
 package struct OrderMovement: DatedRecord, Hashable {
     /// The raw values are persisted.
     package enum Part: UInt64, Sendable {

@@ -11,6 +11,8 @@ extension Table {
 ///
 /// On the site of one charity, the gateway pays that charity directly. The balances stay in the ledger, so that refunds
 /// can draw on them. They are recorded here when the site stops belonging to that charity.
+///
+/// Booking those balances as payouts would add transfers that no bank statement shows.
 struct BankedFunds: Record, Hashable {
     private(set) var amounts: [Fund: Int64] = [:]
     var unknownFields = UnknownFields()

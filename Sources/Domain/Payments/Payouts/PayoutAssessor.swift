@@ -8,6 +8,14 @@ import KVStore
 ///
 /// Events and accounts cost nothing to create, so a fraudster can leave a debt in one event and withdraw from another.
 /// A payout can therefore be the platform's loss although its own event covers it.
+///
+/// Risks are computed at each review. Flags that payments write would add a read to every donation, and flags that a
+/// job writes would leave a time in which a payout has no warning. A risk needs an override and does not refuse the
+/// payout, because an honest charity can receive flagged money, and only a person can tell it from an accomplice.
+///
+/// A review reads the history of every wallet that holds or held flagged money. If the ``RefundTrace`` reaches its
+/// limit of pages, every payout needs an override. A risk that arises between a step's snapshot and its commit does not
+/// stop that step.
 struct PayoutAssessor: Sendable {
     private let snapshot: Snapshot
     private let organizers: any Organizers

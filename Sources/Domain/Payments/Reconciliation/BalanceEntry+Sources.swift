@@ -6,6 +6,10 @@ extension Table {
     static let balanceEntryIntents = Table.extended(186)
 }
 
+/// Indexes that lead from the gateway's ids to what reconciliation has seen. With them, a search finds a payment by the
+/// id of its charge, refund or dispute, and an import recognizes the rows that are charges of this site.
+///
+/// A *source* is the gateway's object that has caused a balance transaction.
 extension BalanceEntry {
     static let bySource = TableIndex<BalanceEntry>(
         .balanceEntrySources,

@@ -27,6 +27,10 @@ import KVStore
 /// Reconciliation is not a job. Nodes call ``runIfDue()``, and a commit lets one of them claim each ``interval``. A
 /// callback about a gateway payout makes the next run due at once, and an administrator starts an extra run with
 /// ``run()``. The ledger's *mode* says whether it holds test money or live money, and must match the gateway's.
+///
+/// A recurring job is not used because an operator who dropped it would end reconciliation for good. Currency
+/// conversions are summed and reported, but not booked: that would need an exchange account, and the public
+/// `LedgerAccount.Platform` cannot gain a case.
 package final class Reconciliation: Sendable {
     package static let interval = Duration.minutes(5)
     /// How long a comparison without differences stays valid. Until then, a scheduled run that finds no new transaction

@@ -3,6 +3,11 @@ package import KVStore
 
 /// A donation that is charged together with tickets. Its amount goes to the event's gifts, and the remainder of the
 /// payment goes to the event's sales.
+///
+/// The buyer expects one charge for one button, so the reservation and an ordinary donation share the payment. The
+/// gateway reports fees, disputes and refunds from its dashboard for the whole charge, and Gala divides them among the
+/// parts. A ``Refund`` has one purpose, so a refund from the dashboard becomes two. A return that equals exactly one of
+/// the parts is not divided, unless it equals the gift and also the price of some tickets.
 package struct GiftPart: Record, Hashable {
     /// The donation's id.
     package let donation: UInt64

@@ -14,6 +14,15 @@ struct BookPosition: Hashable, Sendable {
 /// Reads the selected entries of the books, oldest first, a page at a time.
 ///
 /// The order does not depend on the sizes of windows and pages, so a ``BookPosition`` stays valid if they change.
+///
+/// A treasurer compares each report with the books, and adds up the reports of twelve months. The default reports
+/// therefore select from the books' own lines, and have no rules of their own for dates. A line between two assets
+/// gives a row for each, so that any sum of `net` is a change of the organization's money. A gift from before the
+/// books' first day is a row without an asset, so that reports of donations still list it.
+///
+/// Only one window is sorted at a time, so a report is in date order at any size, whereas `order by` has a limit of
+/// rows. The tables `all_donations`, `all_sales` and `all_refunds` do not get these rows, because saved queries would
+/// then have other results.
 struct BookScan: Sendable {
     /// Opens the books of a run's snapshot.
     typealias Opener = @Sendable (BookSelection) async throws -> any BookEntrySource

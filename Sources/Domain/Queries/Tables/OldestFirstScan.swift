@@ -12,6 +12,8 @@ import KVStore
 /// The width adapts to the density of the ids. A page that overflows is discarded, and shows how wide a page is. If the
 /// unread ids begin much later than `after`, as they do at the start and after a quiet period, a binary search with
 /// one-entry scans finds them. Most entries are therefore read once, and the only state needed to resume is `after`.
+///
+/// A second, ascending index would cost every donation another write.
 struct OldestFirstScan: Sendable {
     /// All entries up to this id have been returned.
     private(set) var after: UInt64

@@ -12,6 +12,15 @@ import KVStore
 /// alone; the lease only decides when to give up on a node.
 ///
 /// It is a call job, so that it runs beside its home's other jobs and within a limit per node.
+///
+/// A commit job would block those jobs for as long as the report takes. A call job is taken over only when its claim
+/// ends after a minute, so the shorter lease lets another node continue sooner.
+///
+/// A checkpoint stores parts of the file together with the query's cursor. The parts are in the store, because files on
+/// a node's disk would be lost with the node and missing from backups. A sort, a grouping or a PDF file is computed
+/// again after a failover, which is rare, instead of storing all its rows in each checkpoint. The report's time limit
+/// counts work and not elapsed time, or an outage would fail the report. The last commit writes all notifications,
+/// which limits the number of recipients.
 struct ReportSlice: Job {
     static let kind = JobKind(180, "report")
 

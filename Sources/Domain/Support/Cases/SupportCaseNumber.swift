@@ -8,6 +8,9 @@ import KVStore
 /// across nodes. A gap is left only by a case that fails afterwards, and by a ``DataGap``.
 ///
 /// The counter continues from the ``SupportCaseCount``.
+///
+/// Blocks of numbers for each node would save that commit, but lists are ordered by number, and would no longer show
+/// the newest case first.
 package final class SupportCaseNumber {
     private static let first: UInt64 = 1_001
 

@@ -13,6 +13,22 @@ package enum SupportRole: Hashable, Sendable {
 }
 
 /// Opens support cases and adds messages to them. Extensions have the other steps and the queries.
+///
+/// **Internal messages never touch the case.** A requester must not learn that agents have written internal messages.
+/// Filtering the responses would not suffice, because a version, a cursor, a short page or a wakened feed would give
+/// them away, and every reader would have to filter correctly. An internal message therefore writes nothing that a
+/// requester's read touches:
+///
+/// - Internal messages have their own table, and the counters that they change are in a second record beside the case.
+///   Every change reads and writes that record, which puts the changes of a case in one order.
+/// - Messages are ordered by the timestamps of their transactions, and feed ids are commit timestamps, so neither has
+///   gaps that show a hidden message.
+/// - Only agents' searches use the word index, which includes internal messages.
+///
+/// Two cases merge only if they have the same organization, or its organizers would gain or lose messages. A stored
+/// notification holds only the case's number, and the subject and text are read when an email is sent, so erasing a
+/// requester need not search the agents' inboxes. The lists of all cases and the word index share one bucket, which is
+/// never split.
 package final class SupportCases: Sendable {
     let services: Services
     let settings: ClusterSettings

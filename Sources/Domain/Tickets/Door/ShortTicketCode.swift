@@ -8,6 +8,8 @@ import KVStore
 /// The sale indexes the ticket by its locator, which needs no signing key. Several tickets may have the same locator.
 /// The proof cannot be derived without the event's key and changes when the ticket is passed on, so a guess is right
 /// once in a million.
+///
+/// The ticket's number alone admits nobody, because its former holders know it.
 package struct ShortTicketCode: Hashable, Sendable, CustomStringConvertible {
     private static let digits = Array("0123456789ABCDEFGHJKMNPQRSTVWXYZ")
 

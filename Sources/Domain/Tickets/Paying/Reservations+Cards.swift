@@ -9,6 +9,8 @@ import KVStore
 /// Card payments for reservations. While the gateway's decision is unknown, the hold is extended by
 /// ``TicketSettings/paymentSeconds``. After that the places are released and the payment is abandoned. If its money
 /// still arrives, it buys the places if they are free, and is otherwise refunded.
+///
+/// The extension is limited because undecided payments could otherwise block a sale.
 extension Reservations {
     /// Pays for held places by card.
     ///

@@ -17,6 +17,13 @@ package import KVStore
 ///
 /// The refund of an order with several ``Reservation/cardParts`` is divided among them, and none is refunded while one
 /// is disputed.
+///
+/// The advance is computed from the reservation's refunds in their order, and from the payment's disputes. Disputes
+/// have no position in that order, so a refund of less than its tickets' price stores the chargeback that it has seen.
+///
+/// A return of a part ends no tickets, because Gala would have to guess whose. A dispute of a part suspends none,
+/// because a bank can take months, and guests who have paid would be turned away. A ticket that ends without a refund
+/// has no status of its own, which every client of the API would have to learn.
 package struct SaleBalance: Sendable {
     /// An amount that goes back, or can go back, to one payment.
     struct Part: Hashable, Sendable {

@@ -12,6 +12,12 @@ import KVStore
 /// Free places are tracked by one counter per ticket type and one for the event. Both have a floor of zero, so places
 /// are never oversold. Decrements of a counter do not conflict, so buyers do not block each other. A reservation does
 /// read if the event's ``Offer`` is not cached, if it has a promo code, or if it is a guest's.
+///
+/// A reservation and its timer are stored with the buyer, and tickets with the event, so most holds and payments commit
+/// in two partitions. Storing reservations with the event would let a hold commit in one round, but all buyers of a
+/// popular event would write to one partition, and the wallet would still be elsewhere. A record for each seat would
+/// take hundreds of times as many keys. A queue in front of each event would have to be replicated, and would add
+/// latency when nobody contends.
 public struct Reservations: Sendable {
     let context: TicketContext
 

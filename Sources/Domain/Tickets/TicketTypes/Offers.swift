@@ -18,6 +18,9 @@ struct Offer: Sendable {
 
 /// A cache of offers, so that a sale needs no reads. A stale entry is harmless, because every sale checks the offer's
 /// version at commit.
+///
+/// A refusal commits nothing and so checks no version. A node therefore reloads the offer before it refuses a request
+/// because of cached data.
 actor Offers {
     /// The maximum number of cached events.
     private static let capacity = 1_000
