@@ -9,6 +9,14 @@ import X509
 ///     retire    new         new                    new
 ///
 /// Nodes that are one step apart accept each other. A step can be repeated, and none needs the old authority's key.
+///
+/// Each new authority has its own subject and a key identifier, because TLS libraries cannot otherwise tell two
+/// authorities apart. A node polls its files, dials again after a change, and closes the connections that it no longer
+/// trusts.
+///
+/// Replacing the authority is the only way to make a leaked node key useless. Caddy and applications would not read a
+/// revocation list. Cross-signing would need the old key, and existing authorities allow no intermediate. If the
+/// cluster issued certificates, a leaked key could obtain its own successor.
 package struct CertificateMaintenance: Sendable {
     /// Longer than the period in which nodes warn, so that an automatic renewal precedes the warning.
     package static let renewalDays = 60

@@ -10,6 +10,9 @@ import NIOPosix
 /// Calls block dedicated threads, in one bounded pool for mail, one for Web Push and Twilio, and one for other HTTP
 /// requests. So slow webhook receivers never delay the others, and Swift's cooperative threads are never blocked. A call
 /// that gets no thread in time is not started.
+///
+/// libcurl could multiplex many calls on one thread, but a slow name resolution or the teardown of one connection could
+/// then stall all the others.
 public final class CurlTransport: OutboundTransport {
     /// How long fully sent calls may wait for their response at shutdown.
     static let gracePeriod = Duration.seconds(5)

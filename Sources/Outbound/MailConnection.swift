@@ -2,9 +2,11 @@ import CCurl
 import DomainNotifications
 import Glibc
 
-/// An SMTP connection. libcurl handles DNS, TLS, the greeting, `EHLO`, `STARTTLS` and authentication. The commands of
-/// each mail are sent directly over that connection, because libcurl's own mail API does not report whether the end of
-/// the message was written (decision 27).
+/// An SMTP connection. libcurl handles DNS, TLS, the greeting, `EHLO`, `STARTTLS` and authentication.
+///
+/// The commands of each mail are sent directly over that connection. A mail can be sent again without the risk of a
+/// duplicate only if the server cannot have received its end, and libcurl's own mail API does not report whether the
+/// end was written. `curl_easy_send` returns the number of bytes that the kernel has accepted.
 final class MailConnection {
     /// An error that makes the connection unusable.
     struct Lost: Error {

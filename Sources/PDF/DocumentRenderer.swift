@@ -4,6 +4,14 @@ import Synchronization
 
 /// Renders documents serially on a dedicated thread, because the text libraries are not thread-safe. Rejects work
 /// immediately when its short queue is full.
+///
+/// Documents contain names and titles in any script, which need bidirectional text, shaping, font fallback and line
+/// breaking. Pango lays the text out and cairo writes the file. Writing PDF without them would mean implementing all of
+/// that. A headless browser would take hundreds of megabytes and a second for each receipt, and TeX would turn user
+/// text into source code.
+///
+/// No date in a file comes from the clock, so the same document produces the same bytes, provided that the machines
+/// have the same versions of the fonts and of cairo. Emoji are embedded as images, and cannot be copied as text.
 public final class DocumentRenderer: Sendable {
     /// The process-wide instance, which is never shut down.
     public static let shared = DocumentRenderer()

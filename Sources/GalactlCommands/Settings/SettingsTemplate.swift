@@ -7,6 +7,19 @@ import FoundationEssentials
 ///     a backup ─────────────┘                             └─ backup restore-settings
 ///
 /// Only ``NodeOwnership`` has a list, so a new setting or file reaches every node without a change here.
+///
+/// Accounts and token keys are files, because they must work without a quorum, and a node that is made from an old or
+/// partial copy would accept revoked credentials. An outdated copy is therefore refused where that can be detected. A
+/// new node is checked against the cluster's public keys and the epoch of the operator's token. `setup --from` compares
+/// the accounts' epochs and the files' modification times, and has `--force` because clocks may differ. No route
+/// returns these secrets, because a stolen token would then yield the signing keys.
+///
+/// - The backup's destinations and key are shared, so that any machine can continue the backup. Root on any node can
+///   therefore read them. A machine that already runs a backup keeps its own.
+/// - A restore to one machine gives it the lost machine's own files, so clients keep their `ca.pem`. A restore to
+///   several machines makes a new authority, because the backup seldom has `ca.key`. Neither restores the services' API
+///   keys.
+/// - A drill takes no settings from the backup, so it cannot reach the payment gateway or a destination.
 struct SettingsTemplate {
     /// All settings of the source. Its own ones are the defaults for a new node.
     let source: SettingsFile

@@ -7,6 +7,10 @@ import NIOCore
 /// A stored response outlives its caller's access, and the erasure of the other people in it. It therefore holds
 /// placeholders, and a replay gets the values that its caller may read at that time. The same step overwrites the
 /// values that were stored below level 7.
+///
+/// Rewriting stored responses when access ends would not work, because they are keyed by their caller, and access ends
+/// in many ways. Nor can a replay return the order's current state: a retry must get the status and the amounts of its
+/// own commit.
 struct PrivateMembers<View: Sendable>: Sendable {
     let schema: ResponseSchema<View>
     /// The value that is stored in place of each private member, by JSON pointer.

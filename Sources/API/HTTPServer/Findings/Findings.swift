@@ -2,6 +2,10 @@ import APIRequestHandling
 import Domain
 
 /// One node's results of the checks of `galactl doctor`, except those that call a provider.
+///
+/// The set-up installs no monitoring, so each node runs the checks itself. Every warning or failure that lasts becomes
+/// an incident, except those about the operator's choices. An incident is stored, which gives one email for all nodes,
+/// and ``IncidentSender`` sends it directly if it cannot be stored.
 struct Findings: Sendable {
     let node: UInt64
     /// Whether this node has the lowest id among the nodes that are up. It then sends what only one node should send.

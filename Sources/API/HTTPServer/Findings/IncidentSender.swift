@@ -6,6 +6,9 @@ import NIOCore
 /// Sends incidents without the job queue. What it has sent is only in memory, so a restart can repeat a message.
 ///
 /// A message that was not accepted is tried again with the next call.
+///
+/// Letting the mail queue use the disk's reserve would not replace this, because the queue also stops without a
+/// majority. A node that has not read the store since its start sends nothing, because it may be a copy.
 actor IncidentSender {
     /// The minimum time between two messages about an incident that cannot be stored.
     private static let repeatInterval = Duration.days(1)

@@ -13,6 +13,16 @@ package import KVStore
 /// A page has one *fill* function, which suggests the stored values exactly as a browser sends them back untouched. The
 /// page passes that function to ``editing(_:)`` for display, and to ``PageCall/merging(_:)`` for saving. The template
 /// renders `{{>baseline}}` inside the form. Fields that the function does not fill are left alone.
+///
+/// A browser sends every field, so saving them all would revert what a colleague has saved since the page was opened.
+/// Requiring the record's version would only postpone that to the second click, and would refuse a form after unrelated
+/// changes. The merge precedes validation, so rules that span fields see the result. The write requires the state that
+/// was merged, through a version or a `CommitPrecondition`, and otherwise the merge runs again.
+///
+/// The baseline has digests, because the shown values would double a long form, and the record's old version may be
+/// collected while a page is open. The lines of a text are not merged, because nobody would have read the result, and
+/// there are no locks, because people leave pages open. Texts are compared, and not values: if `12.5` is stored as
+/// `12.50`, sending that form twice shows a conflict, unless the page uses `read(over:merging:)`.
 extension Form {
     /// What a fill function declares besides the values.
     struct MergeRules: Sendable {

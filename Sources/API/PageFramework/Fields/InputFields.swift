@@ -9,6 +9,15 @@ package import APISiteServices
 ///     }
 ///
 /// Members and errors are in the order of the declarations.
+///
+/// A body is read as assignments and applied to a blank or a stored model, so creating and changing need no types of
+/// their own. A released form keeps its fingerprint, and appends a later field only if it is filled in, because a form
+/// that is sent again after an upgrade must find its request. Responses and markup stay separate, because they have
+/// members, hints and an order of their own. The domain still validates, because its libraries are also called without
+/// HTTP.
+///
+/// Inputs whose fields depend on each other or repeat in rows, such as staff orders, guests and questions, do not use
+/// this type, because the declarations would be as long as the code that they replace.
 package struct InputFields<Model>: Sendable {
     private var fields: [any AnyInputField<Model>]
 

@@ -6,6 +6,9 @@ package import Hummingbird
 /// Aborting a chunked response is not enough: some proxies, such as Caddy before 2.8, end it cleanly for their client.
 /// A body of unknown length is therefore produced before the head is sent, and its errors become error responses.
 /// It may be produced twice (see ``BodySpool``), so it must have no side effects, and should read from one snapshot.
+///
+/// If the second pass has another length, the response fails before its last byte. That can happen to the guest list,
+/// which is not read from one snapshot.
 package struct ResponseFraming: RouterMiddleware {
     package typealias Context = APIContext
 

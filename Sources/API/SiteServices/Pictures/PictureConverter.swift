@@ -12,6 +12,9 @@ package struct ConvertedPicture: Sendable {
 ///
 /// The upload itself is never stored or served. The checks run from the cheapest to the costliest: the size, the
 /// signature, the dimensions in the header, and only then the pixels.
+///
+/// libvips runs as a child process with limits, so that no picture can crash a node that holds replicas. It runs as the
+/// node's user, so this does not protect against code execution.
 package struct PictureConverter: Sendable {
     package static let shared = PictureConverter()
 

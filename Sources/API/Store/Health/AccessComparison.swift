@@ -6,6 +6,12 @@ import ServiceLifecycle
 /// Finds nodes that differ in who can log in. Each node stores its ``AccessSettings`` when they change, and compares
 /// its own with those of the other running nodes. A difference is a warning of `galactl doctor`; nothing is refused or
 /// synchronized.
+///
+/// A node with an old copy of the files accepts what the others have revoked. The nodes compare by themselves, because
+/// nobody may run `doctor`, and the node that differs may refuse its token. They do not adopt the majority's files,
+/// because the majority is outdated during a rotation, and the secrets would have to be in the store. The check shows
+/// which nodes agree, and no digest. Nothing is compared without a majority, and equal passwords with different salts
+/// count as different.
 package struct AccessComparison: Service {
     private let database: Database
     private let inspector: any ClusterInspector

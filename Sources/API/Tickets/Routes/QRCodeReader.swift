@@ -4,6 +4,8 @@ import ChildProcesses
 import HTTPTypes
 
 /// Finds QR codes in a camera frame with ZBar, for browsers that have no `BarcodeDetector`.
+///
+/// `zbarimg` runs as a child process with limits, so that no picture can crash a node that holds replicas.
 package struct QRCodeReader: Sendable {
     package static let shared = QRCodeReader()
     package static let notInstalled = ProblemKind("no-scanner", 503, "This node cannot read codes from pictures.")
