@@ -18,6 +18,21 @@ import KVStore
 /// credit for the body, the key's turn, credit for the response, admission, memory for reads, a page's turn. During an
 /// outage, a call fails if no other call has succeeded during its long wait, because the timeouts would otherwise add
 /// up.
+///
+/// On each node, each namespace has its own queues of calls, which admit this much at a time:
+///
+/// - 1,024 calls or 16 MiB, apart from watches and renewals.
+/// - 48 MiB of puts and transactions above 64 KiB. The others wait in their clients, so small calls do not queue for
+///   the memory of large ones.
+/// - 32 MiB of keys and values in responses above 16 KiB. A longer list in key order through gRPC counts as about
+///   2 MiB.
+/// - 12 ranges of several keys, which take turns after each MiB.
+/// - One of the transactions that read and write the same key or range. It is retried for up to a minute while the
+///   transactions of other nodes win. Contenders for a lock do not conflict.
+///
+/// A waiting request keeps about its first 64 KiB in the namespace's memory. Over HTTP/1.1, a body that has waited for
+/// 30 seconds gets 408. A client that stops reading large responses can delay its namespace's other large responses for
+/// 30 seconds.
 package final class EtcdAPI: Sendable {
     /// The head of a request, as far as it matters.
     struct Call: Sendable {

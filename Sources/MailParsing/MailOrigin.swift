@@ -3,6 +3,8 @@
 /// A mailbox rule that redirects a person's email may add `Resent-From` and `Auto-Submitted: auto-generated` to it. If
 /// nothing else shows that a program wrote it, the email is *redirected*. It reopens its case and notifies the agents,
 /// but gets no acknowledgement, and is held beyond the limit on automatic emails.
+///
+/// An agent's redirected reply is held if it has neither the marker of the quotation nor `#note`.
 struct MailOrigin {
     private let root: MIMEEntity
     private let address: String

@@ -3,6 +3,12 @@ import KVService
 import KVStore
 
 /// etcd's Election service. An election is a lock whose keys have values: see ``Contest``.
+///
+/// - A repeated Campaign always writes its key, so observers may see the same value twice, and its header has the
+///   revision of that write.
+/// - Proclaim never creates a key, even with `rev` 0.
+/// - As in etcd, rejections such as "election: no leader" have code 2, and status 500 in JSON. Gala's metrics and logs
+///   count them as 409.
 extension EtcdAPI {
     func campaign(_ call: Call, _ body: Body) async throws -> Answer {
         let (name, number, value) = try body.read {

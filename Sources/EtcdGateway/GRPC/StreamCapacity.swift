@@ -4,6 +4,9 @@ import APIRequestHandling
 ///
 /// A client silently queues the calls beyond the limit. That suits a burst of short calls, but Rust's and Java's clients
 /// open a stream for each watch. So the limit grows with the long-lived streams, and the namespace's memory bounds them.
+///
+/// If a client on gRPC's C core, such as Python's, opens over 500 streams at once, the remaining streams start when
+/// another call begins or ends.
 struct StreamCapacity {
     private static let step = 100
     /// The step once the long-lived streams fill the first limit. gRPC's C core applies a new limit only when a call begins

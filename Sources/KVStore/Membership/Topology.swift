@@ -9,6 +9,17 @@ package import Raft
 ///     cluster record │ count │ (number │ node record) … │ count │ (partition │ group record) … │ later fields
 ///
 ///     later field 1   the ``PartitionChangeRecord``, once there has been a split or merge
+///
+/// These rules keep a change of replicas safe:
+///
+/// - A group never admits a retired id again, because a replica that has forgotten its votes could elect a leader that
+///   lacks committed entries.
+/// - A replica is destroyed only when its id has left the record, which happens once the group has retired it and that
+///   configuration is settled.
+/// - A leader confirms the topology by a linearizable read before its first change, so that it never undoes its
+///   predecessor's work.
+/// - A learner becomes a voter only once it has caught up. A leaving node's meta replica goes last, because a leader
+///   needs it for timestamps.
 package struct Topology: Hashable, Sendable {
     var cluster: ClusterRecord
     /// Ascending by number, including the nodes that are gone.

@@ -2,6 +2,11 @@ import KVStore
 
 /// The faults of one run. Each seed draws its own mix, so that rare faults occur in all combinations (swarm testing,
 /// Groce et al. 2012). Each duration is the mean interval between faults of that kind; nil disables it.
+///
+/// Four in ten of the services' seeds have no faults, because otherwise few requests would reach late steps such as
+/// refunds. In a third of the seeds, and in all from 1,000,000 on, rows leave the cache at random, and some reads take
+/// up to 400 ms. In half of those seeds, a restarted node's disk completes only 50 reads a second for up to eight
+/// seconds.
 struct FaultPlan {
     var kill: Duration?
     var powerLoss: Duration?
