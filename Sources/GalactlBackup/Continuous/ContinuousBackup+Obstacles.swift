@@ -2,6 +2,9 @@ import Crypto
 
 /// A backup is verified only if it can replace the machine: it is readable, the key file opens it, and it has the
 /// present settings. An obstacle to that is reported to the cluster, but never stops the checkpoints.
+///
+/// The backup does not switch to a changed key by itself, because the copy of the key that is kept elsewhere would no
+/// longer open it.
 extension ContinuousBackup {
     /// The first one that exists is reported.
     enum Obstacle: CaseIterable {

@@ -10,6 +10,9 @@ import ServiceLifecycle
 /// such an image from a machine that was off: its history is ahead of the image, and its first report then holds all
 /// outbound calls until an admin or an operator releases them (see `Effects`). The delay is limited, because a failed
 /// backup must not stop the site's mail.
+///
+/// A lost payment can also reveal an old image, but it holds no calls, because the hold would silence the incident that
+/// reports it.
 package struct DiskImageGuard: Service {
     /// If the newest checkpoint is older than this at startup, the data may be an image. An ordinary restart takes
     /// less.

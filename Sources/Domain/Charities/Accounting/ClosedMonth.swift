@@ -4,6 +4,15 @@ import KVStore
 /// A *closing*, which closes all days after the previous closing up to the end of a month. The record never changes.
 ///
 /// It holds everything that the export of those days depends on, apart from the lines.
+///
+/// A closed month must export the same bytes for ever. Ledger entries never change, and belong to a month by their
+/// commit timestamps. Offline gifts are backdated, voided and removed, and names and time zones change. The closing
+/// therefore stores the time zone, the events' names and the account codes, and a gift's lines are *copied on write*:
+/// the transaction that changes a gift of a closed month stores its lines as a ``Booking``, and adds the difference on
+/// the first open day. Lines name no person, so merging or erasing a donor changes no export.
+///
+/// Copying all lines at the closing would store the money twice, and need a job during which the month is half closed.
+/// Refusing changes to closed months is not possible either, because a late cheque needs its true date on the receipt.
 package struct ClosedMonth: DatedRecord, Hashable {
     package let lastDay: CalendarDate
     package let closedAt: Instant

@@ -10,6 +10,8 @@ import KVStore
 ///
 /// Only an order that was ongoing at level 8 or above (``endsOnlyByHand``) can wait in this way. A *trusted seller* is
 /// the site's own charity.
+///
+/// Closing such an order and reopening it later would withdraw a final status that webhooks have already published.
 extension Order {
     /// Whether the order waits for a manager to state its minutes. Nobody can pay it, and it is not a debt of its
     /// requester.

@@ -2,6 +2,8 @@ import DomainCore
 import DomainNotifications
 
 /// What a donor's record said before an import changed it. A record keeps its last ``maxCount`` revisions.
+///
+/// The revisions are stored with the donor and not with the import, so that deleting the donor deletes them.
 struct DonorRevision: Record, Hashable {
     fileprivate static let maxCount = 8
 

@@ -4,6 +4,10 @@ package import DomainCore
 ///
 /// The memo holds ids and amounts, and no name, address or message. Anybody with access to the gateway's dashboard can
 /// edit it, so code that decodes ``details`` must validate them.
+///
+/// After a restore, the gateway is the only record of the latest card payments. The details are encoded together,
+/// because a gift can have 100 causes, and Stripe allows only 50 metadata values. Whoever can read the metadata can
+/// decode the user id of an anonymous donor.
 package struct ChargeMemo: Record, Hashable {
     /// The length of one metadata value. Stripe allows 50 values of 500 characters. A gift to 100 causes needs eight.
     private static let partLength = 500

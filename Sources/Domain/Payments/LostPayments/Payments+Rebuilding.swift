@@ -14,6 +14,9 @@ import KVStore
 ///
 /// A recurring gift lists its customer's charges before it is charged after a loss. Before it saves a card under a new
 /// customer, it reads the account's new transactions instead.
+///
+/// Tickets are rebuilt as an expired hold, which a late payment renews. If their places have been resold, the charge is
+/// not refunded automatically, because the organizer may prefer to add a seat.
 extension Payments {
     private static let rebuiltSource = "rebuilt"
 

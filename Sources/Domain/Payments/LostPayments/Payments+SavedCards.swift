@@ -5,6 +5,10 @@ import KVStore
 ///
 /// The query lists the intents of the card's customer. Stripe's search would not do, because it may lag, and neither
 /// would its idempotency keys, which last only a day.
+///
+/// Every renewal makes the query, whether or not a loss is known, because a node that starts from an old disk image
+/// does not know what it lacks. It does so before its payment begins and again before its intent is created, because a
+/// backup may fall between the two. Two clusters that run at once can still both charge a date within the same second.
 extension Payments {
     /// Rebuilds the lost payments of a saved card, back to the latest charge that the store knows.
     ///

@@ -7,6 +7,9 @@ import KVStore
 ///
 /// Both decisions read and write the charge's ``UnmatchedIntent`` or ``RebuiltCharge``, so only one takes effect. The
 /// caller checks permissions. A charge's `id` is the gateway's id of its intent.
+///
+/// An assignment is a rebuild with another purchase: it reverses the booking to `suspense` and makes a real gift. A
+/// plain transfer would have no receipt, and a later chargeback would not find it.
 extension Reconciliation {
     /// Turns an unmatched charge into an anonymous gift, with a payment that later refunds and disputes find.
     /// Idempotent.

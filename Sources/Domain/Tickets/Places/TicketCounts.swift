@@ -8,6 +8,8 @@ package import KVStore
 /// migration sets that field in the tickets that were sold below level 3, but it may have missed one that a node sold
 /// before it learned of that level. The counters are complete exactly when their total equals the number of sold
 /// places. Otherwise, readers count the missing tickets themselves.
+///
+/// Tickets are not counted from the ledger, as money is, because free tickets have no ledger entry.
 package struct TicketCounts: Hashable, Sendable {
     /// The number of tickets that occupy a place. It includes complimentary tickets, and tickets that were refunded
     /// after they were used.
