@@ -228,10 +228,10 @@ def show(name, results, markdown):
     """Prints what became of a set's mutations."""
     if markdown:
         where, line = ("first failing seed", "---:") if SETS[name].seeds else ("found in", "---")
-        print(f"\n{name}\n\n| mutation | what it breaks | {where} |\n| --- | --- | {line} |")
+        print(f"\n{name}\n\n| mutation | {where} |\n| --- | {line} |")
         for patch, result in results:
             seed = result.seed if result.verdict == "caught" else f"**{result.verdict}**"
-            print(f"| `{patch.stem}` | {prose(patch)} | {seed} |")
+            print(f"| `{patch.stem}` | {seed} |")
         return
     width = max(len(patch.stem) for patch, _ in results)
     print(f"\n{name}")
