@@ -5,6 +5,11 @@ public import Raft
 ///     local leader  ──▶ propose ──▶ result
 ///     remote leader ──▶ forward ──▶ result, or no response: resend with the same id
 ///     no leader     ──▶ retry on the next tick
+///
+/// A node accepts a command if it has a replica or knows the leader. It proposes the command locally or forwards it,
+/// and retries under the same id until the outcome is known or the deadline expires. A *refused* command had no effect
+/// and never will; an *unknown* outcome could not be determined in time. A forwarded command never counts as refused,
+/// because the network may have duplicated it.
 extension StoreLoop {
     /// Runs a command, retrying until its outcome is known or the timeout expires. `reply` is called once, unless the
     /// loop fails first.
