@@ -35,10 +35,10 @@ struct ReportScheduleRoutes: SimpleRouteGroup {
                 "Creates a schedule. For the organization's managers and owners.",
                 details: """
                     A report also lists the offline payments, bounces and refunds that belong to the schedule's \
-                    earlier periods, but were recorded after their report. Each is listed once, with its own date. \
-                    This applies to queries that use `:from` on `books`, `sales`, `all_gifts`, `all_donations`, \
-                    `all_sales` or `all_refunds`. An entry that is recorded less than a minute before a report is left \
-                    to the next one.
+                    earlier periods, but were recorded or moved there after their report. Each is listed once, with \
+                    its own date. This applies to queries that use `:from` on `books`, `sales`, `all_gifts`, \
+                    `all_donations`, `all_sales` or `all_refunds`. An entry that is recorded less than a minute before \
+                    a report is left to the next one.
                     """,
                 for: .users,
                 key: .optional,

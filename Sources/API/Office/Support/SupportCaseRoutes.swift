@@ -129,6 +129,13 @@ struct SupportCaseRoutes: PlatformRouteGroup {
                     A requester's message reopens a pending or closed case. An agent's visible message assigns an \
                     unassigned case to them, unless it is closed. An agent should send `seenRequesterId` or \
                     `seenRequesterAddress`, so that their answer is refused if the case has got another requester.
+
+                    A mailed answer has the case's subject and the agent's name. A requester without an account gets \
+                    it in the language in which they asked, or that of their first mail's `Content-Language`. Its \
+                    files are attached up to 7 MB in all, and further files are linked. In `mailStatus`, `sent` means \
+                    only that the mail server accepted it. `blocked` means that an earlier mail has bounced; a new \
+                    mail from that address lifts the block. An answer that is not delivered is not sent again. It \
+                    notifies the agents, and reopens the case unless it was `blocked` for a user.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,
@@ -226,7 +233,10 @@ struct SupportCaseRoutes: PlatformRouteGroup {
             Route(
                 .put("/v1/support/cases/{case}/requester"),
                 "Gives a case to another requester.",
-                details: "For agents. A case that a user raised stays theirs.",
+                details: """
+                    For agents. A case that a user raised stays theirs. The new requester reads all visible messages. \
+                    The requester can be changed 20 times, or 19 for a logged call.
+                    """,
                 for: .users(foreign: 404),
                 body: SupportSchemas.requester,
                 reply: .value(SupportSchemas.supportCase),
