@@ -217,7 +217,7 @@ let programs: [Target] = [
         "GalaServer",
         in: "Sources/Server",
         [
-            "API", "BuildInfo", "EtcdGateway", "GalaNode", "IDGen", "Outbound", "PaymentSandbox",
+            "API", "BuildInfo", "EtcdGateway", "GalaNode", "IDGen", "MailParsing", "Outbound", "PaymentSandbox",
             .argumentParser, .unixSignals,
         ]
     ),
@@ -310,7 +310,7 @@ let tests: [Target] = [
     ),
     .tests("Node", ["GalaNode"]),
     .tests("IDGen", ["IDGen", "ModelStore"]),
-    .tests("Domain", ["DomainHarness"]),
+    .tests("Domain", ["DomainHarness", "MailParsing"]),
     .tests("DomainSimulation", ["DomainSimulation", "SimulationTestSupport", "TestTier"]),
     .tests("MailParsing", ["MailParsing", "Raft"], exclude: ["Fixtures"]),
     .tests("PDF", ["CQREncode", "PDF"]),

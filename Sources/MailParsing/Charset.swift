@@ -13,15 +13,20 @@ enum Charset {
 
     /// Returns the text with LF at the ends of lines. Call it only inside ``MIMEEntity/withParsed(_:_:)``.
     static func text(_ bytes: ArraySlice<UInt8>, labelled label: String?) -> String {
-        let label = label ?? ""
-        let converted = doubtful.contains(label) ? nil : utf8(bytes, from: supersets[label] ?? label)
         var lines: [UInt8] = []
         var previous: UInt8 = 0
-        for byte in converted ?? guessed(bytes) {
+        for byte in utf8(bytes, labelled: label) {
             if byte == 13 { lines.append(10) } else if byte != 0, byte != 10 || previous != 13 { lines.append(byte) }
             previous = byte
         }
         return String(decoding: lines.dropFirst(lines.starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0), as: UTF8.self)
+    }
+
+    /// Converts the text and changes nothing else. Call it only inside ``MIMEEntity/withParsed(_:_:)``.
+    static func utf8(_ bytes: ArraySlice<UInt8>, labelled label: String?) -> [UInt8] {
+        let label = label ?? ""
+        let converted = doubtful.contains(label) ? nil : utf8(bytes, from: supersets[label] ?? label)
+        return converted ?? guessed(bytes)
     }
 
     /// Text in Windows-1252 hardly ever contains a valid UTF-8 sequence.

@@ -3,6 +3,8 @@ import Synchronization
 
 /// A mail or one of its parts, as GMime parsed it. It is valid only inside ``withParsed(_:_:)``.
 struct MIMEEntity {
+    private typealias Field = UnsafeMutablePointer<GMimeHeader>
+
     /// GMime's address parser is recursive, so it gets only the beginning of a long field.
     private static let fieldBytesLimit = 8 << 10
 
@@ -43,14 +45,18 @@ struct MIMEEntity {
 
     // MARK: Header
 
-    /// Returns the first field of a name, unfolded and decoded (RFC 2047).
-    func header(_ name: String) -> String? {
-        guard let value = repairedHeader(name), let text = g_mime_utils_header_decode_text(nil, value.cString) else {
-            return g_mime_object_get_header(object, name).map { String(cString: $0) }
+    /// All fields in their order, unfolded and decoded (RFC 2047).
+    var fields: [MailPart.Field] {
+        let list = g_mime_object_get_header_list(object)
+        return (0..<g_mime_header_list_get_count(list)).compactMap { index in
+            guard let field = g_mime_header_list_get_header_at(list, index), let name = g_mime_header_get_name(field)
+            else { return nil }
+            return MailPart.Field(name: String(cString: name), value: Self.decodedValue(of: field) ?? "")
         }
-        defer { g_free(text) }
-        return String(String(cString: text).withoutOuterSpace)
     }
+
+    /// Returns the first field of a name, unfolded and decoded (RFC 2047).
+    func header(_ name: String) -> String? { field(name).flatMap(Self.decodedValue) }
 
     /// Returns all fields of a name, not decoded.
     func headers(_ name: String) -> [String] {
@@ -64,18 +70,30 @@ struct MIMEEntity {
         }
     }
 
+    private func field(_ name: String) -> Field? {
+        g_mime_header_list_get_header(g_mime_object_get_header_list(object), name)
+    }
+
+    private func repairedHeader(_ name: String) -> [UInt8]? { field(name).flatMap(Self.repairedValue) }
+
+    private func rawHeader(_ name: String) -> [UInt8]? { field(name).flatMap(Self.rawValue) }
+
+    private static func decodedValue(of field: Field) -> String? {
+        guard let value = repairedValue(of: field), let text = g_mime_utils_header_decode_text(nil, value.cString)
+        else { return g_mime_header_get_value(field).map { String(cString: $0) } }
+        defer { g_free(text) }
+        return String(String(cString: text).withoutOuterSpace)
+    }
+
     /// Returns an unfolded field if GMime would decode only a part of it as it is.
-    private func repairedHeader(_ name: String) -> [UInt8]? {
-        rawHeader(name).flatMap {
-            EncodedWords.repaired($0.prefix(Self.fieldBytesLimit).filter { $0 != 10 && $0 != 13 })
+    private static func repairedValue(of field: Field) -> [UInt8]? {
+        rawValue(of: field).flatMap {
+            EncodedWords.repaired($0.prefix(fieldBytesLimit).filter { $0 != 10 && $0 != 13 })
         }
     }
 
-    private func rawHeader(_ name: String) -> [UInt8]? {
-        guard let field = g_mime_header_list_get_header(g_mime_object_get_header_list(object), name),
-            let value = g_mime_header_get_raw_value(field)
-        else { return nil }
-        return Array(UnsafeRawBufferPointer(start: value, count: strlen(value)))
+    private static func rawValue(of field: Field) -> [UInt8]? {
+        g_mime_header_get_raw_value(field).map { Array(UnsafeRawBufferPointer(start: $0, count: strlen($0))) }
     }
 
     /// Returns the mailboxes of an address field, including those in groups. Domains are in their ASCII form.

@@ -43,7 +43,7 @@ import Testing
 
     @Test func aLinkWithEntitiesIsMaskedInTheText() async throws {
         let html = "Content-Type: text/html\n\n&#x2F;rsvps&#x2F;" + String(repeating: "a", count: 42)
-        let mail = try require(try await MailParser.shared.parse(Array(html.utf8), masking: { _ in false })).mail
+        let mail = try await MailParser.shared.parse(Array(html.utf8), masking: { _ in false }).mail
         expectEqual(mail.text, "/rsvps/" + String(repeating: "x", count: 42))
         expectEqual(mail.reply.text, mail.text)
     }
@@ -58,7 +58,7 @@ import Testing
             return header + "Content-Transfer-Encoding: base64\n\n" + Self.base64(body)
         }
         let bytes = Array(mail(secret).utf8)
-        let parsed = try require(try await MailParser.shared.parse(bytes, masking: { $0 == secret }))
+        let parsed = try await MailParser.shared.parse(bytes, masking: { $0 == secret })
         expectEqual(String(decoding: parsed.original, as: UTF8.self), mail(String(repeating: "x", count: 42)))
         expectEqual(parsed.mail.recipients, ["gala+\(secret)@example.org"])
     }

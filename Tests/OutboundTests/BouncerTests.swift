@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import MailParsing
 import TestAssertions
 import Testing
 
@@ -17,10 +18,10 @@ import Testing
     )
 
     @Test func theReportHasAMailServersFormat() throws {
-        let report = try require(BounceReport(Bouncer.report(Self.mail, "bounce@example.org")))
-        expect(report.isUnknownMailbox)
+        let report = try require(DeliveryReport(Bouncer.report(Self.mail, "bounce@example.org")))
+        expect(BounceReport(failure: report.failure, proof: report.proof).isUnknownMailbox)
         expectEqual(report.proof, "abc")
-        expectEqual(report.reason, "5.1.1 smtp; 550 5.1.1 no such mailbox")
+        expectEqual(report.failure, "5.1.1 smtp; 550 5.1.1 no such mailbox")
         expect(Bouncer.isDead("BOUNCE+1@example.org"))
         expect(!Bouncer.isDead("ada+bounce@example.org"))
     }
@@ -41,7 +42,7 @@ import Testing
         let seen = node.seen.received
         expectPrefix(seen, "POST /v1/inbound HTTP/1.1\r\n")
         let end = try require(seen.firstRange(of: "\r\n\r\n"))
-        let fields = MailPart(Array(seen[..<end.lowerBound].utf8)[...])
+        let fields = MailPart(headerOf: Array(seen.drop { !$0.isNewline }.dropFirst().utf8))
         let signature = try require(fields.value("Gala-Signature"))
         let now = Int64(Date().timeIntervalSince1970)
         let body = Array(seen[end.upperBound...].utf8)

@@ -1,5 +1,5 @@
-import Domain
 import FoundationEssentials
+import MailParsing
 
 /// An outbox item with its decoded content, as served in JSON and HTML.
 struct OutboxEntry: Encodable {
@@ -33,10 +33,13 @@ struct OutboxEntry: Encodable {
             links = []
             return
         }
-        let mail = MailContent(content)
-        headers = Dictionary(mail.headers.map { ($0.name.lowercased(), $0.value) }) { $0 + "\n" + $1 }
-        text = mail.text
-        links = mail.links
+        let mail = MailPart(content)
+        headers = Dictionary(mail.fields.map { ($0.name.lowercased(), $0.value) }) { $0 + "\n" + $1 }
+        let texts = mail.leaves.filter { !$0.isAttachment && !$0.text.isEmpty }
+        let plain = texts.first { $0.mediaType != "text/html" }?.text
+        let html = texts.first { $0.mediaType == "text/html" }?.text ?? ""
+        text = plain ?? MailLinks.withoutTags(html)
+        links = MailLinks.find(text: plain ?? "", html: html)
     }
 }
 

@@ -1,3 +1,4 @@
+import MailParsing
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
@@ -137,7 +138,7 @@ private final class SMTPHandler: ChannelInboundHandler {
 
     private func keep(_ mail: SMTPSession.Mail, _ context: ChannelHandlerContext) {
         let kept = threads.runIfActive(eventLoop: context.eventLoop) { [outbox] in
-            let subject = MailContent.subject(of: mail.source)
+            let subject = MailPart(headerOf: mail.source).value("Subject")
             let details = OutboxItem.Details(kind: .mail, from: mail.sender, to: mail.recipients, subject: subject)
             _ = try outbox.keep(details, mail.source)
         }

@@ -1,5 +1,6 @@
 import Domain
 import HTTPTypes
+import MailParsing
 import TestAssertions
 import Testing
 
@@ -64,7 +65,7 @@ import Testing
                 expectContains(mail.firstText, text)
             }
             expectEqual(mail.attachedFiles.map(\.isPDF), [true])
-            expectEqual(mail.attachedFiles.first?.type.parameters["name"], "receipt-\(donation).pdf")
+            expectEqual(mail.attachedFiles.first?.fileName, "receipt-\(donation).pdf")
         }
     }
 

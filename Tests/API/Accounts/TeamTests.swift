@@ -22,7 +22,7 @@ import Testing
             let carl = try await scene.client.user("carl")
             let token = try await Self.invite("member", scene)
             let mail = try require(try await scene.mails("team-invitation", to: "berta").first)
-            expectContains(mail.firstText, "/invitation?code=3D\(token)")
+            expectContains(mail.firstText, "/invitation?code=\(token)")
             expectContains(mail.firstText, "as door staff")
 
             let browser = try await scene.browser(berta)

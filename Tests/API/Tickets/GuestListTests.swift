@@ -2,6 +2,7 @@ import ChildProcesses
 import Domain
 import HTTPTypes
 import KVStore
+import MailParsing
 import ModelStore
 import TestAssertions
 import Testing
@@ -91,10 +92,10 @@ import Testing
         }
     }
 
-    /// Decodes an attachment and passes it through a shell pipeline.
+    /// Passes an attachment through a shell pipeline.
     private static func output(of pipeline: String, for part: MailPart) async throws -> String {
         let process = ChildProcess(memoryBytes: 2 << 30, seconds: 120, outputBytes: 1 << 20)
-        let (status, output) = try await process.run(["sh", "-c", "base64 -di | " + pipeline], input: part.body)
+        let (status, output) = try await process.run(["sh", "-c", pipeline], input: part.content[...])
         expectEqual(status, 0, "\(pipeline)")
         return String(decoding: output, as: UTF8.self)
     }
@@ -106,7 +107,7 @@ import Testing
             for text in ["Saturday 20 September 2031, 18:00 (Europe/Berlin)", "Old Mill", "/reservations/"] {
                 expectContains(mail.firstText, text)
             }
-            let calendar = try require(mail.attachedFiles.first { $0.type.name == "text/calendar" })
+            let calendar = try require(mail.attachedFiles.first { $0.mediaType == "text/calendar" })
             let entry = try await Self.output(of: "cat", for: calendar)
             expectContains(entry, "DTSTART:20310920T160000Z")
             expectContains(entry, #"SUMMARY:Soup\, bread"#)

@@ -1,5 +1,6 @@
 import Domain
 import KVStore
+import MailParsing
 import ModelStore
 import TestAssertions
 import Testing
@@ -163,7 +164,7 @@ import Testing
     /// Mail that is piped to a program has bare line feeds. The proof directly precedes a boundary.
     @Test func linesMayEndWithoutCarriageReturns() async throws {
         let welcomed = try await WelcomeFixture()
-        let proof = try require(MailPart(Array(welcomed.mail.utf8)[...]).value(Bounces.proofField))
+        let proof = try require(MailPart(Array(welcomed.mail.utf8)).value(Bounces.proofField))
         let report = Self.report("Gala-Proof: \(proof)", type: "text/rfc822-headers")
         expect(try await welcomed.take(report.replacing("\r\n", with: "\n")))
     }
@@ -250,15 +251,15 @@ import Testing
 
     @Test func ordinaryAndMalformedMailsAreNotReports() async throws {
         let welcomed = try await WelcomeFixture()
-        expectNil(BounceReport(Array(welcomed.mail.utf8)))
-        expectNil(BounceReport([]))
+        expectNil(DeliveryReport(Array(welcomed.mail.utf8)))
+        expectNil(DeliveryReport([]))
         let report = Array(Self.report(welcomed.mail).utf8)
-        expect(BounceReport(report) != nil)
+        expect(DeliveryReport(report) != nil)
         // Truncated reports, which lose each boundary in turn.
-        for length in stride(from: 0, to: report.count, by: 7) { _ = BounceReport(Array(report[..<length])) }
+        for length in stride(from: 0, to: report.count, by: 7) { _ = DeliveryReport(Array(report[..<length])) }
         let nested = (0..<300).reduce("x") { inner, _ in
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\(inner)\r\n--b--\r\n"
         }
-        expectNil(BounceReport(Array(nested.utf8)))
+        expectNil(DeliveryReport(Array(nested.utf8)))
     }
 }

@@ -1,6 +1,7 @@
 import Domain
 import DomainHarness
 import KVStore
+import MailParsing
 import ModelStore
 import TestAssertions
 import Testing
@@ -213,7 +214,7 @@ import Testing
             try await scene.organizations.remove(former, from: scene.organization, scene.founder)
         }
         try await world.runJobs()
-        let mails = world.outside.mails.filter { MailPart($0.message[...]).value("Gala-Notice") == "report-ready" }
+        let mails = world.outside.mails.filter { MailPart($0.message).value("Gala-Notice") == "report-ready" }
         expectEqual(mails.map(\.recipient), ["user4@example.org"])
         await expectThrows(DomainError.notFound) { try await world.reports.file(of: report, for: former) }
     }
@@ -262,7 +263,7 @@ import Testing
             expectEqual(schedule.pauseReason, .ownerLeft)
             expectEqual(schedule.owner, world.owner)
         }
-        let notices = world.outside.mails.map { MailPart($0.message[...]).value("Gala-Notice") }
+        let notices = world.outside.mails.map { MailPart($0.message).value("Gala-Notice") }
         expectEqual(notices.count { $0 == "report-schedules-paused" }, 1)
 
         var change = ReportSchedules.Change()

@@ -73,10 +73,7 @@ extension ParsedMail {
         _ bytes: [UInt8],
         for support: SupportInbound
     ) async throws -> (mail: ParsedMail, original: [UInt8]) {
-        guard let received = try await MailParser.shared.parse(bytes, masking: support.isAgentToken) else {
-            throw Problem.overloaded("Too many mails are waiting to be read.")
-        }
-        return received
+        try await MailParser.withShared { try await $0.parse(bytes, masking: support.isAgentToken) }
     }
 
     /// Whether this delivery report returns a message of a support case. Agents must not see other reports, which may

@@ -107,7 +107,7 @@ struct InboundRoutes: PlatformRouteGroup {
 
     private func take(mail bytes: [UInt8]) async throws -> Outcome {
         // A delivery report has the header of the bounced email near its beginning.
-        let isBounce = try await bounces.take(Array(bytes.prefix(Self.smallBytesLimit)))
+        let isBounce = try await bounces.take(mail: Array(bytes.prefix(Self.smallBytesLimit)))
         var outcome = Outcome(result: isBounce ? .bounced : .ignored)
         // Parse the email even if it had a bounce, because a person may have attached that bounce to a question.
         let (mail, original) = try await ParsedMail.receiving(bytes, for: support)

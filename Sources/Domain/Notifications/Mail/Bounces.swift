@@ -23,16 +23,15 @@ public struct Bounces: Sendable {
         mailTokens = MailTokens(settings, secrets: secrets)
     }
 
-    /// Processes an email that was sent to the cluster. Idempotent.
+    /// Processes a report that was sent to the cluster. Idempotent.
     ///
     /// A report of an unknown mailbox marks the address as bounced, and a complaint stops optional email to it. A
     /// report of any other failure changes only the fate of a tracked email.
     ///
-    /// - Returns: Whether the email is a complaint or a report of an unknown mailbox, with a valid proof.
+    /// - Returns: Whether the report is a complaint or names an unknown mailbox, and has a valid proof.
     /// - Throws: ``TransactionError``.
-    public func take(_ mail: [UInt8]) async throws -> Bool {
-        guard let report = BounceReport(mail) else { return false }
-        return try await services.database.transact { txn in
+    package func take(_ report: BounceReport) async throws -> Bool {
+        try await services.database.transact { txn in
             var proof = BounceProof(report.proof, mailTokens)
             if proof == nil { proof = try await txn.earlierProof(report.proof, tokens, mailTokens) }
             guard let proof else { return false }

@@ -475,7 +475,7 @@ import Testing
             ]
             let platform = scene.server.platform
             let bounces = platform.notifications.bounces
-            expect(try await bounces.take(Array(report.joined(separator: "\r\n").utf8)))
+            expect(try await bounces.take(mail: Array(report.joined(separator: "\r\n").utf8)))
             let link = try await scene.signInLink()
             expect(try await bounces.isBlocked(Self.old, in: platform.services.database.snapshot()))
             _ = try await scene.token(of: link)

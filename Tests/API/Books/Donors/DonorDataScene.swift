@@ -109,7 +109,7 @@ struct DonorDataScene {
         let sent = world.sentMails.count
         _ = try await world.client.send(.post, "/v1/guests/sign-in-links", body: #"{"email": "\#(email)"}"#)
         try await world.runJobs()
-        let text = try require(world.sentMails.dropFirst(sent).last).firstText.replacing("=3D", with: "=")
+        let text = try require(world.sentMails.dropFirst(sent).last).firstText
         let link = try require(text.firstMatch(of: #//guest/sign-in\?token=\w+/#), "\(text)").output
         let browser = Browser(world.client.client)
         _ = try await browser.send(browser.open(String(link)).form())

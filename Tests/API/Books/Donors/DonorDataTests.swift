@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import MailParsing
 import ModelStore
 import TestAssertions
 import Testing
@@ -170,7 +171,7 @@ import Testing
             expectEqual(world.sentMails(after: sent).map(\.recipient), ["new@example.org"])
             for mail in world.sentMails(after: sent) {
                 expectEqual(mail.content.value("Gala-Notice"), "recurring-gift-ended")
-                String(decoding: mail.content.body, as: UTF8.self).expect(lacks: "/guest", "/me/")
+                mail.content.leaves.map(\.text).joined().expect(lacks: "/guest", "/me/")
             }
             func expectNothingOfTheEarlierGifts() async throws {
                 try await formerMailbox.open("/guest/data/export.json").text

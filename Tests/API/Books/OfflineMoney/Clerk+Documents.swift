@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import MailParsing
 import TestAssertions
 import Testing
 
@@ -84,7 +85,7 @@ extension Clerk {
                 documents.recipients[number, default: []].insert(reader)
             }
             guard mail.content.value("Gala-Notice")?.hasSuffix("-cancelled") == true else { continue }
-            for number in Self.numbers(in: mail.content.decodedSubject) {
+            for number in Self.numbers(in: mail.content.value("Subject")) {
                 documents.notified[number, default: []].insert(reader)
             }
         }

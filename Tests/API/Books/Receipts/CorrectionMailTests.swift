@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import KVStore
+import MailParsing
 import ModelStore
 import PaymentSandbox
 import TestAssertions
@@ -13,7 +14,7 @@ import Testing
 
 @Suite struct CorrectionMailTests {
     private func subjects(to name: String, _ world: CharityScene) async throws -> [String] {
-        try await world.mails("receipt-cancelled", to: name).map(\.decodedSubject)
+        try await world.mails("receipt-cancelled", to: name).map { $0.value("Subject") ?? "" }
     }
 
     @Test func oneCorrectionSendsOneMailForTheReceiptAndTheStatement() async throws {

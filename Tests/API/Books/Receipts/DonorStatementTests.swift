@@ -1,6 +1,7 @@
 import Domain
 import HTTPTypes
 import KVStore
+import MailParsing
 import ModelStore
 import TestAssertions
 import Testing

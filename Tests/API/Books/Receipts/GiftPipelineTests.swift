@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import KVStore
+import MailParsing
 import ModelStore
 import TestAssertions
 import Testing

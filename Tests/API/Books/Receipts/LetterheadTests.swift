@@ -3,6 +3,7 @@ import Foundation
 import HTTPTypes
 import HummingbirdTesting
 import KVStore
+import MailParsing
 import PDF
 import TestAssertions
 import Testing
@@ -49,7 +50,7 @@ import Testing
                 // A reply to an invitation is a message for the meeting's organizers.
                 let replyTo = kind == "meeting-invited" ? "<gala+" : "<help@river.example>"
                 expectEqual(mail.value("Reply-To")?.hasPrefix(replyTo), true, "\(kind)")
-                String(decoding: mail.body, as: UTF8.self).replacing("=\r\n", with: "")
+                mail.leaves.map(\.text).joined()
                     .expect(has: "Hello", "Charity 112233", "/o/\(scene.organization)/logo")
             }
         }

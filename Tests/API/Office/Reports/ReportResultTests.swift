@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import Foundation
 import HTTPTypes
+import MailParsing
 import TestAssertions
 import Testing
 
@@ -113,8 +114,7 @@ import Testing
                 .confirm(FoldedAddress("amelie@example.org"), of: owner)
             let id = try await scene.report(query, "csv")
             let file = try require(try await scene.mails("report-ready", to: "amelie").last?.attachedFiles.first)
-            let bytes = Data(base64Encoded: Data(file.body), options: .ignoreUnknownCharacters)
-            try await expectEqual(Data(scene.file(id).bytes), bytes)
+            try await expectEqual(Array(scene.file(id).bytes), file.content)
             expectEqual(file.value("Content-Disposition")?.contains("donations-\(id).csv"), true)
         }
     }

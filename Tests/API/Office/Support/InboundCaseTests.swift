@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import KVStore
+import MailParsing
 import ModelStore
 import TestAssertions
 import Testing
@@ -228,6 +229,6 @@ extension FileScene {
 
     fileprivate func sentMail(to address: String) async throws -> [MailPart] {
         try await runJobs()
-        return outside.mails.filter { $0.recipient == address }.map { MailPart($0.message[...]) }
+        return outside.mails.filter { $0.recipient == address }.map { MailPart($0.message) }
     }
 }

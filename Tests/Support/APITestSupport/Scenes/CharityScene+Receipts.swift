@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import Foundation
 import HTTPTypes
+import MailParsing
 import TestAssertions
 import Testing
 
@@ -108,9 +109,7 @@ extension CharityScene {
     /// Returns the text of each file that is attached to the mails of one template.
     func attachedTexts(_ notice: String, to name: String) async throws -> [String] {
         try await mails(notice, to: name).flatMap(\.attachedFiles).map {
-            try StatementScene.text(
-                ofPDF: require(Data(base64Encoded: Data($0.body), options: .ignoreUnknownCharacters))
-            )
+            try StatementScene.text(ofPDF: Data($0.content))
         }
     }
 }

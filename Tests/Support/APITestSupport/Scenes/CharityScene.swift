@@ -2,6 +2,7 @@ import Domain
 import DomainHarness
 import HTTPTypes
 import KVStore
+import MailParsing
 import ModelStore
 import TestAssertions
 import Testing
@@ -86,7 +87,7 @@ struct CharityScene: ServerScene {
         try await runJobs(after: instant.duration(since: server.backend.estimatedNow.instant))
     }
 
-    var sentMails: [MailPart] { outside.mails.map { MailPart($0.message[...]) } }
+    var sentMails: [MailPart] { outside.mails.map { MailPart($0.message) } }
 
     /// Returns every mail of a notice as undeliverable.
     func bounce(_ notice: String) async throws {
@@ -99,13 +100,13 @@ struct CharityScene: ServerScene {
                 "Content-Type: message/rfc822", "", mail, "--report--",
             ]
             try require(
-                try await server.platform.notifications.bounces.take(Array(report.joined(separator: "\r\n").utf8))
+                try await server.platform.notifications.bounces.take(mail: Array(report.joined(separator: "\r\n").utf8))
             )
         }
     }
 
     func sentMails(after count: Int) -> [(recipient: String, content: MailPart)] {
-        outside.mails.dropFirst(count).map { ($0.recipient, MailPart($0.message[...])) }
+        outside.mails.dropFirst(count).map { ($0.recipient, MailPart($0.message)) }
     }
 
     var webhookRequests: Int { outside.postCount }
@@ -113,7 +114,7 @@ struct CharityScene: ServerScene {
     /// Runs the jobs, and returns the mails of one template.
     func mails(_ notice: String, to name: String) async throws -> [MailPart] {
         try await runJobs()
-        return outside.mails.filter { $0.recipient == "\(name)@example.org" }.map { MailPart($0.message[...]) }
+        return outside.mails.filter { $0.recipient == "\(name)@example.org" }.map { MailPart($0.message) }
             .filter { $0.value("Gala-Notice") == notice }
     }
 
@@ -128,14 +129,9 @@ struct CharityScene: ServerScene {
 }
 
 extension MailPart {
-    /// The body of the first part, without soft line breaks.
-    var firstText: String {
-        guard let first = parts.first else { return String(decoding: body, as: UTF8.self).replacing("=\r\n", with: "") }
-        return MailPart(first).firstText
-    }
+    var firstText: String { leaves.first?.text ?? "" }
 
-    var attachedFiles: [MailPart] { parts.map(MailPart.init).filter { $0.value("Content-Disposition") != nil } }
+    var attachedFiles: [MailPart] { parts.filter(\.isAttachment) }
 
-    /// Whether the body is a PDF file in base64.
-    var isPDF: Bool { type.name == "application/pdf" && body.starts(with: "JVBERi0".utf8) }
+    var isPDF: Bool { mediaType == "application/pdf" && content.starts(with: "%PDF-".utf8) }
 }

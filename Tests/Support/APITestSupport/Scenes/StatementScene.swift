@@ -3,6 +3,7 @@ import DomainHarness
 import Foundation
 import HTTPTypes
 import KVStore
+import MailParsing
 import ModelStore
 import NIOConcurrencyHelpers
 import PaymentSandbox
@@ -127,11 +128,9 @@ struct StatementScene {
     /// Returns the texts of the PDFs that are attached to the payer's mails of one kind.
     func attachedPDFs(_ kind: String) throws -> [String] {
         var texts: [String] = []
-        for mail in sent(to: site.dora).map({ MailPart($0.message[...]) }) where mail.value("Gala-Notice") == kind {
+        for mail in sent(to: site.dora).map({ MailPart($0.message) }) where mail.value("Gala-Notice") == kind {
             for file in mail.attachedFiles where file.isPDF {
-                let decoded = Data(base64Encoded: Data(file.body), options: .ignoreUnknownCharacters)
-                let pdf = try require(decoded)
-                texts.append(try Self.text(ofPDF: pdf))
+                texts.append(try Self.text(ofPDF: Data(file.content)))
             }
         }
         return texts

@@ -6,7 +6,7 @@ import Testing
 @testable import GalaServer
 
 /// How the sandbox displays a mail.
-@Suite struct MailContentTests {
+@Suite struct OutboxEntryTests {
     private static let mail = """
         Subject: =?utf-8?Q?Caf=C3=A9_?= =?UTF-8?B?w7xiZXI=?= & <b>
         From: Gala
@@ -29,12 +29,16 @@ import Testing
         epilogue
         """
 
+    private static func entry(_ source: [UInt8]) -> GalaServer.OutboxEntry {
+        let item = OutboxItem(id: "1", receivedAt: .distantPast, bytes: 1, details: OutboxItem.Details(kind: .mail))
+        return OutboxEntry(item, content: source)
+    }
+
     @Test func textAndLinksAreDecoded() {
-        let content = MailContent(Array(Self.mail.replacing("\n", with: "\r\n").utf8))
-        expectEqual(content.headers.first?.value, "Café über & <b>")
-        expectEqual(content.headers.dropFirst().first?.value, "Gala <gala@example.org>")
+        let content = Self.entry(Array(Self.mail.replacing("\n", with: "\r\n").utf8))
+        expectEqual(content.headers["subject"], "Café über & <b>")
+        expectEqual(content.headers["from"], "Gala <gala@example.org>")
         expectEqual(content.text, "Hello Äda, see https://example.org/a#token=abcdef. Or (http://127.0.0.1:7001/b).")
-        expectEqual(content.html, "<a href=\"https://example.org/c?x=1&amp;y=2\">c</a>")
         expectEqual(
             content.links,
             [
@@ -44,10 +48,10 @@ import Testing
     }
 
     @Test func htmlAloneIsReadAsText() {
-        let content = MailContent(Array("Content-Type: text/html\r\n\r\n<p>1 &lt; 2</p><script>".utf8))
+        let content = Self.entry(Array("Content-Type: text/html\r\n\r\n<p>1 &lt; 2</p><script>".utf8))
         expectEqual(content.text, "1 < 2")
-        expectEmpty(MailContent(Array("no header".utf8)).text)
-        expectEmpty(MailContent([]).headers)
+        expectEmpty(Self.entry(Array("no header".utf8)).text)
+        expectEmpty(Self.entry([]).headers)
     }
 
     /// Any input is accepted as a mail.
@@ -60,7 +64,7 @@ import Testing
             "é", ":",
         ]
         for _ in 0..<5_000 {
-            let content = MailContent(random.bytes(of: pieces, upTo: 25))
+            let content = Self.entry(random.bytes(of: pieces, upTo: 25))
             expectAll(content.links) { MailLinks.isAddress($0[...]) }
         }
     }
