@@ -24,7 +24,7 @@ package import KVStore
 /// ``Bounces`` processes the failures that mail servers report later.
 ///
 /// A notification's stored arguments can include names, but secret links, private text, calendar parts and PDF files
-/// are part of that late content. A withdrawn consent and an erasure therefore also apply to emails that are waiting.
+/// are part of the ``MailContent``. A withdrawn consent and an erasure therefore also apply to emails that are waiting.
 package enum NotificationsCapability: NotificationProvider {
     package static func register(in registry: inout ServiceRegistry) {
         let testMode = registry.capabilities.lazy.compactMap { $0 as? any TestModeProvider.Type }.first

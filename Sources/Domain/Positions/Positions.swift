@@ -8,9 +8,9 @@ import Synchronization  // impure: a briefly held lock, so that positions are re
 /// invariant of stored data may depend on them.
 ///
 /// Storing positions would cost a disk write on every replica for each report, and their old versions would be a track
-/// of the user. One owning node for each region would need failover, and searches cross regions. Memory therefore grows
-/// with the users of the whole cluster. A node that starts gets all positions from its peers. Nodes do not relay, so
-/// two nodes that cannot reach each other lack each other's positions.
+/// of the user. One owning node for each region would need failover, and searches cross regions. In return, each node's
+/// memory grows with the users of the whole cluster. A node that starts gets all positions from its peers. Nodes do not
+/// relay, so two nodes that cannot reach each other lack each other's positions.
 ///
 /// A device's time is checked against the node's wall clock, and then converted to an age in cluster time. Cluster time
 /// can lag for hours after an outage, and would put every device in the future.

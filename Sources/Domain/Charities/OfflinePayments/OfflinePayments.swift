@@ -24,6 +24,8 @@ import KVStore
 /// One transaction changes the payment, its gift or order, its deposit, the books (``Bookkeeper``) and the activity
 /// log. Jobs then correct the receipts and invoices. A preview runs the same transaction and rolls it back.
 ///
+/// These rules apply to all offline payments:
+///
 /// - A payment's movements are dates in one value and not rows of their own, because most gifts have only one. The
 ///   deposit owns the movement to the bank, so recording a deposit does not rewrite its payments.
 /// - A refund of an order says whether its amount is due again, because the amounts alone cannot tell a returned

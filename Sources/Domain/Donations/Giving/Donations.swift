@@ -24,8 +24,8 @@ public import KVStore
 /// A card donation first holds its transfers, and ``DonationPurpose`` later applies the payment gateway's decision.
 ///
 /// A donation writes both histories and its follow-up job, although each row costs processor time on every replica.
-/// Omitting the entry in the wallet's history gains nothing measurable. Omitting the receipt does, but the receipt
-/// could then be lost.
+/// Omitting the entry in the wallet's history gains nothing measurable. Only giving up receipts would gain much, so no
+/// record is dropped or merged for speed.
 public struct Donations: Sendable {
     package let services: Services
     @Boxed package var payments: Payments?

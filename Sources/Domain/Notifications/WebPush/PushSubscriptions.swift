@@ -7,7 +7,7 @@ package import KVStore
 /// Ending a session writes nothing here. A subscription whose session was signed out or revoked is hidden and gets no
 /// message, and the next delivery or registration deletes it.
 ///
-/// The key is the cluster's VAPID key, which is in the store and cannot be rotated.
+/// Browsers subscribe with the cluster's VAPID key, which is in the store and cannot be rotated.
 package struct PushSubscriptions: Sendable {
     package static let unavailable = DomainError(.conflict, "push-unavailable", "This site sends no Web Push messages.")
 

@@ -8,10 +8,10 @@ import KVStore
 /// The commit that learns of a fee books it as the platform's expense, and reserves the amount in the events' funds.
 /// The reserved money therefore cannot be paid out before this job has run.
 ///
-/// Reconciliation thus does not depend on who bears a fee. That commit cannot deduct the fee itself, because a debit
-/// must be planned against the event's counters, and a refused plan would hold up a settlement or a batch of
-/// reconciliation. Crediting only the net amount is not possible either: the fee may be unknown, and receipts and
-/// totals are gross.
+/// Every fee is first the platform's, so that reconciliation does not depend on who bears it. The commit that learns of
+/// a fee cannot deduct it, because a debit must be planned against the event's counters, and a refused plan would hold
+/// up a settlement or a batch of reconciliation. Crediting only the net amount is not possible either: the fee may be
+/// unknown, and receipts and totals are gross.
 struct FeeDeduction: Job {
     static let kind = JobKind(76, "fee-deduction")
 

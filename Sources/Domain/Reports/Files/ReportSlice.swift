@@ -13,8 +13,8 @@ import KVStore
 ///
 /// It is a call job, so that it runs beside its home's other jobs and within a limit per node.
 ///
-/// A commit job would block those jobs for as long as the report takes. A call job is taken over only when its claim
-/// ends after a minute, so the shorter lease lets another node continue sooner.
+/// A commit job would block the home's other jobs for as long as the report takes. A call job is taken over only when
+/// its claim ends after a minute, so the shorter lease lets another node continue sooner.
 ///
 /// A checkpoint stores parts of the file together with the query's cursor. The parts are in the store, because files on
 /// a node's disk would be lost with the node and missing from backups. A sort, a grouping or a PDF file is computed

@@ -9,8 +9,8 @@ import KVStore
 ///
 /// The counter continues from the ``SupportCaseCount``.
 ///
-/// Blocks of numbers for each node would save that commit, but lists are ordered by number, and would no longer show
-/// the newest case first.
+/// Blocks of numbers for each node would save the extra commit, but lists are ordered by number, and would no longer
+/// show the newest case first.
 package final class SupportCaseNumber {
     private static let first: UInt64 = 1_001
 
