@@ -9,6 +9,9 @@ import APISiteServices
 /// Members may appear in any order, with any whitespace between them. For accepted input, the results equal those of
 /// ``GiftRequest/read(_:)`` and ``BodyDigest``. Everything else is left to them: cards, escapes, non-ASCII characters,
 /// `null` and invalid input.
+///
+/// This parser exists beside ``JSONParser`` only for speed, because wallet donations are among the requests that the
+/// fast path serves without a task.
 struct PlainGift {
     private var allocations: [Gift.Allocation] = []
     private var currency: Currency?

@@ -5,6 +5,9 @@ import Glibc
 /// This parser accepts a strict subset of the full HTTP parser's input, and both agree on that subset. Everything else
 /// is ``Obstacle/unclear``: folded lines, empty header values, duplicate lengths, non-ASCII bytes, and any request that
 /// closes or upgrades the connection.
+///
+/// The fast path does not use the full parser, because that and the handlers after it cost as much as the rest of a
+/// small request's HTTP processing.
 struct PlainHead {
     enum Method {
         case get, put, post, delete, other

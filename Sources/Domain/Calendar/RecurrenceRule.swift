@@ -3,6 +3,9 @@ package import DomainCore
 /// An iCalendar `RRULE` (RFC 5545, section 3.3.10) with at most one occurrence a day.
 ///
 /// Lists are in ascending order, and an empty one is absent. Negative positions count from the end: -1 is the last.
+///
+/// Gala parses and expands rules itself, because Debian's libical (3.0.16) can shift the occurrence that follows a time
+/// that the clock skips.
 package struct RecurrenceRule: Hashable, Sendable, CustomStringConvertible {
     package enum Frequency: String, Hashable, Sendable, CaseIterable {
         case daily = "DAILY"

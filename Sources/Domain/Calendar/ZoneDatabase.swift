@@ -2,6 +2,9 @@ import DomainCore
 import Synchronization  // impure: a lock for the value that a server sets before it serves
 
 /// Time zone rules from the files of a tzdata release, which replace the built-in rules if they are newer.
+///
+/// The built-in rules are Foundation's, which are only as recent as the toolchain. Reading the system's files lets a
+/// node follow a change of a zone's rules without a new build.
 package struct ZoneDatabase: Sendable {
     /// The release, such as `2026a`.
     package let version: String

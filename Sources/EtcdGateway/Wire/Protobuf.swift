@@ -3,6 +3,8 @@ import NIOCore
 /// The wire format of Protocol Buffers, as far as etcd uses it: varints and byte strings.
 ///
 /// See https://protobuf.dev/programming-guides/encoding/.
+///
+/// Gala does not use SwiftProtobuf, because it would add minutes to the first build for these two kinds of field.
 enum Protobuf {
     enum Value: Equatable {
         case varint(UInt64)

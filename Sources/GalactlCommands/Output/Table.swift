@@ -1,6 +1,8 @@
 import Glibc
 
 /// A text table whose columns fit their contents.
+///
+/// Padding columns takes too little code to justify a dependency.
 struct Table {
     private let rows: [[String]]
 

@@ -4,6 +4,9 @@ import APISiteServices
 /// A `multipart/form-data` body as browsers encode it (RFC 7578, and the HTML standard's algorithm).
 ///
 /// The files are slices of the body, so parsing copies none of them.
+///
+/// Gala parses this format itself in order to bound the work for any input. A binding to a library would be about as
+/// long.
 struct MultipartForm: Sendable {
     /// The maximum total size of the fields that are not files.
     static let textBytesLimit = 1 << 20

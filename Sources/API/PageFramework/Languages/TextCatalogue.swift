@@ -4,6 +4,8 @@ import APISiteServices
 ///
 /// They are read from the gettext files `Translations/<name>.<language>.po` of all capabilities.
 /// `Tests/Lint/translations.py` checks them against the sources.
+///
+/// Gala does not use libintl, which depends on process-wide locales and on files beside the program.
 struct TextCatalogue: Sendable {
     /// One text, or the singular and the plural.
     private(set) var entries: [String: [String]] = [:]

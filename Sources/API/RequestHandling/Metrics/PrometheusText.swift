@@ -1,4 +1,6 @@
 /// Encodes metrics in the Prometheus text format, version 0.0.4.
+///
+/// The format is too small to justify a dependency on a client library.
 package enum PrometheusText {
     package static let mediaType = "text/plain; version=0.0.4; charset=utf-8"
 

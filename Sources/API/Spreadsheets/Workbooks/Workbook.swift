@@ -4,6 +4,9 @@ import XMLReading
 /// Converts a sheet of an .xlsx workbook (ECMA-376) to CSV, whose line numbers are the sheet's row numbers.
 ///
 /// Formulas are not evaluated: a cell has the value that was saved with it.
+///
+/// libarchive and libxml2 do the unpacking and parsing. This type interprets the cells itself, because Debian's FreeXL
+/// reads only the older .xls format.
 struct Workbook {
     static let maxUnpackedBytes = 200 << 20
     /// The limit of the text of all sheets. A short reference to a long shared string would otherwise multiply it.

@@ -2,6 +2,8 @@ package import DomainCore
 
 /// Time-based one-time passwords (RFC 6238) with the parameters that all authenticator apps support: HMAC-SHA-1, six
 /// digits and steps of 30 seconds.
+///
+/// The HMAC comes from a library. The rest of the algorithm is too small to justify a dependency.
 package struct TOTP: Sendable {
     package typealias HMAC = @Sendable (_ message: [UInt8], _ key: [UInt8]) -> [UInt8]
 

@@ -2,6 +2,9 @@
 ///
 /// A quotation mark that is never closed properly spoils only its own line. Otherwise it would swallow the rows after
 /// it.
+///
+/// Gala splits CSV itself, because an import reads its file in parts, and must resume between them. A binding to a
+/// library would be about as long.
 package struct CSVRows {
     package struct Row: Equatable {
         /// The number of the row's first line, counted from 1.
