@@ -136,7 +136,7 @@ let store: [Target] = [
         "KVStore",
         ["CLZ4", "CPrefetch", "CRocksChecks", "CRocksDB", "CStoreChecksum", "GalaText", "Raft", .deque, .heap]
     ),
-    .module("GalaCertificates", in: "Sources/Certificates", [.asn1, .crypto, .x509]),
+    .module("GalaCertificates", in: "Sources/Certificates", ["GalaText", .asn1, .crypto, .x509]),
     .module(
         "GalaNode",
         in: "Sources/Node",
@@ -148,7 +148,11 @@ let store: [Target] = [
     .module("KVService", ["KVStore", .deque]),
     .module("Simulation", ["KVStore", "Raft", .heap]),
     .module("BackupFormat", ["GalaText"]),
-    .module("GalaClient", in: "Sources/Client", [.httpClient, .nio("Core"), .nio("HTTP1"), .nio("Posix"), .nioSSL]),
+    .module(
+        "GalaClient",
+        in: "Sources/Client",
+        ["GalaText", .httpClient, .nio("Core"), .nio("HTTP1"), .nio("Posix"), .nioSSL]
+    ),
 ]
 
 let domain: [Target] = [
@@ -300,6 +304,7 @@ let testTools: [Target] = [
 ]
 
 let tests: [Target] = [
+    .tests("GalaText", ["GalaText", "Raft"]),
     .tests("Raft", ["RaftHarness", "RaftScripts", "TestTier"], exclude: ["Scripts"]),
     .tests("KVStore", ["KVStoreHarness", "TestTier"]),
     .tests("KVService", ["KVService", "ModelStore", "Raft"]),

@@ -1,3 +1,4 @@
+import GalaText
 import SwiftASN1
 import X509
 
@@ -28,7 +29,7 @@ extension Certificate {
         alternativeNames.map { name in
             switch name {
             case .dnsName(let name): name
-            case .ipAddress(let address): PrivateFile.addressText(Array(address.bytes))
+            case .ipAddress(let address): NetworkAddress(Array(address.bytes))?.description ?? ""
             default: "\(name)"
             }
         }

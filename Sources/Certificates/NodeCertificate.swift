@@ -1,3 +1,4 @@
+import GalaText
 import SwiftASN1
 import X509
 
@@ -61,7 +62,7 @@ public enum NodeCertificate {
     }
 
     private static func address(_ text: String) -> GeneralName? {
-        guard let bytes = PrivateFile.addressBytes(text) else { return nil }
+        guard let bytes = NetworkAddress(literal: text)?.bytes else { return nil }
         return .ipAddress(ASN1OctetString(contentBytes: bytes[...]))
     }
 }

@@ -67,23 +67,6 @@ package enum PrivateFile {
         try move(temporary, to: path)
     }
 
-    /// Parses an IPv4 or IPv6 address; nil for anything else.
-    static func addressBytes(_ text: String) -> [UInt8]? {
-        var bytes = [UInt8](repeating: 0, count: 16)
-        if inet_pton(AF_INET, text, &bytes) == 1 { return Array(bytes[..<4]) }
-        if inet_pton(AF_INET6, text, &bytes) == 1 { return bytes }
-        return nil
-    }
-
-    /// Formats an IPv4 or IPv6 address; empty for any other length.
-    static func addressText(_ bytes: [UInt8]) -> String {
-        var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-        guard bytes.count == 4 || bytes.count == 16,
-            inet_ntop(bytes.count == 4 ? AF_INET : AF_INET6, bytes, &text, socklen_t(text.count)) != nil
-        else { return "" }
-        return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    }
-
     /// Returns the sorted names in a directory; empty if it cannot be read.
     static func names(in directory: String) -> [String] {
         guard let stream = opendir(directory) else { return [] }

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GalaText
 
 /// A key or a value: any bytes. A string literal is encoded as UTF-8.
 public struct ByteString: Hashable, Comparable, Sendable, ExpressibleByStringInterpolation, CustomStringConvertible {
@@ -21,18 +22,7 @@ public struct ByteString: Hashable, Comparable, Sendable, ExpressibleByStringInt
 
     package var base64: String { Data(bytes).base64EncodedString() }
 
-    package var percentEncoded: String {
-        var text = ""
-        for byte in bytes {
-            let character = Character(Unicode.Scalar(byte))
-            if character.isASCII, character.isLetter || character.isNumber || "-_".contains(character) {
-                text.append(character)
-            } else {
-                text += (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-            }
-        }
-        return text
-    }
+    package var percentEncoded: String { PercentEncoding.encode(bytes) }
 }
 
 /// A point in the order of commits. Versions and fencing tokens are timestamps too.

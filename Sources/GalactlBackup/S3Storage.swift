@@ -1,5 +1,6 @@
 import CCurl
 import FoundationEssentials
+import GalaText
 import Glibc
 import Synchronization
 
@@ -120,7 +121,7 @@ package struct S3Storage: BackupStorage {
 
     /// A signature requires that exactly the unreserved characters stay as they are.
     static func escape(_ text: String) -> String {
-        PercentEncoding.encode(text.utf8).replacing("%2E", with: ".").replacing("%7E", with: "~")
+        PercentEncoding.encode(text.utf8, allowing: .unreserved)
     }
 
     private func failure(_ action: String, _ name: String, _ response: Response) -> Failure {

@@ -7,12 +7,6 @@ import Testing
 @testable import GalactlCommands
 
 @Suite struct GalactlTests {
-    @Test func keysArePercentEncodedInURLs() {
-        expectEqual(PercentEncoding.encode("a/../b?c#d e%ä".utf8), "a%2F%2E%2E%2Fb%3Fc%23d%20e%25%C3%A4")
-        expectEqual(PercentEncoding.encode([0, 255]), "%00%FF")
-        expectEqual(PercentEncoding.encode("Az09-_".utf8), "Az09-_")
-    }
-
     /// Otherwise the parser derives the name by reflection at each start, which nearly doubles the time of a command.
     @Test func everyCommandStatesItsName() {
         var commands: [any ParsableCommand.Type] = [Galactl.self]

@@ -33,6 +33,17 @@ Date\(\)|ContinuousClock|SuspendingClock|clock_gettime|time\(nil\)
 SystemRandomNumberGenerator|UUID\(\)|arc4random|getrandom' \
     Sources/Raft Sources/IDGen Sources/Domain Sources/KVStore Sources/Simulation
 
+# GalaText wraps Foundation and libc for the core. Its imports are internal, so the core cannot use them through it.
+refuse 'GalaText must only convert text, without time, randomness, threads, name resolution or I/O' \
+    'import (Foundation$|FoundationInternationalization|FoundationNetworking|Dispatch|Synchronization|NIO)
+(public|package|@_exported|@usableFromInline) import
+(^|[^A-Za-z])Task *[{(.]|DispatchQueue|Thread|pthread_|sleep\(
+Date\(\)|Date\.now|SinceNow|\.(current|autoupdatingCurrent)|Clock|clock_gettime|gettimeofday|(^|[^A-Za-z.])time\(
+SystemRandomNumberGenerator|UUID\(\)|arc4random|getrandom|\.random|\.shuffle|(^|[^A-Za-z.])(rand|random)\(
+getaddrinfo|getnameinfo|gethost|getifaddrs|if_nametoindex|getenv|ProcessInfo|localtime|setlocale
+FileManager|FileHandle|contentsOf(File)?: *(url|URL|path)|write\(to|(^|[^A-Za-z.])(f?open|socket|connect|print)\(' \
+    Sources/Shared/Text
+
 refuse 'simulated code must use only the simulated clock, randomness and executor' \
     'import (Foundation|FoundationEssentials|Glibc|Dispatch|Synchronization)
 (^|[^A-Za-z])Task *[{(]|Task\.(sleep|detached|yield)|DispatchQueue|Thread\(

@@ -65,8 +65,8 @@ import Testing
         expectEqual(mail.connections, 2)
         expectEqual(oauth.connections, 1)
         expectSuffix(oauth.received, "grant_type=client_credentials&client_id=gala&client_secret=s%26cret&scope=send")
-        let credentials = Base64.encode(Array("user=a@example.org\u{1}auth=Bearer t0ken\u{1}\u{1}".utf8))
-        expectContains(mail.received, String(decoding: credentials, as: UTF8.self))
+        let credentials = Base64.encodePadded(Array("user=a@example.org\u{1}auth=Bearer t0ken\u{1}\u{1}".utf8))
+        expectContains(mail.received, credentials)
     }
 
     @Test func anExpiringTokenIsRenewedWithTheLatestRefreshToken() async throws {

@@ -9,8 +9,7 @@ struct DocumentationPage {
 
     /// Allows only this page's inline style sheet.
     static let contentSecurityPolicy: String = {
-        let digest = Base64.encode(SHA256Digest.of(ByteBuffer(string: style)))
-        let hash = String(decoding: digest, as: UTF8.self)
+        let hash = Base64.encodePadded(SHA256Digest.of(ByteBuffer(string: style)))
         return
             "default-src 'none'; style-src 'sha256-\(hash)'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
     }()

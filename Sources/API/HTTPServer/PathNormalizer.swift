@@ -1,3 +1,4 @@
+import GalaText
 import HTTPTypes
 import Hummingbird
 
@@ -22,9 +23,10 @@ struct PathNormalizer: HTTPResponder {
     static func plain(_ path: String) -> String? {
         let parts = path.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         var pieces = parts[0].split(separator: "%", omittingEmptySubsequences: false).map { String($0) }
+        let unreserved = PercentEncoding.AllowedSet.unreserved
         var isChanged = false
         for (number, piece) in pieces.enumerated().dropFirst() {
-            guard piece.utf8.count >= 2, let code = UInt8(piece.prefix(2), radix: 16), isUnreserved(code) else {
+            guard piece.utf8.count >= 2, let code = UInt8(piece.prefix(2), radix: 16), unreserved.contains(code) else {
                 pieces[number] = "%" + piece
                 continue
             }
@@ -33,12 +35,5 @@ struct PathNormalizer: HTTPResponder {
         }
         guard isChanged else { return nil }
         return ([pieces.joined()] + parts.dropFirst().map(String.init)).joined(separator: "?")
-    }
-
-    private static func isUnreserved(_ code: UInt8) -> Bool {
-        let scalar = Unicode.Scalar(code)
-        return scalar.isASCII
-            && (scalar.properties.isAlphabetic || ("0"..."9").contains(scalar)
-                || "-._~".unicodeScalars.contains(scalar))
     }
 }

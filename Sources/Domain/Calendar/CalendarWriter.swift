@@ -1,3 +1,5 @@
+import GalaText
+
 /// Writes the content lines of an iCalendar object (RFC 5545, section 3.1).
 ///
 /// No value can start a line of its own: text is escaped, and control characters are removed from everything.
@@ -45,13 +47,11 @@ package struct CalendarWriter {
 
     package mutating func append(_ other: CalendarWriter) { bytes += other.bytes }
 
+    private static let mailtoCharacters = PercentEncoding.AllowedSet(printableExcept: " \"#%&,/:;<=>?[\\]^`{|}")
+
     /// Returns the `mailto:` URI of an address (RFC 6068).
     package static func mailto(_ address: String) -> String {
-        address.utf8.reduce(into: "mailto:") { uri, byte in
-            let isPlain = (33...126).contains(byte) && !"\"#%&,/:;<=>?[\\]^`{|}".utf8.contains(byte)
-            let hex = String(byte, radix: 16, uppercase: true)
-            uri += isPlain ? String(Unicode.Scalar(byte)) : (byte < 16 ? "%0" : "%") + hex
-        }
+        "mailto:" + PercentEncoding.encode(address.utf8, allowing: mailtoCharacters)
     }
 
     /// A parameter cannot hold a double quote. Parsers disagree on backslashes and on the carets of RFC 6868.

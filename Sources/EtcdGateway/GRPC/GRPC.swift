@@ -1,3 +1,4 @@
+import GalaText
 import HTTPTypes
 import NIOCore
 import NIOHPACK
@@ -52,15 +53,13 @@ enum GRPC {
     static let refusalHeaders: HPACKHeaders = [":status": "415", "content-type": "application/grpc"]
     private static let success: HPACKHeaders = ["grpc-status": "0"]
     private static let maxErrorBytes = 1_024
+    private static let messageCharacters = PercentEncoding.AllowedSet(printableExcept: "%")
     private static let maxTimeout = TimeAmount.hours(24 * 365)
 
     static func trailers(_ error: EtcdError?) -> HPACKHeaders {
         guard let error else { return success }
-        let text = error.message.utf8.prefix(maxErrorBytes).map { byte in
-            if 0x20...0x7E ~= byte, byte != UInt8(ascii: "%") { return String(UnicodeScalar(byte)) }
-            return (byte < 0x10 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-        }
-        return ["grpc-status": String(error.code.rawValue), "grpc-message": text.joined()]
+        let text = PercentEncoding.encode(error.message.utf8.prefix(maxErrorBytes), allowing: messageCharacters)
+        return ["grpc-status": String(error.code.rawValue), "grpc-message": text]
     }
 
     static func timeout(_ text: String) throws -> TimeAmount {

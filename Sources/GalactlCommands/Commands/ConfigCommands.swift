@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import GalaText
 import NIOHTTP1
 
 struct ConfigCommands: AsyncParsableCommand {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Crypto
 import FoundationEssentials
+import GalaText
 import Glibc
 import NIOHTTP1
 
@@ -57,7 +58,7 @@ struct Inbound: AsyncParsableCommand {
             var mac = HMAC<SHA256>(key: SymmetricKey(data: Array(secret.utf8)))
             mac.update(data: Array("\(seconds).".utf8))
             mac.update(data: body)
-            return ",v1=" + mac.finalize().map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+            return ",v1=" + mac.finalize().hexadecimal
         }
         return "t=\(seconds)" + digests.joined()
     }

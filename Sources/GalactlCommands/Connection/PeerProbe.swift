@@ -1,4 +1,5 @@
 import GalaCertificates
+import GalaText
 import NIOCore
 import NIOPosix
 import NIOSSL
@@ -38,7 +39,7 @@ struct PeerProbe {
                     try pipeline.addHandler(Exchange(result))
                 }
             }
-            .connect(host: peer.host, port: Int(peer.port))
+            .connect(host: peer.host, port: peer.port)
         connection.whenFailure { result.succeed("it " + ClusterConnection.text($0)) }
         let deadline = loop.scheduleTask(in: Self.timeout) { result.succeed("it did not respond in time") }
         defer {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import GalaClient
+import GalaText
 import NIOHTTP1
 
 struct APIKeyRow: TableRow {

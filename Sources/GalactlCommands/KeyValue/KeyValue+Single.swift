@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import GalaClient
+import GalaText
 import NIOHTTP1
 
 struct KeyValueGet: AsyncParsableCommand {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import GalaClient
+import GalaText
 import Glibc
 
 /// JSON lines: a header, a line for each key, and a trailer with their number, by which a truncated file is detected.

@@ -2,6 +2,7 @@ import ArgumentParser
 import DomainCore
 import FoundationEssentials
 import GalaClient
+import GalaText
 import NIOHTTP1
 
 private struct LeaseRow: TableRow {

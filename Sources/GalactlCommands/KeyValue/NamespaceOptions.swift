@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import GalaClient
+import GalaText
 import Glibc
 
 /// Chooses the namespace of a command.

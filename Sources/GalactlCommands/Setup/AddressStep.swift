@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import GalaText
 import NIOCore
 import NIOHTTP1
 import NIOSSL

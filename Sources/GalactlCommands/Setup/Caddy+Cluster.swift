@@ -1,3 +1,5 @@
+import GalaText
+
 /// What lets any machine serve the site. Debian 12 and 13 both have Caddy 2.6.2, whose behaviour this relies on.
 ///
 ///     browser ──► any machine's Caddy ──► its own node, or the next one that is ready

@@ -1,3 +1,5 @@
+import GalaText
+
 /// Debian's Caddy as the reverse proxy of the nodes. Other sites in its `Caddyfile` are left alone.
 struct Caddy {
     struct Site: Codable, Equatable {

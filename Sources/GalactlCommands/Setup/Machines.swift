@@ -1,4 +1,5 @@
 import FoundationEssentials
+import GalaText
 import Glibc
 import NIOHTTP1
 

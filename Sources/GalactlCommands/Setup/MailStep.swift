@@ -3,6 +3,7 @@ import Crypto
 import DomainCore
 import DomainNotifications
 import FoundationEssentials
+import GalaText
 import Outbound
 
 /// Sends a test message with the node's own mail client, and saves the settings if the server accepts it.
@@ -169,10 +170,10 @@ struct MailStep: ParsableArguments {
             password = MailServer.Login(username: name, password: secret)
         }
         // A relay on this machine seldom has a certificate for "localhost".
-        let isLocalRelay = NetworkAddress(host: server.address.host)?.isLoopback == true && authority == nil
+        let isLocalRelay = server.address.isLoopback && authority == nil
         var client = MailServer(
             host: server.address.host,
-            port: Int(server.address.port),
+            port: server.address.port,
             security: server.startsWithTLS ? .tls : isLocalRelay ? .plainToLoopback : .startTLS,
             authority: authority,
             login: password

@@ -1,3 +1,4 @@
+import GalaText
 package import Raft
 
 /// Where a node is. Empty strings are unknown.
@@ -27,7 +28,7 @@ package struct NodeLocation: Hashable, Sendable {
 
     /// Returns an address of this location that the other one uses too.
     func sharedAddress(with other: NodeLocation) -> String? {
-        func host(_ address: String) -> Substring { address[..<(address.lastIndex(of: ":") ?? address.endIndex)] }
+        func host(_ address: String) -> String { HostAndPort(address, ports: 0...65_535)?.host ?? address }
         guard host(address) == host(other.address) else { return nil }
         return [address, http].first { !$0.isEmpty && ($0 == other.address || $0 == other.http) }
     }

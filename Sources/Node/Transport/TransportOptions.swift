@@ -1,4 +1,5 @@
 public import GalaCertificates
+import GalaText
 import KVStore
 
 /// A node's host and port.
@@ -15,21 +16,12 @@ public struct NodeAddress: Hashable, Sendable, CustomStringConvertible {
 
     /// Parses `host:port` or `[address]:port`; nil for anything else.
     public init?(_ text: String) {
-        guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[text.index(after: colon)...]) else {
-            return nil
-        }
-        var host = text[..<colon]
-        if host.first == "[", host.last == "]" {
-            host = host.dropFirst().dropLast()
-        } else if host.contains(":") {
-            return nil
-        }
-        guard !host.isEmpty else { return nil }
-        self.init(host: String(host), port: Int(port))
+        guard let address = HostAndPort(text, ports: 0...65_535) else { return nil }
+        self.init(host: address.host, port: address.port)
     }
 
     /// The address in the form that `init(_:)` parses.
-    public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+    public var description: String { HostAndPort(host: host, port: port).description }
 }
 
 /// How nodes authenticate each other.

@@ -1,6 +1,7 @@
 import CCurl
 import DomainCore
 import DomainPayments
+import GalaText
 import NIOConcurrencyHelpers
 import NIOPosix
 
@@ -36,18 +37,7 @@ struct StripeRequest: Sendable {
     }
 
     private static func escape(_ text: String) -> String {
-        var escaped = ""
-        for byte in text.utf8 {
-            switch byte {
-            case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-                UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"):
-                escaped.unicodeScalars.append(Unicode.Scalar(byte))
-            default:
-                let digits = String(byte, radix: 16, uppercase: true)
-                escaped += digits.utf8.count == 1 ? "%0\(digits)" : "%\(digits)"
-            }
-        }
-        return escaped
+        PercentEncoding.encode(text.utf8, allowing: .portableName)
     }
 }
 

@@ -35,7 +35,7 @@ package struct TwilioAccount: Hashable, Sendable {
         }
         fields.append((Self.isSID(sender, prefix: "MG") ? "MessagingServiceSid" : "From", sender))
         fields.append(("Body", message.body))
-        let credentials = String(decoding: Base64.encode(Array("\(username):\(password)".utf8)), as: UTF8.self)
+        let credentials = Base64.encodePadded(Array("\(username):\(password)".utf8))
         return OutgoingPost(
             url: "\(url)/2010-04-01/Accounts/\(sid)/Messages.json",
             headers: [

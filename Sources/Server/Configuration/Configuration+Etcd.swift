@@ -1,5 +1,6 @@
 import API
 import EtcdGateway
+import GalaText
 
 extension Configuration {
     /// Why the etcd gateway stays closed, and what to do about it. Nil if the gateway is off, or may open.
@@ -8,7 +9,7 @@ extension Configuration {
     /// node must still start from their settings, so this is no validation error.
     var etcdObstacle: String? {
         guard let etcd, httpCertificate == nil else { return nil }
-        let listen = Address(host: etcd.host, port: etcd.port)
+        let listen = HostAndPort(host: etcd.host, port: etcd.port)
         guard !listen.isLoopback else { return nil }
         return """
             the etcd gateway of node \(nodeID) is closed, because API keys would reach \(listen) unencrypted: set \

@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import GalaText
 import Outbound
 
 extension Configuration {
@@ -7,7 +8,7 @@ extension Configuration {
     struct Outgoing: Equatable {
         /// The mail server. Its credentials are in ``NotificationSecrets``.
         struct Mail: Equatable {
-            let address: Address
+            let address: HostAndPort
             let security: MailServer.Security
             /// A PEM file of trusted CAs; nil for the system's trust store.
             let authority: String?

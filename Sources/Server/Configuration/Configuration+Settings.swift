@@ -1,4 +1,5 @@
 import Domain
+import GalaText
 import KVStore
 import Logging
 
@@ -126,10 +127,10 @@ struct SettingsValidator {
         return number
     }
 
-    mutating func address(_ name: SettingName) -> Configuration.Address? {
+    mutating func address(_ name: SettingName) -> HostAndPort? {
         let text = required(name)
         guard !text.isEmpty else { return nil }
-        guard let address = Configuration.Address(text) else {
+        guard let address = HostAndPort(text) else {
             reject(name, "must be HOST:PORT (put an IPv6 address in brackets)")
             return nil
         }
@@ -183,8 +184,8 @@ struct SettingsValidator {
 
     /// Parses the peers: an object in the file, `2=HOST:PORT,3=HOST:PORT` elsewhere. The list may include this node, so
     /// that all nodes can share it.
-    mutating func peers(self node: UInt64) -> [UInt64: Configuration.Address] {
-        guard let peers = byNode(.clusterPeers, Configuration.Address.init(_:)) else {
+    mutating func peers(self node: UInt64) -> [UInt64: HostAndPort] {
+        guard let peers = byNode(.clusterPeers, { HostAndPort($0) }) else {
             reject(.clusterPeers, "must map node IDs to HOST:PORT, as in 2=127.0.0.1:7102,3=127.0.0.1:7103")
             return [:]
         }
@@ -222,27 +223,7 @@ extension Configuration {
     fileprivate static var nodeIDs: ClosedRange<Int> { 1...Int(Int32.max) }
 }
 
-extension Configuration.Address {
+extension HostAndPort {
     /// A placeholder for an address that has already been reported as invalid.
     fileprivate static let nowhere = Self(host: "", port: 0)
-
-    /// Parses `HOST:PORT`; nil for anything else.
-    init?(_ text: String) {
-        guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[text.index(after: colon)...]), port > 0 else {
-            return nil
-        }
-        var host = text[..<colon]
-        if host.first == "[", host.last == "]" {
-            host = host.dropFirst().dropLast()
-        } else if host.contains(":") {
-            return nil
-        }
-        guard !host.isEmpty, !host.contains("/"), !host.contains(" ") else { return nil }
-        self.init(host: String(host), port: Int(port))
-    }
-
-    var isLoopback: Bool { NetworkAddress(host: host)?.isLoopback == true }
-
-    /// Whether this is a listen address for all interfaces, which no other node can connect to.
-    var isWildcard: Bool { host == "0.0.0.0" || host == "::" }
 }

@@ -1,18 +1,11 @@
 import API
 import Domain
 import EtcdGateway
+import GalaText
 import Logging
 
 /// A node's validated configuration.
 struct Configuration: Equatable {
-    /// A host name or IP address, and a port.
-    struct Address: Equatable, CustomStringConvertible {
-        let host: String
-        let port: Int
-
-        var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
-    }
-
     /// A certificate and its key, both PEM files.
     struct Certificate: Equatable {
         let chain: String
@@ -31,14 +24,14 @@ struct Configuration: Equatable {
     /// The cluster ID on the wire: its bytes as one big-endian integer.
     var clusterNumber: UInt128 { clusterID.utf8.reduce(0) { $0 << 8 | UInt128($1) } }
     /// Other nodes and their peer addresses. The cluster's records decide which nodes there are.
-    var peers: [UInt64: Address]
+    var peers: [UInt64: HostAndPort]
     /// This node's ID, starting at 1. A data directory is permanently bound to it.
     var nodeID: UInt64
     /// The listen address for peer connections.
-    var nodeListen: Address
+    var nodeListen: HostAndPort
     /// The mutual TLS identity; nil only if all nodes are on the loopback interface.
     var identity: Identity?
-    var httpListen: Address
+    var httpListen: HostAndPort
     /// Nil to serve HTTP without TLS.
     var httpCertificate: Certificate?
     /// The maximum number of concurrent HTTP connections.
@@ -72,7 +65,7 @@ struct Configuration: Equatable {
     /// The values of settings that apply while the cluster has none.
     var localValues: [String: SettingValue] = [:]
     /// The address at which other nodes reach this one; nil if the settings do not say.
-    var ownAddress: Address?
+    var ownAddress: HostAndPort?
     var zone: String?
     /// Whether the node was added to an existing cluster. It then starts without data, and never begins a cluster.
     var isJoining = false

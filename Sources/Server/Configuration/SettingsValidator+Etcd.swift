@@ -1,4 +1,5 @@
 import EtcdGateway
+import GalaText
 import KVService
 
 extension SettingsValidator {
@@ -39,7 +40,7 @@ extension SettingsValidator {
     private mutating func gatewayURLs() -> [UInt64: String] {
         let urls = byNode(.etcdURLs) { url in
             ["http://", "https://"].contains {
-                url.hasPrefix($0) && Configuration.Address(String(url.dropFirst($0.count))) != nil
+                url.hasPrefix($0) && HostAndPort(String(url.dropFirst($0.count))) != nil
             }
                 ? url : nil
         }

@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import GalaText
 import Outbound
 
 extension SettingsValidator {
@@ -53,7 +54,7 @@ extension SettingsValidator {
         let scheme = ["smtp://", "smtps://"].first { url.lowercased().hasPrefix($0) }
         var rest = url.dropFirst(scheme?.count ?? 0)
         if rest.last == "/" { rest.removeLast() }
-        guard let scheme, let address = Configuration.Address(String(rest)),
+        guard let scheme, let address = HostAndPort(String(rest)),
             !address.host.contains(where: { "@?#".contains($0) })
         else {
             reject(.mailURL, "must be smtp://HOST:PORT or smtps://HOST:PORT; put credentials in notifications.secrets")
@@ -62,7 +63,7 @@ extension SettingsValidator {
         var security = scheme == "smtps://" ? MailServer.Security.tls : .startTLS
         if tls == "none" {
             if security == .tls { reject(.mailTLS, "must be required if mail.url is smtps://") }
-            if NetworkAddress(host: address.host)?.isLoopback != true {
+            if !address.isLoopback {
                 reject(.mailTLS, "must be required unless mail.url names a loopback address")
             }
             security = .plainToLoopback

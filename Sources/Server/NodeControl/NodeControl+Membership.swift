@@ -1,5 +1,6 @@
 import API
 import GalaNode
+import GalaText
 import KVStore
 import Raft
 
@@ -40,14 +41,14 @@ extension NodeControl {
 
     /// Returns why a node at `address` and the present ones could not connect to each other.
     private func obstacle(toJoiningAt address: String, _ nodes: [NodeRecord]) -> String? {
-        guard let new = Configuration.Address(address), !new.isWildcard else {
+        guard let new = HostAndPort(address), !new.isWildcard else {
             return "Other nodes cannot connect to \(address). Name the new node's host."
         }
         if !new.isLoopback, configuration.identity == nil {
             return "Nodes on different machines need certificates. Give the present nodes theirs first."
         }
         for record in nodes where record.state != .gone {
-            guard let known = Configuration.Address(record.location.address) else {
+            guard let known = HostAndPort(record.location.address) else {
                 return "Node \(record.id) has no known address. Add it to its cluster.peers, and restart it."
             }
             if known.isLoopback, !new.isLoopback {

@@ -1,5 +1,6 @@
 import Domain
 import FoundationEssentials
+import GalaText
 
 /// Renders the outbox as HTML. All external text is escaped.
 enum OutboxPage {
@@ -95,11 +96,6 @@ enum OutboxPage {
 
     /// Percent-encodes a query value.
     private static func encode(_ text: String) -> String {
-        text.utf8.map { byte in
-            let isPlain = (byte | 0x20 >= 97 && byte | 0x20 <= 122) || (48...57).contains(byte)
-            let digits = String(byte, radix: 16, uppercase: true)
-            return isPlain ? String(Unicode.Scalar(byte)) : "%" + (digits.count == 1 ? "0" : "") + digits
-        }
-        .joined()
+        PercentEncoding.encode(text.utf8, allowing: .alphanumerics)
     }
 }

@@ -1,3 +1,4 @@
+import GalaText
 import MailParsing
 import NIOConcurrencyHelpers
 import NIOCore
@@ -16,7 +17,7 @@ struct SMTPServer: Service {
     ///
     /// - Parameter onKept: Called for each mail after it is stored and acknowledged.
     static func start(
-        on address: Configuration.Address,
+        on address: HostAndPort,
         outbox: Outbox,
         threads: NIOThreadPool,
         throttle: MailThrottle? = nil,

@@ -1,6 +1,7 @@
 import API
 import ArgumentParser
 import Domain
+import GalaText
 import Glibc
 import Hummingbird
 import Logging
@@ -193,11 +194,11 @@ struct Sandbox: AsyncParsableCommand {
     }
 
     /// Parses a listen address. It must be loopback, because any client can read all mail.
-    static func address(_ text: String, _ option: String) throws -> Configuration.Address {
-        guard let address = Configuration.Address(text) else {
+    static func address(_ text: String, _ option: String) throws -> HostAndPort {
+        guard let address = HostAndPort(text) else {
             throw ValidationError("\(option) must be HOST:PORT (put an IPv6 address in brackets)")
         }
-        guard NetworkAddress(host: address.host)?.isLoopback == true else {
+        guard address.isLoopback else {
             throw ValidationError("\(option) must be a loopback address: the sandbox outbox has no authentication")
         }
         return address

@@ -13,7 +13,7 @@ import Testing
     private static let uri = "/v1/kv/transactions"
 
     private static func base64(_ text: String) -> String {
-        String(decoding: Base64.encode(Array(text.utf8)), as: UTF8.self)
+        Base64.encodePadded(Array(text.utf8))
     }
 
     @Test func allKindsOfOperationsCommitTogether() async throws {
@@ -192,7 +192,7 @@ import Testing
         let before = server.backend.contents
         try await server.test { client async throws in
             let tooMuch = [UInt8](repeating: 0, count: KeyValueLimits.valueBytes + 1)
-            let value = String(decoding: Base64.encode(tooMuch), as: UTF8.self)
+            let value = Base64.encodePadded(tooMuch)
             let large = try await client.send(
                 .post,
                 Self.uri,
@@ -346,7 +346,7 @@ import Testing
             expectEqual(answer.json["outcome"].string, "refused")
             expectEqual(server.backend.contents, before)
             let most = try await client.send(.post, Self.uri, body: Self.reading(3, of: "big"))
-            let value = String(decoding: Base64.encode(Self.bigValue), as: UTF8.self)
+            let value = Base64.encodePadded(Self.bigValue)
             expectEqual(most.status, 200)
             expectEqual(most.json["reads"].array?.map { $0["value"].string }, [value, value, value])
         }

@@ -320,7 +320,7 @@ import Testing
         expectEqual(signatures.count, 2)
         let secret = try require(Base64.decodePadded(webhook.secret.dropFirst(6)))
         let digest = SeededSecrets().digest(Array("\(id).\(time).".utf8) + post.body, key: secret)
-        expectEqual(signatures.last, "v1,\(String(decoding: Base64.encode(digest), as: UTF8.self))")
+        expectEqual(signatures.last, "v1,\(Base64.encodePadded(digest))")
         expectEqual(post.author, .user)
         expectPrefix(String(decoding: post.body, as: UTF8.self), "donation.received")
         try await given.jobs.runJobsNowAndAfter(.seconds(86_401))

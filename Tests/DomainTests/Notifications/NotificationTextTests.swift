@@ -100,10 +100,16 @@ import Testing
             WebhookURL.check(url, allowsPrivate: allowsPrivate, &faults)
             return faults.faults.map(\.code)
         }
-        for url in ["https://example.org/hook?a=b", "HTTPS://example.org:8443", "https://bücher.example/x"] {
+        for url in [
+            "https://example.org/hook?a=b", "HTTPS://example.org:8443", "https://bücher.example/x",
+            "https://example.org/@a%20b",
+        ] {
             expectEmpty(codes(url), "\(url)")
         }
-        for url in ["", "http://example.org", "https://", "https://a b", "https://u:p@example.org", "https://x:0/"] {
+        for url in [
+            "", "http://example.org", "https://", "https://a b", "https://u:p@example.org", "https://x:0/",
+            "https://x:65536/", "https://[example.org]/", "https://127.0.0.%31/", #"https://example.org\@127.0.0.1/"#,
+        ] {
             expectEqual(codes(url), ["invalid-url"], "\(url)")
         }
         for url in [

@@ -1,5 +1,6 @@
 import Domain
 import DomainHarness
+import GalaText
 import KVStore
 import Testing
 
@@ -56,7 +57,7 @@ final class RowDump {
     private static func text(ofKey key: [UInt8]) -> String {
         guard let reader = try? KeyReader(key) else { return text(ofBytes: key[...]) }
         // The header holds the bucket and the table's number.
-        let header = key.dropFirst().dropLast(reader.rest.count).map(hexadecimal).joined()
+        let header = key.dropFirst().dropLast(reader.rest.count).hexadecimal
         return "\(catalog.name(of: key)) \(header) \(text(ofBytes: reader.rest))"
     }
 
@@ -112,16 +113,14 @@ final class RowDump {
                 result += " \(String(decoding: word, as: UTF8.self).debugDescription) "
                 rest = rest.dropFirst(word.count)
             } else if run.count >= 4 {
-                result += " \(hexadecimal(first))*\(run.count) "
+                result += " \([first].hexadecimal)*\(run.count) "
                 rest = rest.dropFirst(run.count)
             } else {
-                result += hexadecimal(rest.removeFirst())
+                result += [rest.removeFirst()].hexadecimal
             }
         }
         return "<\(result.drop { $0 == " " }.dropLast(result.last == " " ? 1 : 0))>"
     }
 
     private static func isPrintable(_ byte: UInt8) -> Bool { (0x20..<0x7F).contains(byte) }
-
-    private static func hexadecimal(_ byte: UInt8) -> String { (byte < 16 ? "0" : "") + String(byte, radix: 16) }
 }

@@ -1,4 +1,5 @@
 package import APISiteServices
+import GalaText
 
 /// The parameters for an authenticator app, in Google Authenticator's key URI format.
 package struct TOTPSetup: Sendable {
@@ -18,10 +19,6 @@ package struct TOTPSetup: Sendable {
     }
 
     private static func encoded(_ text: String) -> String {
-        text.utf8.map { byte in
-            let character = Character(Unicode.Scalar(byte))
-            if character.isASCII, character.isLetter || character.isNumber { return String(character) }
-            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-        }.joined()
+        PercentEncoding.encode(text.utf8, allowing: .alphanumerics)
     }
 }

@@ -1,4 +1,5 @@
 import APIPageFramework
+import GalaText
 
 /// Shows sizes and arbitrary bytes as text, and reads that text back.
 enum ByteText {
@@ -47,7 +48,7 @@ enum ByteText {
             } else if valid != nil && kept.contains(scalar) || (valid != nil || scalar.isASCII) && isVisible(scalar) {
                 text.unicodeScalars.append(scalar)
             } else {
-                for byte in encoded { text += "\\x" + (byte < 16 ? "0" : "") + String(byte, radix: 16) }
+                for byte in encoded { text += "\\x" + [byte].hexadecimal }
             }
         }
         return count < bytes.count ? text + "…" : text

@@ -11,7 +11,7 @@ struct InvoicePage {
 
     /// The policy allows only the page's inline style sheet.
     static let headers: HTTPFields = {
-        let hash = String(decoding: Base64.encode(SHA256Digest.of(ByteBuffer(string: style))), as: UTF8.self)
+        let hash = Base64.encodePadded(SHA256Digest.of(ByteBuffer(string: style)))
         let policy =
             "default-src 'none'; style-src 'sha256-\(hash)'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
         return [

@@ -1,6 +1,7 @@
 import APIRequestHandling
 import APISiteServices
 import DomainSupport
+import GalaText
 import Hummingbird
 
 /// The routes with which agents list the support teams, and admins create, replace and delete them.

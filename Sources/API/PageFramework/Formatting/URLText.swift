@@ -1,20 +1,10 @@
-import APIRequestHandling
+import GalaText
 
 /// URL encoding, decoding and validation for links and forms.
 package enum URLText {
     /// Percent-encodes a query value. Everything except ASCII letters, digits, `-`, `.`, `_` and `~` is escaped.
     package static func encoded(_ text: String) -> String {
-        var encoded = ""
-        for byte in text.utf8 {
-            switch byte {
-            case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-                UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"),
-                UInt8(ascii: "~"):
-                encoded.append(Character(Unicode.Scalar(byte)))
-            default: encoded += "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
-            }
-        }
-        return encoded
+        PercentEncoding.encode(text.utf8, allowing: .unreserved)
     }
 
     /// Parses a form body or query (`a=1&b=2`). The last value of a repeated name wins; invalid UTF-8 is repaired.

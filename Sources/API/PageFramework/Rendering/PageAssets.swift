@@ -1,4 +1,5 @@
 package import APIRequestHandling
+import GalaText
 package import HTTPTypes
 package import Hummingbird
 import NIOCore
@@ -19,7 +20,7 @@ package enum PageAssets {
         if BuiltInFiles.mayChange { return "now" }
         let texts = BuiltInFiles.all.sorted { $0.key < $1.key }.map { $0.key + "\0" + $0.value }
         let text = ByteBuffer(string: texts.joined(separator: "\0") + CoverImages.palettes.joined())
-        return SHA256Digest.of(text).prefix(6).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+        return SHA256Digest.of(text).prefix(6).hexadecimal
     }()
 
     private static let types = [

@@ -37,7 +37,7 @@ package enum JSON: Sendable {
         case .string(let text): buffer.writeJSONString(text)
         case .base64(let bytes):
             buffer.writeStaticString("\"")
-            buffer.writeBytes(Base64.encode(bytes))
+            buffer.writeString(Base64.encodePadded(bytes))
             buffer.writeStaticString("\"")
         case .array(let elements):
             buffer.writeStaticString("[")

@@ -1,3 +1,4 @@
+import GalaText
 package import Hummingbird
 
 /// A request's query. Values are bytes, because store keys can be arbitrary bytes.
@@ -48,36 +49,4 @@ package struct Query {
 
     /// Returns whether a parameter is present, with any value.
     package func contains(_ name: String) -> Bool { items.contains { $0.name == name } }
-}
-
-/// Percent-encoding (RFC 3986, section 2.1).
-@usableFromInline package enum PercentEncoding {
-    /// Returns the decoded bytes, or nil if a percent sign is not followed by two hexadecimal digits.
-    @inlinable package static func decode(_ text: some Collection<UInt8>, plusIsSpace: Bool = false) -> [UInt8]? {
-        if !plusIsSpace, !text.contains(UInt8(ascii: "%")) { return Array(text) }
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(text.count)
-        var iterator = text.makeIterator()
-        while let byte = iterator.next() {
-            switch byte {
-            case UInt8(ascii: "%"):
-                guard let high = iterator.next().flatMap(digit), let low = iterator.next().flatMap(digit) else {
-                    return nil
-                }
-                bytes.append(high << 4 | low)
-            case UInt8(ascii: "+") where plusIsSpace: bytes.append(UInt8(ascii: " "))
-            default: bytes.append(byte)
-            }
-        }
-        return bytes
-    }
-
-    @inlinable static func digit(_ letter: UInt8) -> UInt8? {
-        switch letter {
-        case UInt8(ascii: "0")...UInt8(ascii: "9"): letter - UInt8(ascii: "0")
-        case UInt8(ascii: "a")...UInt8(ascii: "f"): letter - UInt8(ascii: "a") + 10
-        case UInt8(ascii: "A")...UInt8(ascii: "F"): letter - UInt8(ascii: "A") + 10
-        default: nil
-        }
-    }
 }

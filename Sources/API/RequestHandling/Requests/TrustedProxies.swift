@@ -1,5 +1,4 @@
-import DomainCore
-import Glibc
+import GalaText
 
 /// The reverse proxies whose `Forwarded` and `X-Forwarded-For` headers name the client.
 ///
@@ -53,7 +52,8 @@ package struct TrustedProxies: Hashable, Sendable {
         guard forwarded.isEmpty || forwardedFor.isEmpty || standard == customary,
             let address = standard ?? customary
         else { return peer }
-        return Self.text(of: address)
+        // A connection's remote address has the same form, so a client has one name in limits and logs.
+        return address.description
     }
 
     private func client(in hops: ForwardedHops) -> NetworkAddress? {
@@ -67,13 +67,6 @@ package struct TrustedProxies: Hashable, Sendable {
 
     private func contains(_ address: NetworkAddress) -> Bool {
         (address.bytes.count == 4 ? blocks4 : blocks6).contains { $0.contains(address.bytes) }
-    }
-
-    /// Formats an address like a connection's remote address, so that a client has one name in limits and logs.
-    private static func text(of address: NetworkAddress) -> String {
-        var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-        _ = inet_ntop(address.bytes.count == 4 ? AF_INET : AF_INET6, address.bytes, &text, socklen_t(INET6_ADDRSTRLEN))
-        return String(decoding: text.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
     }
 
     private static func block(_ entry: String) throws(InvalidNetwork) -> NetworkAddress.Block {

@@ -1,3 +1,4 @@
+import GalaText
 import HTTPTypes
 
 /// A signature over a request body, for callers that have a shared secret instead of a token. It uses Stripe's format:
@@ -16,7 +17,7 @@ public enum BodySignature {
     ///
     /// - Parameter seconds: The Unix time.
     public static func value(for body: [UInt8], secret: String, at seconds: Int64) -> String {
-        "t=\(seconds),v1=\(hexadecimal(digest(body, String(seconds), secret)))"
+        "t=\(seconds),v1=\(digest(body, String(seconds), secret).hexadecimal)"
     }
 
     /// Returns whether the body was recently signed with one of the secrets.
@@ -30,7 +31,7 @@ public enum BodySignature {
     ) -> Bool {
         guard let (time, signatures) = parse(value, at: seconds) else { return false }
         return secrets.contains { secret in
-            let expected = Array(hexadecimal(digest(body, time, secret)).utf8)
+            let expected = Array(digest(body, time, secret).hexadecimal.utf8)
             return signatures.contains { Scrypt.areEqual(Array($0.utf8), expected) }
         }
     }
@@ -61,10 +62,6 @@ public enum BodySignature {
 
     private static func digest(_ body: [UInt8], _ time: String, _ secret: String) -> [UInt8] {
         SystemSecrets().digest(Array("\(time).".utf8) + body, key: Array(secret.utf8))
-    }
-
-    private static func hexadecimal(_ bytes: [UInt8]) -> String {
-        bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     }
 }
 

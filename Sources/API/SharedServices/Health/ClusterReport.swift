@@ -1,4 +1,5 @@
 package import APIRequestHandling
+import GalaText
 
 /// One node's current view of the cluster.
 public struct ClusterReport: Hashable, Sendable {
@@ -181,13 +182,9 @@ extension ClusterReport.Upgrade {
 extension ClusterReport.Keys {
     fileprivate var json: JSON {
         .object([
-            ("lower", .string(Self.hexadecimal(lower))), ("upper", .string(Self.hexadecimal(upper))),
+            ("lower", .string(lower.hexadecimal)), ("upper", .string(upper.hexadecimal)),
             ("epoch", .string(String(epoch))),
         ])
-    }
-
-    package static func hexadecimal(_ bytes: [UInt8]) -> String {
-        bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     }
 }
 

@@ -1,4 +1,5 @@
 package import APIRequestHandling
+import GalaText
 import HTTPTypes
 package import Hummingbird
 import NIOCore
@@ -46,15 +47,11 @@ extension FileDownload {
     /// Returns the header of RFC 6266: the name in UTF-8, after an ASCII form for clients such as curl.
     private static func disposition(_ name: String) -> String {
         let name = name.withoutPathSeparators
-        let isPlain = { (scalar: Unicode.Scalar, others: String) in
-            let character = Character(scalar)
-            return scalar.isASCII && (character.isLetter || character.isNumber || others.contains(character))
-        }
-        let ascii = String(name.unicodeScalars.map { isPlain($0, " ()+,-._") ? Character($0) : "_" })
-        let encoded = name.utf8.map { byte in
-            isPlain(Unicode.Scalar(byte), "-._")
-                ? String(Unicode.Scalar(byte)) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-        }
-        return "attachment; filename=\"\(ascii)\"; filename*=UTF-8''\(encoded.joined())"
+        let plain = PercentEncoding.AllowedSet(alphanumericsAnd: " ()+,-._")
+        let ascii = String(
+            name.unicodeScalars.map { $0.isASCII && plain.contains(UInt8(ascii: $0)) ? Character($0) : "_" }
+        )
+        let encoded = PercentEncoding.encode(name.utf8, allowing: .portableName)
+        return "attachment; filename=\"\(ascii)\"; filename*=UTF-8''\(encoded)"
     }
 }

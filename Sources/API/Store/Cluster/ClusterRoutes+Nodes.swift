@@ -1,5 +1,6 @@
 import APIRequestHandling
 import APISharedServices
+import GalaText
 import HTTPTypes
 import Hummingbird
 import KVStore
@@ -59,14 +60,9 @@ extension ClusterRoutes {
     }
 
     private static func isAddress(_ text: String) -> Bool {
-        guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[text.index(after: colon)...]), port > 0 else {
-            return false
-        }
-        var host = text[..<colon]
-        let isBracketed = host.first == "[" && host.last == "]"
-        if isBracketed { host = host.dropFirst().dropLast() }
-        let marks = isBracketed ? ":.%" : ".-_"
-        return !host.isEmpty && host.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || marks.contains($0)) }
+        guard let host = HostAndPort(text)?.host else { return false }
+        let marks = text.first == "[" ? ":.%" : ".-_"
+        return host.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || marks.contains($0)) }
     }
 
     /// Returns the number by which the cluster recognizes a repeated order, so that it adds only one node: the FNV-1a

@@ -1,5 +1,6 @@
 import APIRequestHandling
 import APISharedServices
+import GalaText
 import HTTPTypes
 import Hummingbird
 import NIOCore
@@ -47,17 +48,16 @@ extension ClusterRoutes {
         let text = try members.optionalString("at", bytes: 2...Self.cutDigits)
         try members.end()
         guard let text else { return (partition, nil) }
-        let digits = text.utf8.compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-        guard digits.count == text.utf8.count, digits.count % 2 == 0 else {
+        guard let key = [UInt8](hexadecimal: text) else {
             throw Problem.invalid(pointer: "/at", "must be a key in hexadecimal")
         }
-        return (partition, stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) })
+        return (partition, key)
     }
 
     private static func response(_ pair: PartitionPair) -> Response {
         let members: [(name: String, value: JSON)] = [
             ("left", .string(String(pair.left))), ("right", .string(String(pair.right))),
-            ("at", .string(ClusterReport.Keys.hexadecimal(pair.boundary))),
+            ("at", .string(pair.boundary.hexadecimal)),
         ]
         return .json(.object(members), headers: [.cacheControl: "no-store"])
     }

@@ -37,7 +37,7 @@ enum JSONPiece: Sendable {
             text.writeStaticString(markup)
             json.write(into: &text)
         case .markup(let markup): text.writeString(markup)
-        case .base64(let bytes): text.writeBytes(Base64.encode(Array(bytes)))
+        case .base64(let bytes): text.writeString(Base64.encodePadded(Array(bytes)))
         }
     }
 }

@@ -1,4 +1,5 @@
 package import APIRequestHandling
+import GalaText
 import KVStore
 
 /// Extracts the key from a path: everything after `/v1/kv/`, percent-decoded, including slashes.

@@ -1,3 +1,5 @@
+import GalaText
+
 /// An organization's colour in sRGB, written as `#rrggbb`.
 package struct BrandColor: Hashable, Sendable, LosslessStringConvertible {
     package let red: UInt8
@@ -11,15 +13,13 @@ package struct BrandColor: Hashable, Sendable, LosslessStringConvertible {
     }
 
     package init?(_ text: String) {
-        let digits = text.dropFirst()
-        guard text.first == "#", digits.count == 6, digits.allSatisfy(\.isHexDigit), let value = Int(digits, radix: 16)
-        else { return nil }
-        self.init(red: UInt8(value >> 16), green: UInt8(value >> 8 & 255), blue: UInt8(value & 255))
+        guard text.first == "#", let bytes = [UInt8](hexadecimal: text.dropFirst()), bytes.count == 3 else {
+            return nil
+        }
+        self.init(red: bytes[0], green: bytes[1], blue: bytes[2])
     }
 
-    package var description: String {
-        "#" + [red, green, blue].map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-    }
+    package var description: String { "#" + [red, green, blue].hexadecimal }
 
     /// The contrast ratio of WCAG 2, from 1 to 21.
     package var contrastWithWhite: Double {

@@ -1,6 +1,7 @@
 package import DomainAccounts
 package import DomainCore
 import DomainNotifications
+import GalaText
 import KVStore
 
 package struct TeamInvitationID: Identifier {
@@ -77,7 +78,7 @@ package struct TeamInvitation: Record, Hashable {
     var createdAt: Instant { expiresAt.advanced(by: .zero - Self.lifetime) }
 
     /// `ORGANIZATION-INVITATION-SECRET`. The secret is hexadecimal, so that a link never ends in punctuation.
-    package var token: String { "\(organization)-\(id)-" + (holderSuffix ?? Self.hexadecimal(secret)) }
+    package var token: String { "\(organization)-\(id)-" + (holderSuffix ?? secret.hexadecimal) }
 
     /// Returns the invitation as a user may see it. Only the inviter gets the token that was emailed. Any other user
     /// gets `ORGANIZATION-INVITATION-DIGEST-USER`, which also stops working when that user loses the right to invite.
@@ -89,17 +90,13 @@ package struct TeamInvitation: Record, Hashable {
         let recovery = try await view.recovery(ending: .teamInvitation, of: user, grantedAt: createdAt)
         let holder = user.description + (recovery.map { "-\($0.milliseconds)" } ?? "")
         let digest = secrets.digest(Array(holder.utf8), key: secret).prefix(secret.count)
-        copy.holderSuffix = "\(Self.hexadecimal(Array(digest)))-\(user)"
+        copy.holderSuffix = "\(digest.hexadecimal)-\(user)"
         return copy
     }
 
     /// Returns the user whose copy a token claims to be. It does not verify the token.
     func holder(ofToken token: String) -> UserID {
         token.split(separator: "-").dropFirst(3).first.flatMap { UserID(String($0)) } ?? inviter
-    }
-
-    static func hexadecimal(_ bytes: [UInt8]) -> String {
-        bytes.map { String($0 / 16, radix: 16) + String($0 % 16, radix: 16) }.joined()
     }
 
     /// The address of the page that accepts the invitation. The token is in the query, because paths are logged.

@@ -2,6 +2,7 @@ package import DomainAccounts
 package import DomainConfiguration
 package import DomainCore
 package import DomainEvents
+import GalaText
 import KVStore
 
 /// Turns a new site into the site of one charity. Any user who has the set-up link from an admin can do this. The link
@@ -50,7 +51,7 @@ package struct FirstRun: Sendable {
     /// - Throws: ``DomainError`` (`forbidden`, `site-already-set-up`), or ``TransactionError``.
     package func makeLink(_ actor: Actor) async throws -> Link {
         try actor.require(.admin)
-        let token = TeamInvitation.hexadecimal(secrets.random(16))
+        let token = secrets.random(16).hexadecimal
         return try await services.database.transact { txn in
             guard try await txn.siteOwners().current == nil else {
                 throw DomainError(.conflict, "site-already-set-up", "The site already has a charity or an operator.")

@@ -104,7 +104,7 @@ struct Mail: Sendable {
         var words: [String] = []
         var part: [UInt8] = []
         func end() {
-            if !part.isEmpty { words.append("=?utf-8?B?\(String(decoding: Base64.encode(part), as: UTF8.self))?=") }
+            if !part.isEmpty { words.append("=?utf-8?B?\(Base64.encodePadded(part))?=") }
             part = []
         }
         for scalar in text.unicodeScalars {
@@ -118,7 +118,7 @@ struct Mail: Sendable {
 
     /// Encodes bytes as base64, in lines of at most 76 characters (RFC 2045, section 6.8).
     private static func base64Lines(_ bytes: [UInt8]) -> [String] {
-        let encoded = Base64.encode(bytes)
+        let encoded = Array(Base64.encodePadded(bytes).utf8)
         var text: [UInt8] = []
         text.reserveCapacity(encoded.count + encoded.count / 38)
         for start in stride(from: 0, to: encoded.count, by: 76) {

@@ -1,3 +1,5 @@
+import GalaText
+
 /// A file that an email carries.
 package struct MailAttachment: Sendable {
     /// The size of all files of one email. Mail servers commonly refuse messages over 10 MB, and base64 adds a third.
@@ -22,11 +24,7 @@ package struct MailAttachment: Sendable {
 
     /// Returns the name as a header's parameter, which is percent-encoded if necessary (RFC 2231).
     func nameParameter(_ parameter: String) -> String {
-        let encoded = name.utf8.map { byte in
-            let character = Character(Unicode.Scalar(byte))
-            let isPlain = character.isASCII && (character.isLetter || character.isNumber || ".-_".contains(character))
-            return isPlain ? String(character) : "%" + String(byte, radix: 16, uppercase: true)
-        }.joined()
+        let encoded = PercentEncoding.encode(name.utf8, allowing: .portableName)
         return encoded == name ? "\(parameter)=\"\(name)\"" : "\(parameter)*=utf-8''\(encoded)"
     }
 }

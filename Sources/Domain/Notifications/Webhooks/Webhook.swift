@@ -1,5 +1,6 @@
 import DomainAccounts
 public import DomainCore
+import GalaText
 import KVStore
 
 /// An organization's endpoint that receives a request for each ``WebhookEvent`` that it subscribes to.
@@ -142,7 +143,7 @@ public struct Webhook: Record, Hashable {
     }
 
     /// The signing key in the form that receivers configure.
-    public var secret: String { "whsec_" + String(decoding: Base64.encode(key), as: UTF8.self) }
+    public var secret: String { "whsec_" + Base64.encodePadded(key) }
 }
 
 extension RecordView {
@@ -196,8 +197,7 @@ enum WebhookURL {
         let schemes = allowsPrivate ? ["https", "http"] : ["https"]
         guard text.utf8.count <= bytesLimit,
             text.unicodeScalars.allSatisfy({ $0.value > 0x20 && $0.value != 0x7F && !$0.properties.isWhitespace }),
-            let colon = text.firstRange(of: "://"), schemes.contains(text[..<colon.lowerBound].lowercased()),
-            let host = host(text[colon.upperBound...])
+            let origin = URLOrigin(of: text), schemes.contains(origin.scheme)
         else {
             let scheme = allowsPrivate ? "https or http" : "https"
             return errors.add(
@@ -206,20 +206,7 @@ enum WebhookURL {
                 "must be an \(scheme) URL without user name, of at most 2,000 bytes"
             )
         }
-        guard !allowsPrivate, let address = NetworkAddress(host: host), !address.isPublic else { return }
+        guard !allowsPrivate, let address = NetworkAddress(host: origin.host), !address.isPublic else { return }
         errors.add("/url", "private-address", "must not be a private or loopback address")
-    }
-
-    private static func host(_ rest: Substring) -> String? {
-        let authority = rest.prefix { !"/?#\\".contains($0) }
-        guard !authority.isEmpty, !authority.contains("@") else { return nil }
-        var host = authority
-        let isBracketed = authority.first == "["
-        if let colon = authority.lastIndex(of: ":"), !isBracketed || authority[..<colon].last == "]" {
-            guard let port = UInt16(authority[authority.index(after: colon)...]), port > 0 else { return nil }
-            host = authority[..<colon]
-        }
-        if isBracketed { return host.last == "]" && NetworkAddress(host: String(host)) != nil ? String(host) : nil }
-        return host.isEmpty || host.contains(":") ? nil : String(host)
     }
 }

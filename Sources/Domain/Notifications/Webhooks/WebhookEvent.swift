@@ -80,7 +80,7 @@ struct SignedPosts: Sendable {
         let seconds = String(moment.milliseconds / 1_000)
         let signed = Array("\(id).\(seconds).".utf8) + body
         let signatures = keys.map { key in
-            "v1," + String(decoding: Base64.encode(secrets.digest(signed, key: key)), as: UTF8.self)
+            "v1," + Base64.encodePadded(secrets.digest(signed, key: key))
         }
         return OutgoingPost(
             url: url,

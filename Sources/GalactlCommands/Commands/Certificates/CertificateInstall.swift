@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import GalaCertificates
+import GalaText
 
 extension CertificateCommands {
     struct Install: AsyncParsableCommand {

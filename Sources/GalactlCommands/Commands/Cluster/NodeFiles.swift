@@ -1,6 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 import GalaCertificates
+import GalaText
 import NIOHTTP1
 
 /// The directory that a new node starts from: its settings, certificate, accounts and keys.

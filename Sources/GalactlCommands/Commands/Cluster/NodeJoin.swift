@@ -1,4 +1,5 @@
 import ArgumentParser
+import GalaText
 import NIOHTTP1
 
 extension NodeCommands {
@@ -90,27 +91,7 @@ extension NodeCommands {
     }
 }
 
-/// `HOST:PORT`, with an IPv6 address in brackets.
-struct HostAndPort: CustomStringConvertible {
-    let host: String
-    let port: UInt16
-
-    var isWildcard: Bool { host == "0.0.0.0" || host == "::" }
-
+extension HostAndPort {
     /// Whether the host is one that a node can listen on. A name may stand for a proxy or a translated address.
     var isLiteral: Bool { host == "localhost" || host.contains(":") || host.allSatisfy { $0.isNumber || $0 == "." } }
-
-    var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
-}
-
-extension HostAndPort {
-    init?(_ text: String) {
-        guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[text.index(after: colon)...]), port > 0 else {
-            return nil
-        }
-        let host = text[..<colon]
-        let isBracketed = host.first == "[" && host.last == "]"
-        guard host.count > (isBracketed ? 2 : 0), isBracketed || !host.contains(":") else { return nil }
-        self.init(host: String(isBracketed ? host.dropFirst().dropLast() : host), port: port)
-    }
 }

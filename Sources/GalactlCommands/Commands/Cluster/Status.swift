@@ -1,4 +1,5 @@
 import ArgumentParser
+import GalaText
 import NIOHTTP1
 
 struct Status: AsyncParsableCommand {
@@ -67,15 +68,9 @@ extension ClusterView.Partition {
 enum KeyText {
     /// Formats `0167` as `01"g"`: the operator namespace byte, then the key. Other keys stay in hexadecimal.
     static func of(hexadecimal: String) -> String {
-        let space = hexadecimal.prefix(2)
-        var rest = hexadecimal.dropFirst(2)
-        guard space == "01", !rest.isEmpty else { return hexadecimal }
-        var text = ""
-        while !rest.isEmpty {
-            guard let byte = UInt8(rest.prefix(2), radix: 16), 0x20...0x7E ~= byte else { return hexadecimal }
-            text.unicodeScalars.append(UnicodeScalar(byte))
-            rest = rest.dropFirst(2)
-        }
-        return space + "\"" + text + "\""
+        guard let key = [UInt8](hexadecimal: hexadecimal), key.count > 1, key[0] == 1,
+            key.dropFirst().allSatisfy({ 0x20...0x7E ~= $0 })
+        else { return hexadecimal }
+        return "01\"" + String(decoding: key.dropFirst(), as: UTF8.self) + "\""
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import GalaText
 import NIOHTTP1
 
 struct LedgerCommands: AsyncParsableCommand {

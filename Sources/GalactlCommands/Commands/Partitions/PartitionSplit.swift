@@ -60,10 +60,8 @@ extension KeyText {
     /// The inverse of ``of(hexadecimal:)``. Returns nil if the text is no key.
     static func hexadecimal(of text: String) -> String? {
         if text.hasPrefix("01\""), text.hasSuffix("\""), text.count > 4 {
-            return "01"
-                + text.dropFirst(3).dropLast().utf8.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+            return "01" + text.dropFirst(3).dropLast().utf8.hexadecimal
         }
-        let isHexadecimal = !text.isEmpty && text.count % 2 == 0 && text.allSatisfy { $0.isASCII && $0.isHexDigit }
-        return isHexadecimal ? text.lowercased() : nil
+        return text.isEmpty ? nil : [UInt8](hexadecimal: text)?.hexadecimal
     }
 }

@@ -1,3 +1,4 @@
+import GalaText
 import HTTPTypes
 import Hummingbird
 import NIOCore
@@ -68,18 +69,7 @@ struct StripeForm {
     }
 
     private static func plain(_ text: Substring) -> String {
-        var bytes: [UInt8] = []
-        var rest = Array(text.utf8)[...]
-        while let byte = rest.popFirst() {
-            let digits = String(decoding: rest.prefix(2), as: UTF8.self)
-            if byte == UInt8(ascii: "%"), digits.utf8.count == 2, let decoded = UInt8(digits, radix: 16) {
-                bytes.append(decoded)
-                rest = rest.dropFirst(2)
-            } else {
-                bytes.append(byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
-            }
-        }
-        return String(decoding: bytes, as: UTF8.self)
+        String(decoding: PercentEncoding.decode(text.utf8, plusIsSpace: true) ?? Array(text.utf8), as: UTF8.self)
     }
 }
 

@@ -9,8 +9,8 @@ extension TestServer {
     /// Returns the Standard Webhooks headers for a post.
     static func socialSignature(of body: String, key: [UInt8] = socialKey) -> HTTPFields {
         let time = String(WallClock.now() / 1_000)
-        let digest = Base64.encode(SystemSecrets().digest(Array("msg_1.\(time).\(body)".utf8), key: key))
-        let values = ["id": "msg_1", "timestamp": time, "signature": "v1," + String(decoding: digest, as: UTF8.self)]
+        let digest = Base64.encodePadded(SystemSecrets().digest(Array("msg_1.\(time).\(body)".utf8), key: key))
+        let values = ["id": "msg_1", "timestamp": time, "signature": "v1," + digest]
         var headers: HTTPFields = [.contentType: "application/json"]
         for (name, value) in values { headers[HTTPField.Name("webhook-\(name)") ?? .server] = value }
         return headers
