@@ -42,10 +42,12 @@ package enum DispatchCapability: NotificationProvider, SettingsProvider, Persona
 
     package static let tables = MatchingPart.tables + Orders.tables + OrderFeedbacks.tables + BillingPart.tables
 
-    package static let backfillScans = [EarlierOrders.scan, Order.debtScan] + EarlierMovements.scans
+    package static let backfillScans =
+        [EarlierOrders.scan, Order.debtScan, OrderChargebacks.scan] + EarlierMovements.scans
 
     package static func verificationRules() -> [any VerificationRule] {
-        MatchingPart.verificationRules() + [OrderRule(), FeedbackRule()] + BillingPart.verificationRules()
+        MatchingPart.verificationRules() + [OrderRule(), OrderChargebackRule(), FeedbackRule()]
+            + BillingPart.verificationRules()
     }
 
     package static let requestSubjects =

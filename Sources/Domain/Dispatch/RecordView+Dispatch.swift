@@ -39,7 +39,7 @@ extension RecordView {
 }
 
 extension Snapshot {
-    /// Returns the orders of some entries under ``OrderKeys/orders(of:)``, in order.
+    /// Returns the orders of some entries in a list of ``OrderKeys``, in order.
     ///
     /// - Parameter time: If given, the orders that have not changed since then are left out.
     package func orders(

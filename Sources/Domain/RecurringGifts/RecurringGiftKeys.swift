@@ -15,6 +15,13 @@ package enum RecurringGiftKeys {
     }
 
     static func gift(_ id: RecurringGiftID, to event: EventID) -> DomainKey { gifts(to: event).appending(id) }
+
+    /// The prefix of an event's entries in ``RecurringGift/byStart``.
+    static func giftsByStart(to event: EventID) -> DomainKey { Table.recurringGiftsByStart.rows(ownedBy: event) }
+
+    static func gifts(to event: EventID, madeAt time: Instant) -> DomainKey {
+        giftsByStart(to: event).appendingNewestFirst(time.milliseconds)
+    }
 }
 
 /// The index entry from an event to a recurring gift. It is never exposed, because the donor may be anonymous.

@@ -1,10 +1,12 @@
 package import DomainCore
 import DomainDonations
+import KVStore
 
 extension Table {
     static let recurringGifts = Table(0x78)
     static let recurringGiftsOfEvents = Table(0x79)
     static let cardChanges = Table(0x7A)
+    static let recurringGiftsByStart = Table.extended(415)
 }
 
 extension RecurringGiftsCapability {
@@ -35,11 +37,30 @@ extension RecurringGift: TableRecord {
                 IndexEntry(RecurringGiftKeys.gift(recurring.id, to: $0.event), RecurringGiftIndexEntry(recurring))
             }
         },
-        record: { row in
-            let entry: RecurringGiftIndexEntry = try row.record()
-            return RecurringGiftKeys.gift(entry.gift, of: entry.donor)
-        }
+        record: indexedKey
     )
+
+    /// Lists the running gifts to an event in the order in which its organization sees them.
+    static let byStart = TableIndex<RecurringGift>(
+        .recurringGiftsByStart,
+        "recurring-gifts-by-start",
+        key: "event │ latest start first │ newest recurring gift first",
+        value: .record(RecurringGiftIndexEntry.self),
+        backfill: Backfill("recurring-gifts-by-start", since: 9),
+        entries: { recurring in
+            guard recurring.isRunning else { return [] }
+            return recurring.gift.allocations.map {
+                let list = RecurringGiftKeys.gifts(to: $0.event, madeAt: recurring.made)
+                return IndexEntry(list.appendingNewestFirst(recurring.id), RecurringGiftIndexEntry(recurring))
+            }
+        },
+        record: indexedKey
+    )
+
+    @Sendable private static func indexedKey(_ row: ScannedEntry) throws -> DomainKey {
+        let entry: RecurringGiftIndexEntry = try row.record()
+        return RecurringGiftKeys.gift(entry.gift, of: entry.donor)
+    }
 
     private static let walletRenewal = RecordTimer<RecurringGift> {
         $0.status == .active && !$0.isFromCard ? (Renewal<WalletPayer>($0), $0.nextTry) : nil
@@ -57,7 +78,7 @@ extension RecurringGift: TableRecord {
             value: .record(RecurringGift.self),
             personalData: .erased("ended, and without message and card")
         ),
-        indexes: [byEvent],
+        indexes: [byEvent, byStart],
         timers: [walletRenewal, cardRenewal],
         key: { RecurringGiftKeys.gift($0.id, of: $0.gift.donor) }
     )

@@ -42,6 +42,8 @@ extension Table {
     static let unconfirmedPlaces = Table.extended(70)
     static let unpaidOrders = Table.extended(240)
     static let offlineSaleSums = Table.extended(241)
+    static let offlineSalesByDay = Table.extended(411)
+    static let reservationsByCharge = Table.extended(412)
 }
 
 extension TicketsCapability {
@@ -124,7 +126,7 @@ extension Reservation: TableRecord {
             value: .record(Reservation.self),
             personalData: .erased("names, answers, billing details and the reasons of refunds are removed")
         ),
-        indexes: [byID, ofEvent, unpaid],
+        indexes: [byID, ofEvent, unpaid, byCharge],
         timers: [RecordTimer { $0.isHeld ? (HoldExpiry($0), $0.holdEnds) : nil }, OrderOverdue.timer]
     ) { TicketKeys.reservation($0.id, of: $0.holder) }
 

@@ -11,8 +11,7 @@ import Testing
 @Suite struct QueryPeriodTests {
     private static let days = 60
     private static let firstDay = CalendarDate(daysSince1970: 20_904)
-    /// No period or event can be derived from a test that this follows, and it selects no row.
-    private static let fullScan = " or at is null"
+    private static let fullScan = QueryFixture.fullScan
 
     /// Gives online and by cheque on each day from 2027-03-27. The cheques are recorded in no order, and the gateway
     /// confirms some cards three days late.
@@ -112,6 +111,7 @@ import Testing
 
     @Test func aPeriodLimitsTheReadsAndNotTheResult() async throws {
         let world = try await Self.world()
+        try await world.buildIndexes()
         let fullScan = Self.fullScan
         let tables = ["all_gifts", "gifts", "movements", "refunds", "orders", "tickets", "sales", "books"]
 
@@ -163,8 +163,9 @@ import Testing
         try await expectEqual(rowsRead(query, daily), ownReads)
     }
 
-    @Test func aPeriodFindsItsTicketsWheneverTheyWereIssued() async throws {
+    @Test(arguments: [false, true]) func aPeriodFindsItsTicketsWheneverTheyWereIssued(isIndexed: Bool) async throws {
         let world = try await Self.ticketWorld()
+        if isIndexed { try await world.buildIndexes() }
         let queries = ["tickets", "sales", "all_sales"].map {
             "select id, at, paid from \($0) where at >= :from and at < :to"
         }
@@ -191,6 +192,34 @@ import Testing
             try await expectComparison(world.rowsRead(query, last), <, full / 2, "\(query)")
         }
     }
+
+    @Test func laterSalesAddFewReadsToAPeriodOfTickets() async throws {
+        let world = try await Self.ticketWorld()
+        try await world.buildIndexes()
+        let event = try await world.event("Winter")
+        let seat = (event: event, type: try await world.ticketType("Seat", price: 20, of: event))
+        func sell(days: Int) async throws {
+            for step in 0..<days {
+                try await world.buy([(seat.type, 1)], at: event, by: step % 4)
+                _ = try await world.order(seat, .offline(cheque(40, on: world.model.estimatedNow.instant.utcDay)))
+                world.model.advance(by: .hours(24))
+            }
+        }
+        let scope = world.scope(from: world.model.estimatedNow.instant.advanced(by: .hours(5 * 24)), days: 2)
+        let queries = ["tickets", "all_sales"].map { "select id, at, paid from \($0) where at >= :from and at < :to" }
+        try await sell(days: 20)
+        var before: [Int] = []
+        for query in queries { before.append(try await world.rowsRead(query, scope)) }
+
+        // Only the searches for the period's ends become longer.
+        let days = 200
+        try await sell(days: days)
+        for (query, reads) in zip(queries, before) {
+            try await world.expectResultOfFullScan(query, scope)
+            try await expectComparison(world.rowsRead(query, scope), <, reads + days, "\(query)")
+        }
+        try await world.verify()
+    }
 }
 
 private func cheque(_ amount: Int64, on day: CalendarDate) -> OfflineSale.Entry {
@@ -198,36 +227,6 @@ private func cheque(_ amount: Int64, on day: CalendarDate) -> OfflineSale.Entry 
 }
 
 extension QueryFixture {
-    fileprivate func rows(
-        _ query: String,
-        _ scope: QueryScope,
-        _ limits: QueryLimits = .report
-    ) async throws -> [[QueryValue]] {
-        var run = try await queries.start(QueryPlan(query), scope, in: node.database.snapshot(), limits: limits)
-        var rows: [[QueryValue]] = []
-        while let batch = try await run.next() { rows += batch.rows }
-        return rows
-    }
-
-    fileprivate func rowsResumingAfterEachBatch(_ query: String, _ scope: QueryScope) async throws -> [[QueryValue]] {
-        let snapshot = try await node.database.snapshot()
-        let plan = try QueryPlan(query)
-        var run = try queries.start(plan, scope, in: snapshot, limits: .small(entries: 4))
-        var rows: [[QueryValue]] = []
-        while let batch = try await run.next() {
-            rows += batch.rows
-            guard !batch.isLast, !batch.rows.isEmpty else { continue }
-            run = try queries.start(plan, scope, in: snapshot, limits: .small(entries: 4), after: batch.cursor)
-        }
-        return rows
-    }
-
-    fileprivate func rowsRead(_ query: String, _ scope: QueryScope) async throws -> Int {
-        let before = model.rowsRead
-        _ = try await rows(query, scope)
-        return model.rowsRead - before
-    }
-
     /// Adds a staff order for two places.
     fileprivate func order(
         _ seat: (event: EventID, type: TicketTypeID),

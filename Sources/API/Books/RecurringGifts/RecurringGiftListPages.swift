@@ -40,7 +40,7 @@ struct RecurringGiftListPages: SimplePageGroup {
         filter.status = form.optional("status", "State", .choice(RecurringGiftState.Status.self))
         filter.amounts = DonorListPages.amounts(&form, visit)
         filter.paidOn = form.optional("paid", "Paid on", .date)
-        let (page, totals) = try await directory.recurringGifts(
+        let (page, totals) = try await directory.recurringGiftsWithTotals(
             of: visit.organization,
             filter,
             call.page(limit: Self.pageSize),

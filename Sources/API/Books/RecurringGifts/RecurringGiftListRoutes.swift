@@ -43,7 +43,7 @@ struct RecurringGiftListRoutes: SimpleRouteGroup {
                 filter.event = try call.parameter(Self.event)
                 filter.status = try call.parameter(Self.status)
                 filter.paidOn = try call.parameter(Self.paidOn)
-                return try await directory.recurringGifts(of: call.id("id"), filter, call.page, for: call.user()).page
+                return try await directory.recurringGifts(of: call.id("id"), filter, call.page, for: call.user())
             }.allowingKeys(.readGifts),
             Route(
                 .get(path),

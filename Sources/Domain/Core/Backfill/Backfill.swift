@@ -1,7 +1,7 @@
 package import KVStore
 
 extension Table {
-    static let backfillStates = Table.extended(1)
+    package static let backfillStates = Table.extended(1)
     static let backfillProgress = Table.extended(2)
 }
 

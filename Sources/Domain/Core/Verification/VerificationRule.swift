@@ -60,6 +60,8 @@ package final class ScannedEntry {
 
     package var keyBytes: [UInt8] { item.key }
 
+    package var entry: StoredEntry { item.entry }
+
     package var table: Table { key.table }
 
     package var bucket: Bucket { key.bucket }

@@ -8,11 +8,13 @@ extension Table {
     static let invoiceIndex = Table(0xE9)
     static let creditNotesOfOrders = Table(0xEA)
     static let invoicesOfBuyers = Table(0xEB)
+    static let orderChargebacks = Table.extended(414)
 }
 
 extension BillingPart {
     static let tables: [any DeclaredTables] = [
         Invoice.table,
+        OrderChargebacks.declaration,
         TableDeclaration(
             .invoiceSequences,
             "latest-invoice-numbers",
@@ -58,6 +60,11 @@ extension Invoice: TableRecord {
 
     static let ofBuyer = index(.invoicesOfBuyers, "invoices-of-buyers", key: "buyer │ newest invoice first") {
         BillingKeys.invoices(ofBuyer: $0.buyer).appendingNewestFirst($0.id)
+    }
+
+    /// The prefix of a seller's invoices and credit notes of a year. Their keys end in the inverted number.
+    package static func list(of seller: OrganizationID, year: Int) -> DomainKey {
+        BillingKeys.invoices(of: seller, year: year)
     }
 
     private static func index(

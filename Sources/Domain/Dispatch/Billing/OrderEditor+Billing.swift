@@ -117,6 +117,7 @@ extension OrderEditor {
         try await txn.noteMovements(transfers, from: MovementSource(chargebackOf: order, at: now))
         try await updateDebts(after: booking, takenAt: payment.firstTakenBack)
         try take(.disputeChanged, by: nil)
+        try await txn.listChargeback(of: order, at: now)
         if amount > 0 { try await Payouts.voidUncovered(ofAssociate: order.associate, order.bill.currency, in: txn) }
     }
 

@@ -26,4 +26,19 @@ extension Snapshot {
         }
         return times
     }
+
+    /// Returns a seller's orders that have one of ``chargebackTimes(of:)`` in a period, or nil until their list is built.
+    package func orderIDs(
+        of seller: OrganizationID,
+        chargedBackIn period: ClosedRange<Instant>
+    ) async throws -> Set<OrderID>? {
+        guard try await state(of: OrderChargebacks.backfill) == .readable else { return nil }
+        let first = OrderChargebacks.list(at: period.lowerBound, of: seller)
+        let last = OrderChargebacks.list(at: period.upperBound, of: seller)
+        var ids: Set<OrderID> = []
+        try await forEachPage(in: [KeyRange(first.bytes, last.range.upper)]) { entries in
+            ids.formUnion(try entries.map { try OrderChargebacks.order(listedIn: ScannedEntry($0)) })
+        }
+        return ids
+    }
 }

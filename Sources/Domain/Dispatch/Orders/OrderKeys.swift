@@ -48,6 +48,11 @@ package enum OrderKeys {
         index(.all, of: .organization(organization))
     }
 
+    /// The prefix of an organization's orders for an event in ``Order/byEvent``, newest first.
+    package static func orders(of organization: OrganizationID, at event: EventID) -> DomainKey {
+        Table.ordersOfEvents.rows(ownedBy: organization).appending(event)
+    }
+
     /// The prefix of all orders that a user is a party to, newest first.
     @Sendable static func orders(ofParty user: UserID) -> DomainKey { index(.all, of: .user(user)) }
 

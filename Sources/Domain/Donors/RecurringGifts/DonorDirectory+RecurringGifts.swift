@@ -20,7 +20,7 @@ package struct RecurringGiftFilter: Sendable {
 
     package init() {}
 
-    fileprivate func admits(_ gift: ReceivedRecurringGift) -> Bool {
+    func admits(_ gift: ReceivedRecurringGift) -> Bool {
         let own = [gift.money] + gift.shares.map(\.money)
         return gift.shares.contains { $0.event == event ?? $0.event && $0.state.status == status ?? $0.state.status }
             && amounts?.contains(where: own.contains) ?? true
@@ -29,7 +29,7 @@ package struct RecurringGiftFilter: Sendable {
 
 /// An organization's recurring gifts, for its managers and owners. Each is named by the id of any of its transactions.
 extension DonorDirectory {
-    /// Returns a page of the running gifts that match, newest first, and the totals of all that match.
+    /// Returns a page of the running gifts that match, newest first. It reads no further than the page's end.
     ///
     /// - Throws: ``GatewayUnavailable`` if the search is for a gateway's id that cannot be looked up now.
     package func recurringGifts(
@@ -37,54 +37,24 @@ extension DonorDirectory {
         _ filter: RecurringGiftFilter,
         _ page: PageRequest,
         for user: UserID
+    ) async throws -> Page<ListedRecurringGift> {
+        let snapshot = try await context.snapshot(for: user, of: organization)
+        let search = try await RecurringGiftSearch(filter, of: organization, in: snapshot, recurring)
+        return try await search.page(page, among: search.matches(for: page))
+    }
+
+    /// Like ``recurringGifts(of:_:_:for:)``, but reads all gifts that match, and also returns their totals. The totals
+    /// are not stored, because a gift's state also depends on its events, its donor and the time.
+    package func recurringGiftsWithTotals(
+        of organization: OrganizationID,
+        _ filter: RecurringGiftFilter,
+        _ page: PageRequest,
+        for user: UserID
     ) async throws -> (page: Page<ListedRecurringGift>, totals: RecurringGiftTotals) {
         let snapshot = try await context.snapshot(for: user, of: organization)
-        let reader = try await GiftReader(of: organization, in: snapshot, details: [])
-        let all = try await snapshot.recurringGifts(to: reader.causes.keys.sorted())
-        var gifts = try await search(all.filter(filter.admits), for: filter.search, reader)
-        if let day = filter.paidOn {
-            let paid = try await reader.recurringGifts(paidOn: day)
-            gifts.removeAll { !paid.contains($0.record.id) }
-        }
-        let cursors = Self.cursors(of: gifts)
-        let rest = gifts.indices.drop { !(page.after ?? []).lexicographicallyPrecedes(cursors[$0]) }
-        let shown = rest.prefix(page.limit)
-        let items = try await snapshot.listed(shown.map { gifts[$0] }, of: organization)
-        let places = shown.map { cursors[$0] }
-        let next = rest.count > shown.count ? places.last : nil
-        return (Page(items: items, places: places, next: next), RecurringGiftTotals(gifts))
-    }
-
-    /// A cursor is the time of the first donation and a number among gifts of the same time. It holds no id.
-    private static func cursors(of gifts: [ReceivedRecurringGift]) -> [[UInt8]] {
-        var counts: [Instant: UInt64] = [:]
-        return gifts.map(\.record.made).map { made in
-            counts[made, default: 0] += 1
-            return [made.milliseconds, ~counts[made, default: 0]].flatMap([UInt8].newestFirst)
-        }
-    }
-
-    private func search(
-        _ gifts: [ReceivedRecurringGift],
-        for typed: String,
-        _ reader: GiftReader
-    ) async throws -> [ReceivedRecurringGift] {
-        let words = TextSearch(typed)
-        if words.isEmpty { return gifts }
-        // Documents group the digits of an id, and exports put a number sign before it.
-        let number = typed.filter { !$0.isWhitespace && $0 != "#" }
-        let found: RecurringGiftID?
-        if let transaction = TransferID(number) {
-            found = try await reader.donation(behind: transaction)?.recurringGift
-        } else {
-            found = try await recurring.gift(withGatewayPayment: number)
-        }
-        if let found { return gifts.filter { $0.record.id == found } }
-        let named = try await reader.snapshot.listed(
-            gifts.filter { !$0.record.gift.isAnonymous },
-            of: reader.organization
-        )
-        return named.filter { words.matches($0.donor?.searchTexts ?? []) }.map(\.gift)
+        let search = try await RecurringGiftSearch(filter, of: organization, in: snapshot, recurring)
+        let gifts = try await search.matches(for: nil)
+        return (try await search.page(page, among: gifts), RecurringGiftTotals(gifts))
     }
 
     /// Returns nil if the organization's part of the gift has ended.
@@ -174,18 +144,8 @@ extension Snapshot {
 }
 
 extension GiftReader {
-    fileprivate func donation(behind transaction: TransferID) async throws -> Donation? {
+    func donation(behind transaction: TransferID) async throws -> Donation? {
         try await rows(withIDs: [transaction.rawValue]).first?.online
-    }
-
-    fileprivate func recurringGifts(paidOn day: CalendarDate) async throws -> Set<RecurringGiftID> {
-        var filter = ReceivedGiftFilter()
-        filter.source = .online
-        filter.from = day
-        filter.to = day
-        let timeline = try await GiftTimeline(self, filter)
-        let gifts = try await ListCursor { try await timeline.page($0) }.collect()
-        return Set(gifts.filter(filter.admits).compactMap { $0.online?.recurringGift })
     }
 }
 

@@ -47,6 +47,15 @@ struct RowSelection: Sendable {
             && eventNames.map { names in names.contains { $0 == name } } != false
     }
 
+    /// Returns the selected events, or nil if ``includesAllEvents``. An id can also select another organization's event.
+    ///
+    /// - Parameter names: The names of the organization's events.
+    func events(among names: [EventID: String]) -> [EventID]? {
+        if includesAllEvents { return nil }
+        let candidates = eventIDs?.compactMap { EventID($0) } ?? Array(names.keys)
+        return Set(candidates).filter { includes($0, named: names[$0]) }.sorted()
+    }
+
     /// Returns whether an offline payment has a movement in ``offlinePeriod``.
     func includes(_ payment: OfflinePayment, in zone: NamedTimeZone) -> Bool {
         payment.movements.contains { offlinePeriod.contains(zone.startOfDay($0.date)) }

@@ -11,6 +11,12 @@ struct TimeRange: Hashable, Sendable {
     /// A time whose date exists in every time zone.
     private static let lastDatedTime = Instant.latest.advanced(by: .hours(-48))
 
+    /// A range that has all times of this one, and `to`. An empty range gives one time.
+    var bounds: ClosedRange<Instant> {
+        let first = from ?? Instant(milliseconds: 0)
+        return first...max(first, to ?? .latest)
+    }
+
     func contains(_ time: Instant) -> Bool { time >= from ?? time && to.map { time < $0 } != false }
 
     func intersection(_ other: TimeRange) -> TimeRange {

@@ -53,7 +53,8 @@ struct OfflineGiftScan: Sendable {
             return []
         }
         let batch = ids.prefix(limit)
-        let entries = try await snapshot.entries(under: GiftScan.offlineGifts(of: organization), withIDs: batch)
+        let list = GiftScan.offlineGifts(of: organization)
+        let entries = try await snapshot.requiredEntries(at: batch.map { list.appending($0) })
         ids = ids.dropFirst(batch.count)
         after = batch.last ?? after
         return entries

@@ -1,6 +1,6 @@
 import DomainCalendar
 import DomainCore
-import DomainDispatch
+import DomainDonations
 import DomainDonors
 import DomainEvents
 import DomainLedger
@@ -147,19 +147,22 @@ struct TableReader: Sendable {
         switch section {
         case .books: preconditionFailure("the books have their own scan")
         case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
-        case .offlineSales: return reversed([OfflineSale.keys(of: organization)])
+        case .offlineSales:
+            return try await tickets.offlineSales(of: organization, after: position.after, limit: limits.scanEntries)
         case .offlineGifts(let count)
         where table == .allGifts && (selection.offlinePeriod != .all || !selection.includesAllEvents):
             return offlineGiftScan(among: count)
         case .offlineGifts, .refundsOfOfflineGifts: return forward(GiftScan.offlineGifts(of: organization))
-        case .orders: return try await orderScan()
+        case .orders(let events):
+            return try await OrderFinder(selection, of: organization, in: snapshot)
+                .scan(of: table, events: events, after: position.after, limit: limits.scanEntries)
         case .event(let event):
             let gifts = event.homes.all.map { LedgerKeys.entries(of: .cause(event.id), in: $0) }
             return switch table {
             case .tickets, .sales, .allSales:
                 try await tickets.scan(of: event, after: position.after, limit: limits.scanEntries)
             case .refunds, .allRefunds: try await refundScan(of: event.id)
-            case .recurringGifts: forward(RecurringGiftKeys.gifts(to: event.id))
+            case .recurringGifts: try await recurringGiftScan(of: event.id)
             case .movements: try await ledgerScan(of: gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
             case .gifts, .allGifts: try await ledgerScan(of: gifts)
             default: reversed(gifts)
@@ -190,10 +193,14 @@ struct TableReader: Sendable {
         }
     }
 
-    private mutating func orderScan() async throws -> SectionScan {
-        try await periodScan(of: [OrderKeys.orders(of: organization)]) { [snapshot] in
-            try await snapshot.orders(listedIn: $0).map(\.acceptedAt)
-        }
+    private func recurringGiftScan(of event: EventID) async throws -> SectionScan {
+        let list = RecurringGiftKeys.gifts(to: event)
+        guard selection.period != .all,
+            let ids = try await snapshot.recurringGiftIDs(to: event, madeIn: selection.period.bounds)
+        else { return .forward(list, after: position.after, limit: limits.scanEntries) }
+        return .listed(
+            ListedScan(ids.map(\.rawValue), after: position.after, limit: limits.scanEntries) { list.appending($0) }
+        )
     }
 
     /// Returns a scan of the part of some lists that has the rows of the period.
@@ -208,8 +215,6 @@ struct TableReader: Sendable {
     /// In `all_gifts`, a card gift has the time of its charge, and may have been posted days later.
     private func timesOfEntries() async throws -> TimeRange {
         let period = selection.period
-        // Any earlier order may have been paid or returned in the period.
-        if table == .orderMovements { return TimeRange(from: nil, to: period.to) }
         guard table == .allGifts, let end = period.to else { return period }
         let start = period.from ?? Instant(milliseconds: 0)
         let last = try await snapshot.lastSettlement(ofGiftsTo: organization, from: start, before: end)

@@ -10,18 +10,20 @@ import KVStore
 /// finder relies on two facts. Ids follow time, as ``IDWindow`` explains. And only an offline payment, which staff date
 /// freely, can have a time before its order was made.
 ///
-///     tickets by id  ────────────────────┬───────────────────────────────────────────────────▶
-///       issued before the period:        │ issued since the period began:
-///       those of an order that was paid  │ all, unless the event took its first order after the period
-///       online since the period began    │
-///                                        │
-///       on either side, those of an order with an offline payment or a bounce in the period
+///     tickets by id  ────────────────┬────────────────────────┬─────────────────────────────▶
+///       issued before the period     │ issued in the period:  │ issued after the period
+///                                    │ all                    │
 ///
-/// The tickets after the period are read because a card can be settled any time after its charge, and only the order
-/// has the time of the charge. Their orders are read only if they were made by the end of the period.
+/// Before and after the period, only the tickets of some orders are read:
+///
+/// - those with an offline payment or a bounce in the period;
+/// - those whose card was charged in the period, and settled later;
+/// - those that the ledger shows as paid in the period, such as an earlier invoice;
+/// - those that were made in the period, and have got their tickets later.
 struct TicketFinder: Sendable {
     /// A card's part payment counts from the start of its day, so it can be charged this long after the period.
     private static let longestDay = Duration.hours(25)
+    private static let offlineSalesPerRead = 1_000
 
     private let selection: RowSelection
     private let zone: NamedTimeZone
@@ -30,6 +32,8 @@ struct TicketFinder: Sendable {
     private var orders: IDWindow
     /// Covers the orders of all tickets up to the start of ``orders``. An order's id can be above those of its tickets.
     private var earlierOrders: IDWindow
+    /// The times at which a card can have been charged for a selected row.
+    private let charges: TimeRange
     /// The orders with an offline payment or a bounce in the period. Nil until they are needed.
     private var paidOffline: [EventID: Set<ReservationID>]?
 
@@ -39,29 +43,46 @@ struct TicketFinder: Sendable {
         self.snapshot = snapshot
         let start = selection.earliestChange
         scans = IDWindow(selection.admissions)
-        orders = IDWindow(TimeRange(from: start, to: selection.offlinePeriod.to?.advanced(by: Self.longestDay)))
+        let end = selection.offlinePeriod.to?.advanced(by: Self.longestDay)
+        charges = TimeRange(from: selection.offlinePeriod.from, to: end)
+        orders = IDWindow(TimeRange(from: start, to: end))
         earlierOrders = IDWindow(TimeRange(to: start?.advanced(by: .zero - IDWindow.margin)))
     }
 
     /// Returns a scan of an event's tickets after an id. It has the order of a scan of all tickets, so a cursor of
     /// either scan is valid for the other.
     mutating func scan(of event: EventSummary, after: UInt64, limit: Int) async throws -> SectionScan {
-        let (tickets, allAfter) =
-            selection.admissions == .all ? try await sold(at: event) : (try await scanned(at: event.id), .max)
-        let ids = Set(tickets.map(\.rawValue)).filter { $0 > after && $0 <= allAfter }.sorted()
-        return .listed(TicketKeys.tickets(of: event.id), ids[...], thenAllAfter: allAfter, after: after, limit: limit)
+        let list = TicketKeys.tickets(of: event.id)
+        func listed(_ ids: [UInt64], after start: UInt64) -> SectionScan {
+            .listed(ListedScan(ids, after: max(after, start), limit: limit) { list.appending($0) })
+        }
+        guard selection.admissions == .all else {
+            return listed(try await scanned(at: event.id).map(\.rawValue), after: 0)
+        }
+        let single = try await ticketsOutsidePeriod(of: event).map(\.rawValue)
+        let period = SectionScan.forward(list, after: max(after, orders.after), through: orders.through, limit: limit)
+        return .joined(
+            listed(single.filter { $0 <= orders.after }, after: 0),
+            then: .joined(period, then: listed(single, after: max(orders.after, orders.through)))
+        )
     }
 
-    /// Drops the tickets whose own records show that no row of theirs is selected, which saves reading their orders.
+    /// Returns a scan of an organization's offline payments for tickets after an id. It has those of the period, or all
+    /// until their index is built.
+    func offlineSales(of organization: OrganizationID, after: UInt64, limit: Int) async throws -> SectionScan {
+        let list = OfflineSale.keys(of: organization)
+        guard selection.offlinePeriod != .all,
+            let ids = try await snapshot.offlineSaleIDs(of: organization, on: selection.offlinePeriod.days(in: zone))
+        else { return .reversed(OldestFirstScan([list], after: after, entries: limit)) }
+        return .listed(ListedScan(ids.map(\.rawValue), after: after, limit: limit) { list.appendingNewestFirst($0) })
+    }
+
+    /// Drops the tickets that were not admitted in the period, which saves reading their orders.
     func selected(among entries: [EntryPage.Entry]) throws -> [EntryPage.Entry] {
-        guard orders.through < .max || selection.admissions != .all else { return entries }
+        guard selection.admissions != .all else { return entries }
         return try entries.filter { entry in
             let ticket = try Stored<Ticket>(entry.entry, at: entry.key).record
-            guard selection.admissions == .all else {
-                return ticket.use.map { selection.admissions.contains($0.at) } == true
-            }
-            return ticket.reservation.rawValue <= orders.through
-                || paidOffline?[ticket.event]?.contains(ticket.reservation) == true
+            return ticket.use.map { selection.admissions.contains($0.at) } == true
         }
     }
 
@@ -77,41 +98,60 @@ struct TicketFinder: Sendable {
         return tickets
     }
 
-    /// Returns some single tickets, and the id after which all tickets must be read.
-    private mutating func sold(at event: EventSummary) async throws -> (tickets: [TicketID], allAfter: UInt64) {
+    /// Narrows ``orders`` for an event, and returns the tickets outside that window that can have a selected row. The
+    /// result has some tickets inside the window too.
+    private mutating func ticketsOutsidePeriod(of event: EventSummary) async throws -> [TicketID] {
         let list = TicketKeys.reservations(of: event.id)
         let times: IDWindow.Times = { [snapshot] in try await snapshot.reservations(listedIn: $0).map(\.made) }
         try await orders.narrow(to: [list], in: snapshot, times: times)
-        if orders.after == 0, orders.through == .max { return ([], 0) }
+        if orders.after == 0, orders.through == .max { return [] }
         var paid = try await ordersPaidOffline(of: event)
+        var issuedLater: [TicketID] = []
         let page = try await snapshot.scan(list.newestFirst(after: 0, through: orders.through - 1), limit: 1)
-        let hasBegun = !page.entries.isEmpty || page.next != nil
-        if hasBegun, orders.after > 0 {
+        if !page.entries.isEmpty || page.next != nil {
             try await earlierOrders.narrow(to: [list], in: snapshot, times: times)
-            paid.formUnion(try await earlierOrdersPaidOnline(at: event.id))
+            paid.formUnion(try await ordersPaidOnline(at: event.id))
+            issuedLater = try await ticketsIssuedLater(forOrdersIn: list)
         }
-        let tickets = try await snapshot.reservations(anyHolder: paid.sorted()).flatMap(\.tickets)
-        return (tickets, hasBegun ? orders.after : .max)
+        return try await snapshot.reservations(anyHolder: paid.sorted()).flatMap(\.tickets) + issuedLater
     }
 
-    private func earlierOrdersPaidOnline(at event: EventID) async throws -> [ReservationID] {
-        let range = LedgerKeys.entries(of: .eventSales(event)).newestFirst(after: orders.after, through: .max)
-        var paid: [ReservationID] = []
+    /// Returns the orders whose card was charged in the period and settled later, and the earlier orders that were paid
+    /// in it.
+    private func ordersPaidOnline(at event: EventID) async throws -> Set<ReservationID> {
+        let charged = try await snapshot.reservationIDs(of: event, chargedIn: charges.bounds)
+        var paid = charged ?? []
+        guard orders.after > 0 else { return paid }
+        // Until the charges are indexed, any later entry can be the settlement of a charge in the period.
+        let last = charged == nil ? .max : orders.through
+        let range = LedgerKeys.entries(of: .eventSales(event)).newestFirst(after: orders.after, through: last)
         try await snapshot.forEachPage(in: [range]) { entries in
-            paid += try entries.map { try Posting($0).entry }
+            let earlier = try entries.map { try Posting($0).entry }
                 .filter { $0.kind == .ticketSale && $0.reference <= earlierOrders.through }
-                .map { ReservationID($0.reference) }
+            paid.formUnion(earlier.map { ReservationID($0.reference) })
         }
         return paid
     }
 
-    /// Reads all of the organization's offline sales once. The books list them by the days on which they are booked,
-    /// and those differ from their own days in a closed month.
+    /// Returns the tickets after the window of the orders inside it. A held order gets its tickets when it is paid.
+    private func ticketsIssuedLater(forOrdersIn list: DomainKey) async throws -> [TicketID] {
+        guard orders.through < .max else { return [] }
+        var tickets: [TicketID] = []
+        try await snapshot.forEachPage(in: [list.newestFirst(after: orders.after, through: orders.through)]) {
+            let issued = try await snapshot.reservations(listedIn: $0).flatMap(\.tickets)
+            tickets += issued.filter { $0.rawValue > orders.through }
+        }
+        return tickets
+    }
+
+    /// Reads the period's offline payments once for all events.
     private mutating func ordersPaidOffline(of event: EventSummary) async throws -> Set<ReservationID> {
         if let paidOffline { return paidOffline[event.id] ?? [] }
         var found: [EventID: Set<ReservationID>] = [:]
-        try await snapshot.forEachPage(in: [OfflineSale.keys(of: event.organization).range]) { entries in
-            for sale in try entries.records(of: OfflineSale.self) where selection.includes(sale.payment, in: zone) {
+        var scan = try await offlineSales(of: event.organization, after: 0, limit: Self.offlineSalesPerRead)
+        while !scan.isAtEnd {
+            let sales = try await scan.next(in: snapshot).records(of: OfflineSale.self)
+            for sale in sales where selection.includes(sale.payment, in: zone) {
                 found[sale.event, default: []].insert(sale.order)
             }
         }

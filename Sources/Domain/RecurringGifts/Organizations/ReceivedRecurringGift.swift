@@ -1,6 +1,6 @@
 import DomainAccounts
 package import DomainCore
-import DomainDonations
+package import DomainDonations
 package import DomainEvents
 package import KVStore
 
@@ -50,10 +50,49 @@ extension Snapshot {
             gifts += try await recurringGifts(indexedBy: items).filter { seen.insert($0.id).inserted }
         }
         let own = Set(events)
-        return try await shares(of: gifts.sorted { ($1.made, $1.id) < ($0.made, $0.id) }) { own.contains($0.id) }
+        return try await shares(of: gifts.newestFirst) { own.contains($0.id) }
     }
 
-    /// Returns the gifts that some entries of ``RecurringGiftKeys/gifts(to:)`` refer to, in order.
+    /// Visits the running gifts to some events in batches, newest first, until `body` returns false.
+    ///
+    /// - Parameter time: The gifts that were made after this time may be left out.
+    package func visitRecurringGifts(
+        to events: [EventID],
+        madeBy time: Instant?,
+        batchSize: Int,
+        _ body: ([RecurringGift]) async throws -> Bool
+    ) async throws {
+        guard let first = events.first else { return }
+        guard try await isReadable(RecurringGift.byStart) else {
+            _ = try await body(recurringGifts(to: events).map(\.record))
+            return
+        }
+        let lists = events.map { RecurringGiftKeys.giftsByStart(to: $0) }
+        let start = time.map { lists[0].place(of: RecurringGiftKeys.gifts(to: first, madeAt: $0).bytes) }
+        var cursor = ListCursor(pageSize: batchSize, after: start) { try await entries(under: lists, $0) }
+        var seen: Set<RecurringGiftID> = []
+        while let page = try await cursor.nextPage() {
+            let gifts = try await recurringGifts(indexedBy: page.items).filter { seen.insert($0.id).inserted }
+            guard try await body(gifts) else { return }
+        }
+    }
+
+    /// Returns the running gifts to an event that were made in a period, or nil until their index is built.
+    package func recurringGiftIDs(
+        to event: EventID,
+        madeIn period: ClosedRange<Instant>
+    ) async throws -> [RecurringGiftID]? {
+        guard try await isReadable(RecurringGift.byStart) else { return nil }
+        let latest = RecurringGiftKeys.gifts(to: event, madeAt: period.upperBound)
+        let earliest = RecurringGiftKeys.gifts(to: event, madeAt: period.lowerBound)
+        var ids: [RecurringGiftID] = []
+        try await forEachPage(in: [KeyRange(latest.bytes, earliest.range.upper)]) { entries in
+            ids += try entries.map { try ScannedEntry($0).record(RecurringGiftIndexEntry.self).gift }
+        }
+        return ids
+    }
+
+    /// Returns the gifts that some entries of an event's lists refer to, in order.
     package func recurringGifts(indexedBy entries: [EntryPage.Entry]) async throws -> [RecurringGift] {
         let listed: [RecurringGiftIndexEntry] = try entries.map { try ScannedEntry($0).record() }
         let keys = listed.map { RecurringGiftKeys.gift($0.gift, of: $0.donor) }
@@ -94,4 +133,9 @@ extension Snapshot {
             return shares.isEmpty ? nil : ReceivedRecurringGift(record: recurring, shares: shares)
         }
     }
+}
+
+extension Sequence<RecurringGift> {
+    /// The gifts in the order of an organization's list.
+    package var newestFirst: [RecurringGift] { sorted { ($1.made, $1.id) < ($0.made, $0.id) } }
 }

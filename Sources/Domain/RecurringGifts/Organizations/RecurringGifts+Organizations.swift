@@ -76,14 +76,14 @@ extension RecurringGifts {
         return true
     }
 
-    /// Returns the recurring gift that a payment belongs to, given the gateway's id of the payment.
+    /// Returns the donation that a payment has paid for, given the gateway's id of the payment.
     ///
     /// - Throws: ``GatewayUnavailable`` or ``TransactionError``.
-    package func gift(withGatewayPayment id: String) async throws -> RecurringGiftID? {
+    package func donation(withGatewayPayment id: String) async throws -> Donation? {
         guard let payment = try await donations.payments?.payment(withGatewayID: id), payment.purpose.kind == .donation
         else { return nil }
         let snapshot = try await services.database.snapshot()
-        return try await snapshot.donation(DonationID(payment.purpose.id), of: payment.payer)?.record.recurringGift
+        return try await snapshot.donation(DonationID(payment.purpose.id), of: payment.payer)?.record
     }
 
     /// Returns a running gift and those of its events that are the organization's, or nil if there are none.

@@ -168,7 +168,7 @@ extension OfflineSale: TableRecord {
             value: .record(Self.self),
             personalData: .erased("those of a personal organization lose their references")
         ),
-        indexes: [ofEvent],
+        indexes: [ofEvent, byDay],
         key: { key($0.id, of: $0.organization) }
     )
 

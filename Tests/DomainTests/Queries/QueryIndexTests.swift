@@ -1,0 +1,137 @@
+import Domain
+import DomainHarness
+import KVStore
+import ModelStore
+import PaymentSandbox
+import TestAssertions
+import Testing
+
+/// Indexes shorten the reads for orders and recurring gifts, and change no result.
+@Suite struct QueryIndexTests {
+    private static let period = " where at >= :from and at < :to"
+
+    @Test func aPeriodOrAnEventReadsOnlyItsOrders() async throws {
+        let world = try await QueryFixture()
+        let own = try await world.event("Well")
+        let foreign = try await world.event("Roof", of: world.stranger)
+        let maker = try await OrderMaker(world.node.registry, world.model, manager: world.owner)
+        let service = try await maker.service { $0.baseFee = 100 }
+        var orders: [Order] = []
+        for step in 0..<400 {
+            let event = step % 50 == 0 ? own : step % 50 == 1 ? foreign : nil
+            let order = try await maker.finished(service, for: world.donors[step % 4], minutes: 1, event: event)
+            if step == 50 {
+                try await maker.pay(order, BillingFixture.card(.disputeLost))
+            } else {
+                try await maker.confirmCash(order.id, tip: 0)
+            }
+            orders.append(order)
+            world.model.advance(by: .hours(24))
+        }
+        let unpaid = try await maker.finished(service, for: world.donors[0], minutes: 1, event: own)
+
+        // Each of these changes has a period of its own, long after its order was accepted.
+        var starts = [orders[0], orders[50], orders[279]].map(\.acceptedAt)
+        func beginPeriod() {
+            world.model.advance(by: .days(5))
+            starts.append(world.model.estimatedNow.instant)
+            world.model.advance(by: .hours(1))
+        }
+        func chargeBack() async throws {
+            for _ in 0..<2 {
+                try await world.callBack()
+                try await world.runJobs()
+            }
+        }
+        beginPeriod()
+        try await maker.refund(orders[100].id, 50)
+        beginPeriod()
+        try await chargeBack()
+
+        let movements = "select id, at, kind, net from order_movements"
+        let filters = ["event = 'Well'", "eventId in ('\(own)', '\(foreign)')", "event = 'Roof'"]
+        let ofEvents = filters.flatMap { ["select id, at from orders where " + $0, movements + " where " + $0] }
+        let ofPeriods = [movements + Self.period, movements + Self.period + " and event = 'Well'"]
+        func expectResultsOfFullScans() async throws {
+            for query in ofEvents { try await world.expectResultOfFullScan(query, world.scope) }
+            for query in ofPeriods {
+                for start in starts { try await world.expectResultOfFullScan(query, world.scope(from: start, days: 2)) }
+            }
+        }
+        try await expectResultsOfFullScans()
+
+        try await world.buildIndexes()
+        beginPeriod()
+        try await maker.pay(unpaid, BillingFixture.card(.disputeLost))
+        beginPeriod()
+        try await chargeBack()
+        try await expectResultsOfFullScans()
+
+        let full = try await world.rowsRead(movements, world.scope)
+        for (start, kind) in zip(starts.suffix(4), ["refund", "chargeback", "order", "chargeback"]) {
+            let scope = world.scope(from: start, days: 2)
+            try await expectEqual(world.rows("select kind from order_movements" + Self.period, scope), [[.text(kind)]])
+            try await expectComparison(world.rowsRead(movements + Self.period, scope), <, full / 3, "\(kind)")
+        }
+        for query in ofEvents {
+            try await expectComparison(world.rowsRead(query, world.scope), <, full / 3, "\(query)")
+        }
+        try await world.verify()
+
+        let listed = Table.extended(414).rows(ownedBy: OrganizationID.personal(world.owner))
+        let first = try await require(world.database.snapshot().scan(listed.range, limit: 1).entries.first)
+        _ = try await world.database.transact { $0.delete(first.key) }
+        try await expectEqual(world.breaches(), ["a chargeback of order \(orders[50].id) is not listed"])
+    }
+
+    @Test func aPageOrAPeriodReadsOnlyItsRecurringGifts() async throws {
+        let world = try await QueryFixture()
+        let events = [try await world.event("Well"), try await world.event("Roof")]
+        let start = world.model.estimatedNow.instant
+        for step in 0..<300 {
+            let causes = step % 60 == 0 ? events : [events[0]]
+            try await world.give(causes.map { ($0, 60) }, by: step % 4, isYearly: true)
+            world.model.advance(by: .hours(6))
+        }
+        let directory = world.node.registry[DonorDirectory.self]
+        func page(_ request: PageRequest, event: EventID? = nil) async throws -> Page<RecurringGiftID> {
+            var filter = RecurringGiftFilter()
+            filter.event = event
+            let found = try await directory.recurringGifts(
+                of: .personal(world.owner),
+                filter,
+                request,
+                for: world.owner
+            )
+            return Page(items: found.items.map(\.gift.record.id), places: found.places, next: found.next)
+        }
+        func list(event: EventID?) async throws -> [RecurringGiftID] {
+            try await ListCursor(pageSize: 70) { try await page($0, event: event) }.collect()
+        }
+        func rowsRead(_ request: PageRequest, event: EventID? = nil) async throws -> Int {
+            let before = world.model.rowsRead
+            _ = try await page(request, event: event)
+            return world.model.rowsRead - before
+        }
+        let all = try await list(event: nil)
+        let ofRoof = try await list(event: events[1])
+        expectEqual([all.count, ofRoof.count], [300, 5])
+        let middle = try await page(PageRequest(limit: 150)).next
+        let full = try await rowsRead(PageRequest(limit: 5))
+
+        try await world.buildIndexes()
+        try await expectEqual(list(event: nil), all)
+        try await expectEqual(list(event: events[1]), ofRoof)
+        for cursor in [nil, middle] {
+            try await expectComparison(rowsRead(PageRequest(limit: 5, after: cursor)), <, full / 2)
+        }
+        try await expectComparison(rowsRead(PageRequest(), event: events[1]), <, full / 4)
+
+        let query = "select id, at, event from recurring_gifts" + Self.period
+        let scope = world.scope(from: start.advanced(by: .hours(29 * 24 + 3)), days: 2)
+        try await world.expectResultOfFullScan(query, scope)
+        try await expectEqual(world.rows(query, scope).count, 9)
+        try await expectComparison(world.rowsRead(query, scope), <, full / 4)
+        try await world.verify()
+    }
+}
