@@ -160,7 +160,6 @@ extension Access {
         switch self {
         case .nobody: "No token required."
         case .optional: "No token required. If one is sent, it must be valid."
-        case .users(let role?, _): "For admins and users with the role \(role.names.joined(separator: ", "))."
         case .users: "Requires an authenticated user."
         case .sessions: "For authenticated users, but not operator accounts."
         case .admins: "For admins."

@@ -40,7 +40,7 @@ struct PDFPages: PageGroup {
         ]
     }
 
-    private func pdfRoute(_ path: String, _ route: Endpoint, guests: GuestPageAccess? = nil) -> PageRoute {
+    private func pdfRoute(_ path: String, _ route: Endpoint, guests: GuestAccess? = nil) -> PageRoute {
         PageRoute(path, for: .users, guests: guests) { call in
             guard let respond = pdfRoutes[route.path]?.respond else { throw Problem.notFound() }
             // The routes below `/v1/organizations` name this parameter `id`.

@@ -51,7 +51,7 @@ package struct DonationRoutes: PlatformRouteGroup {
                     exceeds the amount due pays the pledge in advance, up to its limit, unless it has ended.
                     """,
                 for: .users,
-                guests: .creating,
+                guests: .visit,
                 key: .required,
                 bodyBytesLimit: DonationRoutes.bodyBytesLimit,
                 body: GiftRequest.read,

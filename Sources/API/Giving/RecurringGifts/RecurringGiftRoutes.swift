@@ -42,7 +42,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                     start. A month that is too short uses its last day.
                     """,
                 for: .users,
-                guests: .creating,
+                guests: .visit,
                 key: .required,
                 bodyBytesLimit: DonationRoutes.bodyBytesLimit,
                 body: RecurringGiftSchemas.Draft.read,
@@ -90,7 +90,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                     the bank has decided a dispute. If the donor covers the fee, a new amount includes it.
                     """,
                 for: .users(foreign: 404),
-                guests: .confirmedObject(.recurringGift),
+                guests: .object(.recurringGift),
                 hasVersion: true,
                 body: RecurringGiftSchemas.change,
                 reply: .stored(RecurringGiftSchemas.gift.stored),
@@ -109,7 +109,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                     is paused because its payments failed, from its next date.
                     """,
                 for: .users(foreign: 404),
-                guests: .confirmedObject(.recurringGift),
+                guests: .object(.recurringGift),
                 key: .optional,
                 body: RecurringGiftSchemas.returnURL,
                 reply: .recorded(RecurringGiftSchemas.gift, statuses: [202]),
@@ -132,7 +132,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                     and resumes the gift. Of several unpaid dates, only the latest is charged.
                     """,
                 for: .users(foreign: 404),
-                guests: .confirmedObject(.recurringGift),
+                guests: .object(.recurringGift),
                 key: .required,
                 body: RecurringGiftSchemas.returnURL,
                 reply: .recorded(RecurringGiftSchemas.gift, statuses: [201, 202]),

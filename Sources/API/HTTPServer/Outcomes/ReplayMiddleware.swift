@@ -73,7 +73,7 @@ final class ReplayMiddleware: RouterMiddleware {
             let snapshot = try await platform.services.database.snapshot()
             if let replay = try await replay(key, operation, context, snapshot) { return replay }
             // An account acts as its guest user only for a record that the guest has, and a ticket may be given away.
-            guard operation.guestAccess == .confirmedObject(.ticket), context.caller?.session != nil else { return nil }
+            guard operation.guestAccess == .object(.ticket), context.caller?.session != nil else { return nil }
             for pass in try await snapshot.guestPasses(of: key.caller) {
                 let guestKey = RequestKey(
                     caller: pass.user,

@@ -39,11 +39,12 @@ package struct GuestAdmission: Sendable {
         guard case .object(let kind) = access else {
             guard account == nil else { return nil }
             let ofAddress = held.filter { $0.scope == .address }
-            let candidates =
+            let candidates: [GuestPass] =
                 switch access {
                 case .visit: held.filter { $0.scope == .visit }
                 case .filtered: ofAddress + held
-                default: ofAddress
+                case .address: ofAddress
+                case .object, .outcome: []
                 }
             return try await first(of: candidates, opening: nil).map(Caller.init)
         }

@@ -64,7 +64,7 @@ package struct PageRoute: Sendable {
     package let path: String
     let access: Access
     /// The pass with which a guest counts as a user. If nil, a guest is an anonymous visitor.
-    let guestAccess: GuestPageAccess?
+    let guestAccess: GuestAccess?
     /// The access level for submitting the form.
     let sending: Access
     /// The fields that are preserved across sign-in.
@@ -135,7 +135,7 @@ package struct PageRoute: Sendable {
     package init(
         _ path: String,
         for access: Access = .everybody,
-        guests: GuestPageAccess? = nil,
+        guests: GuestAccess? = nil,
         sending: Access? = nil,
         keeping kept: [String] = [],
         show: @escaping Handler,
@@ -159,7 +159,7 @@ package struct PageRoute: Sendable {
     package init(
         sendingTo path: String,
         for access: Access = .users,
-        guests: GuestPageAccess? = nil,
+        guests: GuestAccess? = nil,
         _ send: @escaping Handler
     ) {
         self.path = path

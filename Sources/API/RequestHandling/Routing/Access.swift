@@ -1,5 +1,3 @@
-package import DomainAccounts
-
 /// The access policy of a route.
 ///
 /// `RouteAccessTests` calls every route as every kind of caller.
@@ -10,11 +8,10 @@ package enum Access: Hashable, Sendable {
     case optional
     /// An authenticated user. A guest's token or an API key is refused, unless the route declares that it accepts it.
     ///
-    /// - Parameters:
-    ///   - role: An additional required role. Admins have all roles.
-    ///   - foreign: The status for a request for another user's resource. 200 if that is allowed, or if the route only
-    ///     addresses the caller's own resources. Only tests read it: the route's service must refuse such a request.
-    case users(role: Roles? = nil, foreign: Int)
+    /// - Parameter foreign: The status for a request for another user's resource. 200 if that is allowed, or if the
+    ///   route only addresses the caller's own resources. Only tests read it: the route's service must refuse such a
+    ///   request.
+    case users(foreign: Int)
     /// An authenticated user with a session. Operator accounts are defined in a file and have no sessions.
     case sessions
     case admins

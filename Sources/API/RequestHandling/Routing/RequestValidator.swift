@@ -77,9 +77,7 @@ struct RequestValidator: Sendable {
         case .sessions: _ = try context.sessionUser()
         // A namespace's key has no user. Authentication has checked that the route accepts its scopes.
         case .users where context.caller?.key?.namespace != nil: return
-        case .users(let role, _):
-            let actor = try context.actor()
-            if let role { try actor.require(role) }
+        case .users: _ = try context.actor()
         }
     }
 

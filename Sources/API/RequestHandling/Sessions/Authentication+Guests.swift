@@ -39,7 +39,7 @@ extension Authentication {
     /// claimed before.
     func owner(for account: Caller, _ request: Request, _ context: APIContext) async throws -> Caller {
         guard account.session != nil, let user = account.user, let database,
-            let access = guestAccess(request, context), access != .creating, access != .address,
+            let access = guestAccess(request, context), access != .visit, access != .address,
             // Sales at a large event must not pay for these reads. A guest's hold is paid with the guest's token.
             context.endpointPath != "/v1/reservations/{reservation}/payment"
         else { return account }
@@ -76,21 +76,22 @@ extension GuestAccess {
     /// Returns whether the route accepts this kind of pass.
     fileprivate func admits(_ pass: GuestPass) -> Bool {
         switch self {
-        case .creating: pass.scope == .visit
+        case .visit: pass.scope == .visit
         case .object, .outcome: true
-        case .confirmedObject: pass.mark.isConfirmed
         case .address: pass.scope == .address
+        case .filtered: false
         }
     }
 
     /// Returns whether the pass gives access to the object or outcome in the request's path.
     fileprivate func reaches(_ pass: GuestPass, _ context: APIContext, _ snapshot: Snapshot) async throws -> Bool {
         switch self {
-        case .creating, .address: return true
+        case .visit, .address: return true
+        case .filtered: return false
         case .outcome:
             let parts = context.parameters.get("outcome").flatMap(OutcomeURL.parts)
             return parts?.route.hasSuffix(pass.mark.keyScope) ?? false
-        case .object(let kind), .confirmedObject(let kind):
+        case .object(let kind):
             guard let object = context.guestObject(kind) else { return false }
             return try await Self.provider?.opens(pass, object, in: snapshot) ?? false
         }

@@ -71,7 +71,7 @@ struct GuestChangeRoutes: SimpleRouteGroup {
                 "Corrects or replaces the guests at a table, until they are admitted. For the host.",
                 details: Self.changing + " Seats, paddles and notes are the organizers'.",
                 for: .users(foreign: 404),
-                guests: .confirmedObject(.reservation),
+                guests: .object(.reservation),
                 bodyBytesLimit: 128 << 10,
                 body: Self.readChanges,
                 reply: .nothing,
@@ -83,7 +83,7 @@ struct GuestChangeRoutes: SimpleRouteGroup {
                 .sendHostedTickets,
                 "Mails tickets again to the guests whom the host has named. For the host.",
                 for: .users(foreign: 404),
-                guests: .confirmedObject(.reservation),
+                guests: .object(.reservation),
                 key: .required,
                 body: Self.readTickets,
                 reply: .recorded(Self.mails, statuses: [200])

@@ -58,7 +58,7 @@ package struct ReservationRoutes: PlatformRouteGroup {
                 ended. Without a payment, it ends as `expired`, `released` or, with its event, `cancelled`.
                 """,
             for: .users,
-            guests: .creating,
+            guests: .visit,
             key: .required,
             body: ReservationSchemas.wanted,
             reply: .recorded(ReservationSchemas.reservation),
@@ -154,7 +154,7 @@ package struct ReservationRoutes: PlatformRouteGroup {
                 refunded to the order's card payments, the latest first.
                 """,
             for: .users(foreign: 404),
-            guests: .confirmedObject(.reservation),
+            guests: .object(.reservation),
             key: .required,
             body: ReservationSchemas.refundDraft,
             reply: .recorded(ReservationSchemas.refund, statuses: [201, 202]),

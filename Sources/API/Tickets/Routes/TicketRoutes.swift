@@ -66,7 +66,7 @@ struct TicketRoutes: SimpleRouteGroup {
                 transfer only the tickets that their organization keeps, whatever the type's terms.
                 """,
             for: .users(foreign: 404),
-            guests: .confirmedObject(.ticket),
+            guests: .object(.ticket),
             key: .required,
             body: TicketSchemas.Receiver.read,
             reply: .recorded(TicketSchemas.ticket, statuses: [200]),

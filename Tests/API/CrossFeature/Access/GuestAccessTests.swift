@@ -11,9 +11,9 @@ import Testing
 /// Anybody can get a guest's token for any address, so opening a route or a page to guests must be deliberate.
 @Suite struct GuestAccessTests {
     static let routes: [String: GuestAccess] = [
-        "POST /v1/donations": .creating,
-        "POST /v1/recurring-gifts": .creating,
-        "POST /v1/reservations": .creating,
+        "POST /v1/donations": .visit,
+        "POST /v1/recurring-gifts": .visit,
+        "POST /v1/reservations": .visit,
         "GET /v1/outcomes/{outcome}": .outcome,
         "GET /v1/donations/{donation}": .object(.donation),
         "GET /v1/donations/{donation}/receipt": .object(.donation),
@@ -23,24 +23,24 @@ import Testing
         "GET /v1/refunds/{refund}": .object(.refund),
         "GET /v1/recurring-gifts/{gift}": .object(.recurringGift),
         "DELETE /v1/recurring-gifts/{gift}": .object(.recurringGift),
-        "PATCH /v1/recurring-gifts/{gift}": .confirmedObject(.recurringGift),
-        "POST /v1/recurring-gifts/{gift}/card": .confirmedObject(.recurringGift),
-        "POST /v1/recurring-gifts/{gift}/payment": .confirmedObject(.recurringGift),
+        "PATCH /v1/recurring-gifts/{gift}": .object(.recurringGift),
+        "POST /v1/recurring-gifts/{gift}/card": .object(.recurringGift),
+        "POST /v1/recurring-gifts/{gift}/payment": .object(.recurringGift),
         "GET /v1/reservations/{reservation}": .object(.reservation),
         "DELETE /v1/reservations/{reservation}": .object(.reservation),
         "POST /v1/reservations/{reservation}/payment": .object(.reservation),
         "PUT /v1/reservations/{reservation}/attendees": .object(.reservation),
         "GET /v1/reservations/{reservation}/guests": .object(.reservation),
-        "POST /v1/reservations/{reservation}/guests/changes": .confirmedObject(.reservation),
-        "POST /v1/reservations/{reservation}/guests/mails": .confirmedObject(.reservation),
+        "POST /v1/reservations/{reservation}/guests/changes": .object(.reservation),
+        "POST /v1/reservations/{reservation}/guests/mails": .object(.reservation),
         "PUT /v1/reservations/{reservation}/gift": .object(.reservation),
         "DELETE /v1/reservations/{reservation}/gift": .object(.reservation),
-        "POST /v1/reservations/{reservation}/refunds": .confirmedObject(.reservation),
+        "POST /v1/reservations/{reservation}/refunds": .object(.reservation),
         "GET /v1/tickets/{ticket}": .object(.ticket),
         "GET /v1/tickets/{ticket}/qr": .object(.ticket),
         "GET /v1/tickets/{ticket}/paper": .object(.ticket),
         "PUT /v1/tickets/{ticket}/attendee": .object(.ticket),
-        "POST /v1/tickets/{ticket}/transfer": .confirmedObject(.ticket),
+        "POST /v1/tickets/{ticket}/transfer": .object(.ticket),
         "GET /v1/reservations/{reservation}/receipt": .object(.reservation),
         "GET /v1/reservations/{reservation}/invoice": .object(.reservation),
         "GET /v1/reservations/{reservation}/sale": .object(.reservation),
@@ -64,7 +64,7 @@ import Testing
         "DELETE /v1/guests/me": .address,
     ]
 
-    static let pages: [String: GuestPageAccess] = [
+    static let pages: [String: GuestAccess] = [
         "/causes/{event}/card": .visit,
         "/guest/data": .address,
         "/guest/data/export.json": .address,

@@ -65,10 +65,9 @@ import Testing
                     let answer = try await send("Bearer \(token)", ids)
                     let expected: Set<Int> =
                         switch GuestAccessTests.routes[name] {
-                        case nil, .address: [403]
-                        case .creating: intruder == .stranger ? [422] : [403]
+                        case nil, .address, .filtered: [403]
+                        case .visit: intruder == .stranger ? [422] : [403]
                         case .object, .outcome: [404]
-                        case .confirmedObject: intruder == .stranger ? [403] : [404]
                         }
                     expectContains(expected, answer.status, "\(name): \(answer.text)")
                     // An object that does not exist looks the same.

@@ -60,6 +60,17 @@ import Testing
         }
     }
 
+    @Test func theVisitThatMadeARecurringGiftChangesIt() async throws {
+        try await GuestScene.run { scene in
+            let visit = try await scene.visit()
+            let id = try await scene.make("/v1/recurring-gifts", scene.gift(more: #", "interval": "monthly""#), visit)
+            let path = "/v1/recurring-gifts/\(id)"
+            var headers: HTTPFields = [.authorization: "Bearer \(visit)"]
+            headers[.ifMatch] = try await scene.send(.get, path, visit).headers[.eTag]
+            try await expectEqual(scene.client.send(.patch, path, headers, body: #"{"amount": 2500}"#).status, 200)
+        }
+    }
+
     @Test func aSignInLinkWorksOnceForAnHour() async throws {
         try await GuestScene.run { scene in
             for _ in 0..<2 { _ = try await scene.make("/v1/donations", scene.gift(), scene.visit()) }
